@@ -4,136 +4,99 @@
  *
  * Shape   `writeGroup` and `writeTransactions` speak old versions, so that any release from 0.11 on understands them.
  * Units   offsets are bigint.
- * Errors  a request that is refused is an error with its API and code; what passes by itself is asked again.
+ * Errors  a request that is refused is an error with its API and code; it is sent again while the coordinator is busy.
  * Source  KIP-98 for the order of a transaction.
  */
 
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { Client } from '../../conformance/driver/client.ts';
+import { errorCodeOf } from '../../conformance/driver/response-errors.ts';
 import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
-import { buildBatch } from '../../conformance/wire/batch.ts';
-import type { Tree } from '../../conformance/wire/tree.ts';
+import { untilDone } from '../../conformance/testkit/cluster/retries.ts';
+import { ClassicRequests, subscription } from '../../conformance/testkit/groups/classic-requests.ts';
+import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
+import { wallClock } from '../../conformance/testkit/records/appends.ts';
+import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
 
-const attempts = 200;
-
-const topLevel = ({ errorCode }: Tree): number => errorCode as number;
-const first = (list: Tree[string] | undefined): Tree => (list as readonly Tree[])[0]!;
-
-/** Asks until the coordinator is there and has time. */
-export async function asked(
-  client: KafkaClient,
-  [api, version]: readonly [string, number],
-  body: Tree,
-  codeOf: (answer: Tree) => number = topLevel,
-): Promise<Tree> {
-  for (let attempt = 1; ; attempt++) {
-    const answer = await client.request(api, version, body);
-    const code = codeOf(answer);
-    if (code === 0) return answer;
-    if (!busyCoordinatorErrors.has(code) || attempt === attempts)
-      throw new Error(`${api} is answered with error ${code}`);
-    await client.sleep(50);
-  }
+async function asked<Name extends Api>(client: Client, request: Request<Name>): Promise<ResponseOf<Name>> {
+  const attempt = async () => {
+    const response = await client.call(...request);
+    return { response, errorCode: errorCodeOf(request[0], response) };
+  };
+  return (await untilDone(client, request[0], attempt, busyCoordinatorErrors)).response;
 }
 
-/**
- * A subscription of version 0 to one topic, or with partitions an assignment of them. Apache Kafka 2.8.2 looks into it, and answers nobody
- * when it is noise.
- */
-function aboutTopic(topic: string, partitions?: readonly number[]): Uint8Array {
-  const numbers = partitions === undefined ? [] : [partitions.length, ...partitions];
-  const bytes = Buffer.alloc(2 + 4 + 2 + topic.length + numbers.length * 4 + 4);
+/** An assignment of version 0 with partition 0 of one topic. Apache Kafka 2.8.2 parses it, and does not respond if it is invalid. */
+function assignmentOf(topic: string): Uint8Array {
+  const bytes = Buffer.alloc(2 + 4 + 2 + topic.length + 4 + 4 + 4);
   bytes.writeInt32BE(1, 2);
   bytes.writeInt16BE(topic.length, 6);
   bytes.write(topic, 8, 'latin1');
-  for (const [at, number] of [...numbers, -1].entries())
-    bytes.writeInt32BE(number, 8 + topic.length + at * 4);
+  for (const [at, number] of [1, 0, -1].entries()) bytes.writeInt32BE(number, 8 + topic.length + at * 4);
   return bytes;
 }
 
-/** One member joins, commits an offset of partition 0, and another offset when it is gone. */
-export async function writeGroup(client: KafkaClient, topic: string, groupId: string): Promise<void> {
-  await asked(client, ['FindCoordinator', 1], { key: groupId, keyType: 0 });
-  const protocols = [{ name: 'range', metadata: aboutTopic(topic) }];
-  const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000 };
-  const joining = { groupId, ...times, memberId: '', protocolType: 'consumer', protocols };
-  const joined = await asked(client, ['JoinGroup', 2], joining);
-  const member = { groupId, generationId: joined.generationId, memberId: joined.memberId } as Tree;
-  const assignments = [{ memberId: joined.memberId as string, assignment: aboutTopic(topic, [0]) }];
-  await asked(client, ['SyncGroup', 1], { ...member, assignments });
-  const { generationId, memberId } = member;
-  await commit(client, topic, { groupId, memberId, generationIdOrMemberEpoch: generationId } as Tree, 3n);
-  await asked(client, ['LeaveGroup', 1], { groupId, memberId: memberId as string });
-  await commit(client, topic, { groupId, memberId: '', generationIdOrMemberEpoch: -1 }, 5n);
-}
+const offsetsOf = (name: string, committedOffset: bigint, committedMetadata: string | null) => [
+  { name, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata }] },
+];
 
-async function commit(client: KafkaClient, topic: string, who: Tree, committedOffset: bigint): Promise<void> {
-  const partition = { partitionIndex: 0, committedOffset, committedMetadata: 'so far' };
-  const body = { ...who, topics: [{ name: topic, partitions: [partition] }] };
-  await asked(client, ['OffsetCommit', 5], body, (answer) =>
-    topLevel(first(first(answer.topics).partitions)),
+/** One member joins, commits an offset of partition 0, and another offset when it is gone. */
+export async function writeGroup(client: Client, topic: string, groupId: string): Promise<void> {
+  await client.coordinatorOf('group', groupId);
+  const protocols = [{ name: 'range', metadata: subscription(topic) }];
+  const member = new ClassicRequests(groupId, {
+    protocols,
+    sessionTimeoutMs: 30_000,
+    rebalanceTimeoutMs: 30_000,
+  });
+  const commit = async (who: ClassicRequests, offset: bigint) =>
+    await asked(client, who.commitRequest(5, topic, offset, { topics: offsetsOf(topic, offset, 'so far') }));
+  const { memberId, generationId } = await asked(client, member.joinRequest(2));
+  member.id = memberId;
+  member.generation = generationId;
+  await asked(
+    client,
+    member.syncRequest(1, null, { assignments: [{ memberId, assignment: assignmentOf(topic) }] }),
   );
+  await commit(member, 3n);
+  await asked(client, member.leaveRequest(1));
+  await commit(new ClassicRequests(groupId), 5n);
 }
 
 /** One producer: a transaction that is committed, with offsets of a group, one that is aborted, one that stays open. */
 export async function writeTransactions(
-  client: KafkaClient,
+  client: Client,
   topic: string,
   transactionalId: string,
 ): Promise<void> {
-  await asked(client, ['FindCoordinator', 1], { key: transactionalId, keyType: 1 });
-  const begin = { transactionalId, transactionTimeoutMs: 600_000 };
-  const { producerId, producerEpoch } = await asked(client, ['InitProducerId', 1], begin);
-  const who = { transactionalId, producerId, producerEpoch } as Tree;
-  const sequence = { next: 0 };
-  for (const [at, ending] of [true, false, undefined].entries()) {
-    await addTo(client, topic, who);
-    for (let count = 0; count < 4; count++) await send(client, topic, who, sequence);
-    if (ending === true) await offsetsInside(client, topic, who, BigInt(at + 1));
-    if (ending !== undefined) await asked(client, ['EndTxn', 1], { ...who, committed: ending });
-  }
-}
-
-async function addTo(client: KafkaClient, topic: string, who: Tree): Promise<void> {
-  const { transactionalId, producerId, producerEpoch } = who;
-  const body = {
-    v3AndBelowTransactionalId: transactionalId,
-    v3AndBelowProducerId: producerId,
-    v3AndBelowProducerEpoch: producerEpoch,
-    v3AndBelowTopics: [{ name: topic, partitions: [0] }],
-  } as Tree;
-  await asked(client, ['AddPartitionsToTxn', 1], body, (answer) => {
-    const { resultsByPartition } = first(answer.resultsByTopicV3AndBelow);
-    return first(resultsByPartition).partitionErrorCode as number;
+  const groupId = `${transactionalId}-group`;
+  await client.coordinatorOf('transaction', transactionalId);
+  await client.coordinatorOf('group', groupId);
+  const producer = new TransactionalProducer(client, transactionalId, {
+    timeoutMs: 600_000,
+    versions: {
+      InitProducerId: 1,
+      AddPartitionsToTxn: 1,
+      Produce: 12,
+      AddOffsetsToTxn: 1,
+      TxnOffsetCommit: 2,
+      EndTxn: 1,
+    },
+    retry: async (api, attempt) => await untilDone(client, api, attempt, busyCoordinatorErrors),
   });
-}
-
-async function send(
-  client: KafkaClient,
-  topic: string,
-  { transactionalId, producerId, producerEpoch }: Tree,
-  sequence: { next: number },
-): Promise<void> {
-  const numbered = { producerId: producerId as bigint, producerEpoch: producerEpoch as number };
-  const timestamp = BigInt(Math.floor((await client.now()).wallMs));
-  const records = [0, 1].map((at) => ({ key: `t${at}`, value: 'x'.repeat(300), timestamp }));
-  const bytes = buildBatch({ records, ...numbered, baseSequence: sequence.next, transactional: true });
-  sequence.next += records.length;
-  const { errorCode } = await client.produce(topic, 0, bytes, { transactionalId: transactionalId as string });
-  if (errorCode !== 0) throw new Error(`a transactional batch is answered with error ${errorCode}`);
-}
-
-async function offsetsInside(
-  client: KafkaClient,
-  topic: string,
-  who: Tree,
-  committedOffset: bigint,
-): Promise<void> {
-  const groupId = `${who.transactionalId}-group`;
-  await asked(client, ['FindCoordinator', 1], { key: groupId, keyType: 0 });
-  await asked(client, ['AddOffsetsToTxn', 1], { ...who, groupId });
-  const partition = { partitionIndex: 0, committedOffset, committedMetadata: null };
-  const topics = [{ name: topic, partitions: [partition] }];
-  await asked(client, ['TxnOffsetCommit', 2], { ...who, groupId, topics }, (answer) =>
-    topLevel(first(first(answer.topics).partitions)),
-  );
+  await producer.init();
+  for (const ending of [true, false, undefined]) {
+    await producer.add(topic);
+    for (let count = 0; count < 4; count++) {
+      const timestamp = await wallClock(client);
+      await producer.write(
+        topic,
+        [0, 1].map((at) => ({ key: `t${at}`, value: 'x'.repeat(300), timestamp })),
+      );
+    }
+    if (ending === true) {
+      await producer.addOffsets(groupId);
+      await producer.commitOffsets(groupId, offsetsOf(topic, 1n, null));
+    }
+    if (ending !== undefined) await producer.end(ending);
+  }
 }

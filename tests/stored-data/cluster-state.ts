@@ -4,15 +4,24 @@
  *
  * Shape   ZooKeeper mode has no consumer protocol.
  */
+import type { Client } from '../../conformance/driver/client.ts';
+import { produceBody } from '../../conformance/driver/data-requests.ts';
+import { preparation } from '../../conformance/driver/waits.ts';
+import { bytes, ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
+import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
+import { batch } from '../../conformance/testkit/records/batches.ts';
+import type { RecordSpec } from '../../conformance/wire/batch.ts';
+import type { Api, RequestOf, ResponseOf } from '../../conformance/wire/messages.ts';
 import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import { isControlBatch, sizeInBytes } from '../../reference/core/records/batch-header.ts';
-import { buildBatch } from '../../reference/core/records/build-batch.ts';
 import { readRecords } from '../../reference/core/records/read-batch.ts';
-import { compression, digest } from '../../reference/testing/disk-log.ts';
-import type { Brokers } from './brokers.ts';
+import { compression } from '../../reference/testing/disk-log.ts';
+import { hasError } from '../support/has-error.ts';
 
 export const shapes = ['single', 'kraft', 'zk'] as const;
 export type Shape = (typeof shapes)[number];
+
+export const brokersOf = (shape: Shape): number => (shape === 'single' ? 1 : 2);
 
 const TOPIC = 'orders';
 const TRANSACTIONS = ['committed', 'aborted', 'open'];
@@ -35,116 +44,118 @@ export const settingsOf = (shape: Shape): Record<string, string> => ({
   }),
 });
 
-const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array | null): string => new TextDecoder().decode(bytes ?? undefined);
-const offsetOf = (partitionIndex: number, committedOffset: number) => [
+const offsetOf = (partitionIndex: number, committedOffset: bigint) => [
   {
     name: TOPIC,
     partitions: [{ partitionIndex, committedOffset, committedMetadata: `at ${committedOffset}` }],
   },
 ];
 
-export async function writeState(brokers: Brokers, shape: Shape): Promise<void> {
-  const topics = [{ name: TOPIC, numPartitions: 2, replicationFactor: brokers.count }];
-  await brokers.call('CreateTopics', 7, { topics, timeoutMs: 30_000 });
-  for (const keyType of [0, 1]) await brokers.call('FindCoordinator', 3, { key: 'any', keyType });
-  await produce(brokers, 'plain');
-  await joinClassic(brokers);
-  if (shape !== 'zk') await joinConsumer(brokers);
-  for (const [at, transactionalId] of TRANSACTIONS.entries())
-    await transact(brokers, transactionalId, at + 1);
+export const recordOf = (value: string): RecordSpec => ({ key: null, value, timestamp: BigInt(Date.now()) });
+
+/** Repeats a request until its response has no error code and is as wanted. */
+export async function accepted<Name extends Api>(
+  client: Client,
+  api: Name,
+  version: number,
+  body: RequestOf<Name>,
+  isWanted: (response: ResponseOf<Name>) => boolean = () => true,
+): Promise<ResponseOf<Name>> {
+  return await client.waitFor(
+    preparation(`a broker that accepts ${api}`),
+    async () => await client.call(api, version, body),
+    (response) => !hasError(response) && isWanted(response),
+    { intervalMs: 50 },
+  );
 }
 
-async function produce(
-  brokers: Brokers,
-  value: string,
-  producer?: { producerId: number; producerEpoch: number },
-): Promise<void> {
-  const record = { timestamp: Date.now(), key: null, value: bytesOf(value) };
-  const ofProducer = producer && { ...producer, baseSequence: 0, transactional: true };
-  const records = buildBatch({ records: [record], ...ofProducer }, { digest, compression });
-  const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
-  await brokers.call('Produce', 9, {
-    transactionalId: producer ? value : null,
-    acks: -1,
-    timeoutMs: 30_000,
-    topicData,
+export const producerOf = (client: Client, transactionalId: string): TransactionalProducer =>
+  new TransactionalProducer(client, transactionalId, {
+    timeoutMs: 900_000,
+    versions: { InitProducerId: 4, Produce: 9, TxnOffsetCommit: 3, EndTxn: 3 },
+    send: async (request) => await accepted(client, ...request),
   });
+
+export async function writeState(client: Client, shape: Shape): Promise<void> {
+  const topics = [{ name: TOPIC, numPartitions: 2, replicationFactor: brokersOf(shape) }];
+  await accepted(client, 'CreateTopics', 7, { topics, timeoutMs: 30_000 });
+  for (const keyType of [0, 1]) await accepted(client, 'FindCoordinator', 3, { key: 'any', keyType });
+  await produce(client, TOPIC, 'plain');
+  await joinClassic(client);
+  if (shape !== 'zk') await joinConsumer(client);
+  for (const [at, transactionalId] of TRANSACTIONS.entries())
+    await transact(client, transactionalId, BigInt(at + 1));
 }
 
-async function joinClassic(brokers: Brokers): Promise<void> {
-  const groupId = 'classic';
-  const { memberId, generationId } = await brokers.call('JoinGroup', 3, {
-    groupId,
+export async function produce(client: Client, topic: string, value: string): Promise<void> {
+  const records = batch([recordOf(value)]);
+  await accepted(client, 'Produce', 9, produceBody(9, { topic, id: '', partition: 0, records }));
+}
+
+async function joinClassic(client: Client): Promise<void> {
+  const member = new ClassicRequests('classic', {
     sessionTimeoutMs: 1_800_000,
     rebalanceTimeoutMs: 10_000,
     protocolType: 'example',
-    protocols: [{ name: 'range', metadata: bytesOf('subscription') }],
+    protocols: [{ name: 'range', metadata: bytes('subscription') }],
   });
-  const assignments = [{ memberId, assignment: bytesOf('assignment') }];
-  await brokers.call('SyncGroup', 3, { groupId, memberId, generationId, assignments });
-  await brokers.call('OffsetCommit', 7, {
-    groupId,
-    memberId,
-    generationIdOrMemberEpoch: generationId,
-    topics: offsetOf(0, 1),
-  });
+  const { memberId, generationId } = await accepted(client, ...member.joinRequest(3));
+  member.id = memberId;
+  member.generation = generationId;
+  const assignments = [{ memberId, assignment: bytes('assignment') }];
+  await accepted(client, ...member.syncRequest(3, null, { assignments }));
+  await accepted(client, ...member.commitRequest(7, TOPIC, 1n, { topics: offsetOf(0, 1n) }));
 }
 
-async function joinConsumer(brokers: Brokers): Promise<void> {
+async function joinConsumer(client: Client): Promise<void> {
   const member = { groupId: 'consumer', memberId: 'member' };
   const subscription = { rebalanceTimeoutMs: 10_000, subscribedTopicNames: [TOPIC], topicPartitions: [] };
-  const { memberEpoch } = await brokers.call('ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
-  await brokers.call('OffsetCommit', 9, {
+  const { memberEpoch } = await accepted(client, 'ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
+  await accepted(client, 'OffsetCommit', 9, {
     ...member,
     generationIdOrMemberEpoch: memberEpoch,
-    topics: offsetOf(0, 2),
+    topics: offsetOf(0, 2n),
   });
 }
 
 /** Writes one record, and an offset of the group `transactional`. */
-async function transact(brokers: Brokers, transactionalId: string, offset: number): Promise<void> {
-  const given = await brokers.call('InitProducerId', 4, { transactionalId, transactionTimeoutMs: 900_000 });
-  const producer = { producerId: Number(given.producerId), producerEpoch: given.producerEpoch };
-  await brokers.call('AddPartitionsToTxn', 3, {
-    v3AndBelowTransactionalId: transactionalId,
-    v3AndBelowProducerId: producer.producerId,
-    v3AndBelowProducerEpoch: producer.producerEpoch,
-    v3AndBelowTopics: [{ name: TOPIC, partitions: [0] }],
-  });
-  await produce(brokers, transactionalId, producer);
-  const ofGroup = { transactionalId, groupId: 'transactional', ...producer };
-  await brokers.call('AddOffsetsToTxn', 3, ofGroup);
-  await brokers.call('TxnOffsetCommit', 3, { ...ofGroup, topics: offsetOf(0, offset) });
+async function transact(client: Client, transactionalId: string, offset: bigint): Promise<void> {
+  const producer = producerOf(client, transactionalId);
+  await producer.init();
+  await producer.add(TOPIC);
+  await producer.write(TOPIC, [recordOf(transactionalId)]);
+  await producer.addOffsets('transactional');
+  await producer.commitOffsets('transactional', offsetOf(0, offset));
   if (transactionalId !== 'open')
-    await endTransaction(brokers, transactionalId, transactionalId === 'committed');
+    await endTransaction(client, transactionalId, transactionalId === 'committed');
 }
 
 /** Returns when the markers are written. */
 export async function endTransaction(
-  brokers: Brokers,
+  client: Client,
   transactionalId: string,
   committed: boolean,
 ): Promise<void> {
   const asked = { transactionalIds: [transactionalId] };
-  const { producerId, producerEpoch } = (await brokers.call('DescribeTransactions', 0, asked))
-    .transactionStates[0]!;
-  await brokers.call('EndTxn', 3, { transactionalId, producerId, producerEpoch, committed });
-  await brokers.call('DescribeTransactions', 0, asked, ({ transactionStates: [state] }) =>
+  const producer = producerOf(client, transactionalId);
+  producer.take((await accepted(client, 'DescribeTransactions', 0, asked)).transactionStates[0]!);
+  await producer.end(committed);
+  await accepted(client, 'DescribeTransactions', 0, asked, ({ transactionStates: [state] }) =>
     state!.transactionState.startsWith('Complete'),
   );
 }
 
-export async function stateOf(brokers: Brokers, shape: Shape): Promise<string[]> {
-  const lines = [...(await recordLines(brokers)), ...(await classicLines(brokers))];
-  if (shape !== 'zk') lines.push(...(await consumerLines(brokers)));
+export async function stateOf(client: Client, shape: Shape): Promise<string[]> {
+  const lines = [...(await recordLines(client)), ...(await classicLines(client))];
+  if (shape !== 'zk') lines.push(...(await consumerLines(client)));
   for (const groupId of ['classic', 'consumer', 'transactional']) {
-    const { topics } = await brokers.call('OffsetFetch', 7, { groupId, topics: null });
-    for (const one of topics.flatMap(({ partitions }) => partitions))
+    const { topics } = await accepted(client, 'OffsetFetch', 7, { groupId, topics: null });
+    for (const one of topics!.flatMap(({ partitions }) => partitions))
       lines.push(`group ${groupId} has offset ${one.committedOffset}, "${one.metadata}"`);
   }
   for (const id of TRANSACTIONS) {
-    const one = (await brokers.call('DescribeTransactions', 0, { transactionalIds: [id] }))
+    const one = (await accepted(client, 'DescribeTransactions', 0, { transactionalIds: [id] }))
       .transactionStates[0]!;
     const topics = one.topics.map(({ topic }) => topic).sort();
     lines.push(
@@ -155,14 +166,15 @@ export async function stateOf(brokers: Brokers, shape: Shape): Promise<string[]>
 }
 
 /** Reads when the high watermark has reached the end of the log. */
-async function recordLines(brokers: Brokers): Promise<string[]> {
+async function recordLines(client: Client): Promise<string[]> {
   const fetch = async (isolationLevel: number, leastHighWatermark: number) => {
     const topics = [
-      { topic: TOPIC, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }] },
+      { topic: TOPIC, partitions: [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 1_000_000 }] },
     ];
     // Version 10 is served by the leader only.
     const body = { replicaId: -1, maxBytes: 1_000_000, sessionEpoch: -1, isolationLevel, topics };
-    const answer = await brokers.call(
+    const answer = await accepted(
+      client,
       'Fetch',
       10,
       body,
@@ -186,8 +198,8 @@ async function recordLines(brokers: Brokers): Promise<string[]> {
   ];
 }
 
-async function classicLines(brokers: Brokers): Promise<string[]> {
-  const { groupState, members } = (await brokers.call('DescribeGroups', 4, { groups: ['classic'] }))
+async function classicLines(client: Client): Promise<string[]> {
+  const { groupState, members } = (await accepted(client, 'DescribeGroups', 4, { groups: ['classic'] }))
     .groups[0]!;
   return members.map(
     (one) =>
@@ -195,8 +207,9 @@ async function classicLines(brokers: Brokers): Promise<string[]> {
   );
 }
 
-async function consumerLines(brokers: Brokers): Promise<string[]> {
-  const { members } = (await brokers.call('ConsumerGroupDescribe', 1, { groupIds: ['consumer'] })).groups[0]!;
+async function consumerLines(client: Client): Promise<string[]> {
+  const { members } = (await accepted(client, 'ConsumerGroupDescribe', 1, { groupIds: ['consumer'] }))
+    .groups[0]!;
   return members.map(({ memberId, memberEpoch, assignment }) => {
     const partitions = assignment.topicPartitions.map((one) => `${one.topicName} ${one.partitions}`);
     return `group consumer has ${memberId} in epoch ${memberEpoch}: ${partitions}`;

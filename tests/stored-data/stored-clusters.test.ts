@@ -12,7 +12,7 @@ import { nodeDirectory } from '../../reference/hosts/node/launch/node-directory.
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { startNode } from '../../reference/hosts/node/launch/start-node.ts';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
-import { Brokers } from './brokers.ts';
+import { clientOn } from '../support/kit-client.ts';
 import { endTransaction, settingsOf, stateOf } from './cluster-state.ts';
 import { PASSWORD, tierAndAccessOf, tierAndAccessSettings, topicsSeenWith } from './tier-and-access.ts';
 
@@ -71,11 +71,11 @@ test.each(globSync('cluster-*.tar.gz', { cwd: here }))(
     const nodes = hasTier
       ? await start(shape, join(directory, 'data'), withTierAndAccess(shape, directory))
       : await start(shape, directory, settingsOf(shape));
-    const brokers = await Brokers.connect(
-      hasTier ? nodes.map((node) => ({ port: portOf(node, 'PLAINTEXT') })) : nodes,
+    const client = await clientOn(
+      nodes.map((node, at) => ({ id: at + 1, port: hasTier ? portOf(node, 'PLAINTEXT') : node.port })),
     );
-    onTestFinished(() => brokers.close());
-    expect([...(await stateOf(brokers, shape)), ...(hasTier ? await tierAndAccessOf(brokers) : [])]).toEqual(
+    onTestFinished(() => client.dispose());
+    expect([...(await stateOf(client, shape)), ...(hasTier ? await tierAndAccessOf(client) : [])]).toEqual(
       readFileSync(join(here, `${name}.txt`), 'utf8')
         .trimEnd()
         .split('\n'),
@@ -86,10 +86,10 @@ test.each(globSync('cluster-*.tar.gz', { cwd: here }))(
       expect(await topicsSeenWith(port, 'another')).toBeUndefined();
     }
 
-    await endTransaction(brokers, 'open', true);
+    await endTransaction(client, 'open', true);
     const committed = ['stable up to 7, aborted from 3', 'group transactional has offset 3, "at 3"'];
     await expect
-      .poll(() => stateOf(brokers, shape), { timeout: 60_000 })
+      .poll(() => stateOf(client, shape), { timeout: 60_000 })
       .toEqual(expect.arrayContaining(committed));
   },
 );

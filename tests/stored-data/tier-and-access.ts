@@ -4,21 +4,27 @@
  * Shape   the topic has a log start inside a remote segment, and an aborted transaction whose record is remote and whose marker is local.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import type { Client } from '../../conformance/driver/client.ts';
 import { AUTHORIZER_CLASSES } from '../../reference/core/config/authorizer-settings.ts';
 import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import { nextOffset, storedCrc } from '../../reference/core/records/batch-header.ts';
-import { buildBatch } from '../../reference/core/records/build-batch.ts';
 import { ANY, patternTypes, permissionTypes } from '../../reference/security/authorization/acl.ts';
 import { operations, resourceTypes } from '../../reference/security/authorization/operations.ts';
-import { compression, digest } from '../../reference/testing/disk-log.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
-import type { Brokers } from './brokers.ts';
-import { endTransaction, type Shape } from './cluster-state.ts';
+import {
+  accepted,
+  brokersOf,
+  endTransaction,
+  produce,
+  producerOf,
+  recordOf,
+  type Shape,
+} from './cluster-state.ts';
 
 const TOPIC = 'archive';
 export const [USER, PASSWORD] = ['reader', 'stored-password'];
 const [SCRAM_SHA_256, ITERATIONS] = [1, 4_096];
-const [LATEST, EARLIEST, EARLIEST_LOCAL] = [-1, -2, -4];
+const [LATEST, EARLIEST, EARLIEST_LOCAL] = [-1n, -2n, -4n];
 /** Five batches fill a segment. */
 const [VALUE_BYTES, SEGMENT_BYTES] = [130, 1_024];
 
@@ -32,15 +38,15 @@ export const tierAndAccessSettings = (shape: Shape): Record<string, string> => (
   'log.segment.delete.delay.ms': '0',
 });
 
-export async function writeTierAndAccess(brokers: Brokers, shape: Shape): Promise<void> {
-  await writeTier(brokers, shape);
+export async function writeTierAndAccess(client: Client, shape: Shape): Promise<void> {
+  await writeTier(client, shape);
   const ofUser = {
     principal: `User:${USER}`,
     host: '*',
     operation: operations.Read,
     resourceType: resourceTypes.Topic,
   };
-  await brokers.call('CreateAcls', 2, {
+  await accepted(client, 'CreateAcls', 2, {
     creations: [
       {
         ...ofUser,
@@ -59,74 +65,55 @@ export async function writeTierAndAccess(brokers: Brokers, shape: Shape): Promis
   const salt = Buffer.from('stored-salt');
   const saltedPassword = pbkdf2Sync(PASSWORD, salt, ITERATIONS, 32, 'sha256');
   const upsertions = [{ name: USER, mechanism: SCRAM_SHA_256, iterations: ITERATIONS, salt, saltedPassword }];
-  await brokers.call('AlterUserScramCredentials', 0, { upsertions });
+  await accepted(client, 'AlterUserScramCredentials', 0, { upsertions });
 }
 
-async function writeTier(brokers: Brokers, shape: Shape): Promise<void> {
+async function writeTier(client: Client, shape: Shape): Promise<void> {
   const configs = [
     { name: 'remote.storage.enable', value: 'true' },
     { name: 'local.retention.bytes', value: '1' },
     { name: shape === 'zk' ? 'segment.bytes' : 'internal.segment.bytes', value: String(SEGMENT_BYTES) },
   ];
-  const topics = [{ name: TOPIC, numPartitions: 1, replicationFactor: brokers.count, configs }];
-  await brokers.call('CreateTopics', 7, { topics, timeoutMs: 30_000 });
-  const transactionalId = 'archiver';
-  const { producerId, producerEpoch } = await brokers.call('InitProducerId', 4, {
-    transactionalId,
-    transactionTimeoutMs: 900_000,
-  });
-  await brokers.call('AddPartitionsToTxn', 3, {
-    v3AndBelowTransactionalId: transactionalId,
-    v3AndBelowProducerId: producerId,
-    v3AndBelowProducerEpoch: producerEpoch,
-    v3AndBelowTopics: [{ name: TOPIC, partitions: [0] }],
-  });
+  const topics = [{ name: TOPIC, numPartitions: 1, replicationFactor: brokersOf(shape), configs }];
+  await accepted(client, 'CreateTopics', 7, { topics, timeoutMs: 30_000 });
+  const producer = producerOf(client, 'archiver');
+  await producer.init();
+  await producer.add(TOPIC);
   for (let offset = 0; offset < 22; offset++) {
-    const record = {
-      timestamp: Date.now(),
-      key: null,
-      value: Buffer.from(String(offset).padEnd(VALUE_BYTES)),
-    };
-    const ofProducer =
-      offset === 12 ? { producerId, producerEpoch, baseSequence: 0, transactional: true } : undefined;
-    const records = buildBatch({ records: [record], ...ofProducer }, { digest, compression });
-    const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
-    await brokers.call('Produce', 9, {
-      transactionalId: ofProducer ? transactionalId : null,
-      acks: -1,
-      timeoutMs: 30_000,
-      topicData,
-    });
+    const value = String(offset).padEnd(VALUE_BYTES);
+    await (offset === 12 ? producer.write(TOPIC, [recordOf(value)]) : produce(client, TOPIC, value));
   }
-  await endTransaction(brokers, transactionalId, false);
-  await offsetAt(brokers, EARLIEST_LOCAL, 20);
-  const partitions = [{ partitionIndex: 0, offset: 7 }];
-  await brokers.call('DeleteRecords', 2, { topics: [{ name: TOPIC, partitions }], timeoutMs: 30_000 });
+  await endTransaction(client, producer.transactionalId, false);
+  await offsetAt(client, EARLIEST_LOCAL, 20);
+  const partitions = [{ partitionIndex: 0, offset: 7n }];
+  await accepted(client, 'DeleteRecords', 2, { topics: [{ name: TOPIC, partitions }], timeoutMs: 30_000 });
 }
 
-async function offsetAt(brokers: Brokers, timestamp: number, least: number): Promise<number> {
+async function offsetAt(client: Client, timestamp: bigint, least: number): Promise<number> {
   const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp }] }];
-  const answer = await brokers.call(
+  const answer = await accepted(
+    client,
     'ListOffsets',
     9,
     { replicaId: -1, topics },
-    (one) => one.topics[0]!.partitions[0]!.offset >= least,
+    (one) => one.topics[0]!.partitions[0]!.offset! >= least,
   );
   return Number(answer.topics[0]!.partitions[0]!.offset);
 }
 
-export async function tierAndAccessOf(brokers: Brokers): Promise<string[]> {
+export async function tierAndAccessOf(client: Client): Promise<string[]> {
   const filter = { resourceTypeFilter: ANY, patternTypeFilter: ANY, operation: ANY, permissionType: ANY };
   const anyName = { resourceNameFilter: null, principalFilter: null, hostFilter: null };
-  const { resources } = await brokers.call(
+  const { resources } = await accepted(
+    client,
     'DescribeAcls',
     2,
     { ...filter, ...anyName },
     (one) => one.resources.length > 1,
   );
-  const { results } = await brokers.call('DescribeUserScramCredentials', 0, { users: [{ name: USER }] });
+  const { results } = await accepted(client, 'DescribeUserScramCredentials', 0, { users: [{ name: USER }] });
   return [
-    ...(await tierLines(brokers)),
+    ...(await tierLines(client)),
     ...resources
       .map(({ resourceName, patternType, acls }) => {
         const entries = acls.map(
@@ -143,15 +130,18 @@ export async function tierAndAccessOf(brokers: Brokers): Promise<string[]> {
 }
 
 /** One line for each Fetch, which ends with its segment. */
-async function tierLines(brokers: Brokers): Promise<string[]> {
-  const end = await offsetAt(brokers, LATEST, 23);
-  const lines = [`${TOPIC} is local from ${await offsetAt(brokers, EARLIEST_LOCAL, 20)} to ${end}`];
-  for (let fetchOffset = await offsetAt(brokers, EARLIEST, 0); fetchOffset < end; ) {
+async function tierLines(client: Client): Promise<string[]> {
+  const end = await offsetAt(client, LATEST, 23);
+  const lines = [`${TOPIC} is local from ${await offsetAt(client, EARLIEST_LOCAL, 20)} to ${end}`];
+  for (let fetchOffset = await offsetAt(client, EARLIEST, 0); fetchOffset < end; ) {
     const topics = [
-      { topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1_000_000 }] },
+      {
+        topic: TOPIC,
+        partitions: [{ partition: 0, fetchOffset: BigInt(fetchOffset), partitionMaxBytes: 1_000_000 }],
+      },
     ];
     const body = { replicaId: -1, maxBytes: 1_000_000, sessionEpoch: -1, isolationLevel: 1, topics };
-    const answer = await brokers.call('Fetch', 10, body, (one) =>
+    const answer = await accepted(client, 'Fetch', 10, body, (one) =>
       Boolean(one.responses[0]!.partitions[0]!.records?.length),
     );
     const { records, abortedTransactions } = answer.responses[0]!.partitions[0]!;

@@ -11,7 +11,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Brokers } from './brokers.ts';
+import { clientOn } from '../support/kit-client.ts';
 import { type Shape, settingsOf, shapes, stateOf, writeState } from './cluster-state.ts';
 import { tierAndAccessOf, tierAndAccessSettings, writeTierAndAccess } from './tier-and-access.ts';
 
@@ -39,11 +39,11 @@ async function written(shape: Shape, directory: string): Promise<string[]> {
   const ended = once(child, 'exit');
   try {
     const [ready] = await once(createInterface({ input: child.stdout }), 'line');
-    const brokers = await Brokers.connect(JSON.parse(ready).nodes);
-    await writeState(brokers, shape);
-    await writeTierAndAccess(brokers, shape);
-    const lines = [...(await stateOf(brokers, shape)), ...(await tierAndAccessOf(brokers))];
-    brokers.close();
+    const client = await clientOn(JSON.parse(ready).nodes);
+    await writeState(client, shape);
+    await writeTierAndAccess(client, shape);
+    const lines = [...(await stateOf(client, shape)), ...(await tierAndAccessOf(client))];
+    await client.dispose();
     return lines;
   } finally {
     child.kill('SIGTERM');

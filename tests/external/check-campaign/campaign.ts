@@ -169,7 +169,7 @@ class Campaign {
         }),
       );
     } finally {
-      clients.close();
+      await clients.close();
     }
   }
 
@@ -184,7 +184,7 @@ class Campaign {
       const clients = await Clients.open(this.#nodes, this.#options.release, id);
       await writeWithoutWaiting(clients.to(id), busy, this.#draw);
       await this.#end(id, ends[id], round);
-      clients.close();
+      await clients.close();
     }
   }
 

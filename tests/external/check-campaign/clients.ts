@@ -5,63 +5,41 @@
  * Units   offsets are bigint, times real milliseconds.
  * Errors  a request that is refused, or a wait that takes too long, is an error with a sentence.
  */
-import { socketOperations } from '../../../adapters/common/sockets.ts';
-import { subjectOf } from '../../../adapters/common/subject.ts';
 import type { ProduceResult } from '../../../conformance/driver/client.ts';
-import { deadlinesOf } from '../../../conformance/driver/deadlines.ts';
 import { KafkaClient } from '../../../conformance/driver/kafka-client.ts';
-import { leaderOf } from '../../../conformance/driver/leaders.ts';
-import { openSession, type Session } from '../../../conformance/driver/session.ts';
+import { busyCoordinatorErrors, partitionErrors } from '../../../conformance/driver/retriable-errors.ts';
+import type { Session } from '../../../conformance/driver/session.ts';
 import { Transcript } from '../../../conformance/driver/transcript.ts';
+import { untilDone } from '../../../conformance/testkit/cluster/retries.ts';
+import { TransactionalProducer } from '../../../conformance/testkit/producers/transactional-producer.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
-import { asked } from '../coordinators.ts';
+import { sessionOn } from '../../support/kit-client.ts';
 import type { Nodes } from './nodes.ts';
 
-/** Errors that pass while a partition is created or gets a new leader. */
-const passing = new Set([3, 5, 6, 7, 9, 19, 20, 51, 100]);
-const pauseMs = 50;
-const attempts = 600;
-
-export const keyTypes = { group: 0, transaction: 1 } as const;
+const transactionalProduceErrors = new Set([...partitionErrors, ...busyCoordinatorErrors]);
 
 /** Connections to all running brokers. */
 export class Clients {
   readonly #session: Session;
-  readonly #closeAll: () => void;
   readonly #byNode = new Map<number, KafkaClient>();
 
-  private constructor(session: Session, closeAll: () => void) {
+  private constructor(session: Session) {
     this.#session = session;
-    this.#closeAll = closeAll;
   }
 
   /** Connects to a broker that runs. */
   static async open({ addresses }: Nodes, release: string, first = 1): Promise<Clients> {
-    const sockets = socketOperations((node) => addresses.find(({ id }) => id === node)!);
-    const subject = subjectOf({
-      name: 'Apache Kafka',
-      version: release,
-      address: `apache-kafka@${release}`,
-      capabilities: ['wire', 'time', 'config'],
-      clock: 'real',
-      handlers: sockets.handlers,
-      diagnostics: () => '',
-      stop: async () => sockets.closeAll(),
-    });
     const nodes = [...addresses].sort((one, other) => Number(other.id === first) - Number(one.id === first));
-    return new Clients(
-      await openSession(subject, nodes, deadlinesOf('real', 4, 0), release),
-      sockets.closeAll,
-    );
+    return new Clients(await sessionOn(nodes, release));
   }
 
   /** Connections of its own for one step: a connection serves one request after the other. */
   fork(): Clients {
-    return new Clients(this.#session, this.#closeAll);
+    return new Clients(this.#session);
   }
 
-  close(): void {
-    this.#closeAll();
+  async close(): Promise<void> {
+    await this.#session.subject.stop();
   }
 
   /** A client whose requests go to this broker. */
@@ -77,37 +55,43 @@ export class Clients {
 
   /** A client whose requests go to the leader of partition 0, once there is one. */
   async leading(topic: string): Promise<KafkaClient> {
-    const connection = await this.to().connect();
-    try {
-      for (let attempt = 0; attempt < attempts; attempt++) {
-        const leader = await leaderOf(this.#session, connection, topic, 0);
-        if (leader !== undefined && (await this.to(leader).listOffset(topic, 0, -1n)).errorCode === 0)
-          return this.to(leader);
-        await this.to().sleep(pauseMs);
-      }
-    } finally {
-      await connection.close();
-    }
-    throw new Error(`${topic} got no leader`);
+    const client = this.to();
+    await untilDone(client, 'ListOffsets', async () => await client.listOffset(topic, 0, -1n), {
+      has: (code) => code !== 0,
+    });
+    return this.to(await client.leaderOf(topic));
   }
 
-  /** A client whose requests go to the coordinator of a group or a transaction. */
-  async coordinating(keyType: keyof typeof keyTypes, key: string): Promise<KafkaClient> {
-    const answer = await asked(this.to(), ['FindCoordinator', 1], { key, keyType: keyTypes[keyType] });
-    return this.to(answer.nodeId as number);
+  /** Also aborts what the transactional id has left open. With transactions of version 2 every end raises the epoch (KIP-890). */
+  async transactionalProducer(transactionalId: string, isVersion2 = false): Promise<TransactionalProducer> {
+    const client = this.to();
+    const producer = new TransactionalProducer(client, transactionalId, {
+      timeoutMs: 600_000,
+      versions: {
+        InitProducerId: 1,
+        AddPartitionsToTxn: 1,
+        ...(isVersion2 ? { Produce: 12, EndTxn: 5 } : { EndTxn: 1 }),
+      },
+      retry: async (api, attempt) =>
+        await untilDone(
+          client,
+          api,
+          attempt,
+          api === 'Produce' ? transactionalProduceErrors : busyCoordinatorErrors,
+        ),
+    });
+    await producer.init();
+    return producer;
   }
 
   /** Sends a batch to partition 0 until the broker has decided on it. */
-  async send(
-    topic: string,
-    bytes: Uint8Array,
-    options: { transactionalId?: string; version?: number } = {},
-  ): Promise<ProduceResult> {
-    for (let attempt = 1; ; attempt++) {
-      const result = await this.to().produce(topic, 0, bytes, options);
-      if (!passing.has(result.errorCode) || attempt === attempts) return result;
-      await this.to().sleep(pauseMs);
-    }
+  async send(topic: string, bytes: Uint8Array): Promise<ProduceResult> {
+    return await this.to().within(
+      30_000,
+      async () => await this.to().produce(topic, 0, bytes),
+      ({ errorCode }) => !partitionErrors.has(errorCode),
+      { intervalMs: 50 },
+    );
   }
 
   /** Sends a batch that must be accepted. */
@@ -119,8 +103,9 @@ export class Clients {
   }
 
   /** A request whose rows must all be without an error. */
-  async ask(client: KafkaClient, api: string, version: number, body: Tree): Promise<Tree> {
-    return await asked(client, [api, version], body, (answer) => firstError(answer));
+  async ask(client: KafkaClient, api: string, version: number, body: Tree): Promise<void> {
+    const attempt = async () => ({ errorCode: firstError(await client.request(api, version, body)) });
+    await untilDone(client, api, attempt, busyCoordinatorErrors);
   }
 }
 

@@ -9,13 +9,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pollInRealTime } from '../../../conformance/driver/waits.ts';
+import type { TransactionalProducer } from '../../../conformance/testkit/producers/transactional-producer.ts';
 import { buildBatch, type RecordSpec } from '../../../conformance/wire/batch.ts';
 import { codecNames } from '../../../conformance/wire/compression.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
 import { writeGroup } from '../coordinators.ts';
 import type { Clients } from './clients.ts';
 import type { Nodes } from './nodes.ts';
-import { Transaction } from './transaction.ts';
 
 /** A source of chance: a whole number below the bound. */
 export type Draw = (bound: number) => number;
@@ -165,6 +165,17 @@ async function writeNumbered(scene: Scene): Promise<void> {
   }
 }
 
+/** From version 2 on, Produce adds its partition to the transaction. */
+async function writeInTransaction(
+  producer: TransactionalProducer,
+  topic: string,
+  records: readonly RecordSpec[],
+  isVersion2 = false,
+): Promise<void> {
+  if (!isVersion2) await producer.add(topic);
+  await producer.write(topic, records);
+}
+
 /** Transactions in two topics that are committed or aborted; the last one stays open. */
 async function writeTransactions(scene: Scene): Promise<void> {
   const { clients, draw } = scene;
@@ -172,11 +183,11 @@ async function writeTransactions(scene: Scene): Promise<void> {
     await topicOf(scene, 'transactions'),
     await topicOf(scene, 'transactions', { reuse: 'never' }),
   ];
-  const transaction = await Transaction.begin(clients, `t${draw(3)}`, scene.hasVersion2);
+  const transaction = await clients.transactionalProducer(`t${draw(3)}`, scene.hasVersion2);
   for (let count = 3 + draw(3); count >= 0; count--) {
     for (const topic of topics)
       for (let batches = 1 + draw(2); batches > 0; batches--)
-        await transaction.send(topic, recordsOf(draw, 1 + draw(3)));
+        await writeInTransaction(transaction, topic, recordsOf(draw, 1 + draw(3)), scene.hasVersion2);
     await fill(scene, topics[draw(2)]!, draw(3));
     if (count > 0) await transaction.end(draw(2) === 0);
   }
@@ -192,9 +203,9 @@ async function fence(scene: Scene): Promise<void> {
   const configs = keepsMarkers ? { ...cleaned, 'delete.retention.ms': '86400000' } : cleaned;
   const topic = await topicOf(scene, 'fencing', { configs, reuse: 'never' });
   const id = `f-${topic}-${draw(1_000)}`;
-  const open = await Transaction.begin(clients, id, scene.hasVersion2);
-  await open.send(topic, recordsOf(draw, 2));
-  await Transaction.begin(clients, id, scene.hasVersion2);
+  const open = await clients.transactionalProducer(id, scene.hasVersion2);
+  await writeInTransaction(open, topic, recordsOf(draw, 2), scene.hasVersion2);
+  await clients.transactionalProducer(id, scene.hasVersion2);
   for (let pass = 0; pass < 3; pass++) {
     await fillAndClean(scene, topic);
     await clients.to().sleep(150);
@@ -285,8 +296,8 @@ async function outlive(scene: Scene): Promise<void> {
 async function expire(scene: Scene): Promise<void> {
   const { clients, draw } = scene;
   const topic = await topicOf(scene, 'expired', { replicas: [1, 2] });
-  const transaction = await Transaction.begin(clients, `e-${topic}-${draw(1_000)}`);
-  await transaction.send(topic, recordsOf(draw, 2));
+  const transaction = await clients.transactionalProducer(`e-${topic}-${draw(1_000)}`);
+  await writeInTransaction(transaction, topic, recordsOf(draw, 2));
   await transaction.end(draw(2) === 0);
   const client = await clients.leading(topic);
   const partitions = [{ name: topic, partitionIndexes: [0] }];
@@ -295,7 +306,7 @@ async function expire(scene: Scene): Promise<void> {
     const [row] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
     return (row!.activeProducers as readonly Tree[]).length === 0;
   });
-  await transaction.send(topic, recordsOf(draw, 1 + draw(3)));
+  await writeInTransaction(transaction, topic, recordsOf(draw, 1 + draw(3)));
 }
 
 /** A consumer group commits offsets. */
@@ -303,7 +314,7 @@ async function writeGroups(scene: Scene, name = 'groups'): Promise<void> {
   const { clients, draw } = scene;
   const topic = await topicOf(scene, name);
   const id = `${name}-${draw(3)}`;
-  await writeGroup(await clients.coordinating('group', id), topic, id);
+  await writeGroup(clients.to(), topic, id);
 }
 
 /** A record that a later release would have written: a coordinator skips it. */

@@ -1,0 +1,33 @@
+/** The runner's client on brokers that a test or a benchmark has started itself, so that it can use the test kit. */
+import { socketOperations } from '../../adapters/common/sockets.ts';
+import { subjectOf } from '../../adapters/common/subject.ts';
+import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
+import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import { openSession, type Session } from '../../conformance/driver/session.ts';
+import { Transcript } from '../../conformance/driver/transcript.ts';
+
+type LocalBroker = Pick<NodeAddress, 'id' | 'port'>;
+
+/** The first broker must run. `session.subject.stop()` closes the connections of all its clients. */
+export async function sessionOn(brokers: readonly LocalBroker[], release = '4.3.1'): Promise<Session> {
+  const nodes = brokers.map(({ id, port }) => ({ id, host: '127.0.0.1', port }));
+  const sockets = socketOperations((node) => nodes.find(({ id }) => id === node)!);
+  const subject = subjectOf({
+    name: 'the cluster',
+    version: release,
+    address: nodes.map(({ host, port }) => `${host}:${port}`).join(),
+    // The cluster is the caller's own. Without `lifecycle` the client refuses to change its topics and features.
+    capabilities: ['wire', 'time', 'config', 'lifecycle'],
+    clock: 'real',
+    handlers: sockets.handlers,
+    diagnostics: () => '',
+    stop: async () => sockets.closeAll(),
+  });
+  return await openSession(subject, nodes, deadlinesOf('real', 4, 0), release);
+}
+
+/** `client.dispose()` closes its connections. */
+export async function clientOn(brokers: readonly LocalBroker[]): Promise<KafkaClient> {
+  return new KafkaClient(await sessionOn(brokers), new Transcript());
+}
