@@ -7,13 +7,14 @@
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or marker ends the benchmark.
  */
 import { RawClient } from '../conformance/wire/raw-client.ts';
+import { clientOn } from '../tests/support/kit-client.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { conclude } from './lib/ending.ts';
 import { publish } from './lib/page.ts';
 import { cpuSeconds } from './lib/process-cost.ts';
 import { comparison, type Measured } from './lib/rows.ts';
-import { TransactionalProducer } from './lib/transactional-producer.ts';
+import { commitRecord, startProducer } from './lib/transactional-producer.ts';
 
 const help = `npm run bench:transactions [-- --write]
 Transactions of 1 and of 50 producers, the reference beside Apache Kafka 4.3.1.
@@ -32,21 +33,25 @@ interface Round {
 async function round(broker: BenchBroker, topic: string, count: number, seconds: number): Promise<Round> {
   const client = await RawClient.connect(broker.bootstrap);
   await client.createTopic(topic);
-  const producers = await Promise.all(
-    Array.from({ length: count }, (_, at) => TransactionalProducer.start(broker.bootstrap, `${topic}-${at}`)),
+  const setUp = await clientOn([{ id: 1, port: broker.port }]);
+  const connections = await Promise.all(
+    Array.from({ length: count }, () => RawClient.connect(broker.bootstrap)),
   );
+  const producers = [];
+  for (const [at, connection] of connections.entries())
+    producers.push(await startProducer(setUp, connection, `${topic}-${at}`));
+  await setUp.dispose();
   const cpuBefore = cpuSeconds(broker.pid);
   const until = performance.now() + seconds * 1_000;
   let committed = 0;
   await Promise.all(
     producers.map(async (producer) => {
-      for (; performance.now() < until; committed++) await producer.commitRecord(topic);
-      producer.close();
+      for (; performance.now() < until; committed++) await commitRecord(producer, topic);
     }),
   );
   const cpuUs = ((cpuSeconds(broker.pid) - cpuBefore) * 1e6) / committed;
   await client.untilEnd(topic, BigInt(2 * committed));
-  client.close();
+  for (const connection of [client, ...connections]) connection.close();
   process.stderr.write(`${broker.name}, ${topic}: ${committed} transactions\n`);
   return { perSecond: committed / seconds, cpuUs };
 }

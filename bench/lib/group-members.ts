@@ -2,11 +2,16 @@
  * Members of a consumer group over raw connections, which send nothing but what a rebalance needs.
  *
  * Shape   `GroupOfMembers.join` forms the group; `rebalance` lets its leader join again, and all others follow.
+ *         The requests are the test kit's; raw connections keep the load generator from being the bottleneck.
  * Errors  an error code that is not part of a rebalance throws with the name of the API.
  * Source  the order of the requests is that of Apache Kafka's Java client.
  */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { coordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
+import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import {
@@ -18,82 +23,66 @@ import {
 /** A subscription of version 0 to no topic. Brokers only pass it on. */
 const subscription = new Uint8Array(10);
 
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 /** Waits until the broker coordinates the group. */
 export async function findCoordinator(client: RawClient, group: string): Promise<void> {
-  for (;;) {
+  await waitInRealTime(`a coordinator of ${group}`, async () => {
     const { errorCode } = await client.call('FindCoordinator', 2, { key: group, keyType: 0 });
-    if (errorCode === NONE) return;
-    if (!coordinatorErrors.has(errorCode as number))
-      throw new Error(`FindCoordinator answered error ${errorCode}`);
-    await pause(20);
-  }
+    if (errorCode === NONE || coordinatorErrors.has(errorCode)) return errorCode === NONE;
+    throw new Error(`FindCoordinator answered error ${errorCode}`);
+  });
 }
 
-class Member {
+class Member extends ClassicRequests {
   requests = 0;
   isLeader = false;
-  #id = '';
-  #generationId = -1;
   readonly #client: RawClient;
-  readonly #group: string;
 
   constructor(client: RawClient, group: string) {
+    super(group, { protocols: [{ name: 'range', metadata: subscription }] });
     this.#client = client;
-    this.#group = group;
   }
 
   /** Joins until the member has an assignment. */
   async settle(): Promise<void> {
     for (;;) {
       const joined = await this.#join();
-      this.isLeader = joined.leader === this.#id;
-      const members = this.isLeader ? (joined.members as readonly Tree[]) : [];
-      const assignments = members.map(({ memberId }) => ({ memberId: memberId!, assignment: subscription }));
-      if (await this.#isCurrent('SyncGroup', { assignments })) return;
+      this.isLeader = joined.leader === this.id;
+      const members = this.isLeader ? joined.members : [];
+      const assignments = members.map(({ memberId }) => ({ memberId, assignment: subscription }));
+      if (await this.#isCurrent(this.syncRequest(3, null, { assignments }))) return;
     }
   }
 
   /** True while the group is stable. */
   heartbeat(): Promise<boolean> {
-    return this.#isCurrent('Heartbeat', {});
+    return this.#isCurrent(this.heartbeatRequest(3));
   }
 
   close(): void {
     this.#client.close();
   }
 
-  async #join(): Promise<Tree> {
+  async #join(): Promise<ResponseOf<'JoinGroup'>> {
     for (;;) {
-      const answer = await this.#ask('JoinGroup', 5, {
-        groupId: this.#group,
-        memberId: this.#id,
-        groupInstanceId: null,
-        protocolType: 'consumer',
-        sessionTimeoutMs: 60_000,
-        rebalanceTimeoutMs: 60_000,
-        protocols: [{ name: 'range', metadata: subscription }],
-      });
-      this.#id = (answer.memberId as string) || this.#id;
-      this.#generationId = answer.generationId as number;
-      const errorCode = answer.errorCode as number;
+      const answer = await this.#ask(this.joinRequest(5));
+      this.id = answer.memberId || this.id;
+      this.generation = answer.generationId;
+      const { errorCode } = answer;
       if (errorCode === NONE) return answer;
       if (coordinatorErrors.has(errorCode)) await pause(20);
       else if (errorCode !== MEMBER_ID_REQUIRED) throw new Error(`JoinGroup answered error ${errorCode}`);
     }
   }
 
-  async #isCurrent(api: 'SyncGroup' | 'Heartbeat', more: Tree): Promise<boolean> {
-    const who = { generationId: this.#generationId, memberId: this.#id, groupInstanceId: null };
-    const { errorCode } = await this.#ask(api, 3, { groupId: this.#group, ...who, ...more });
+  async #isCurrent(request: Request<'SyncGroup' | 'Heartbeat'>): Promise<boolean> {
+    const { errorCode } = await this.#ask(request);
     if (errorCode === NONE || errorCode === REBALANCE_IN_PROGRESS) return errorCode === NONE;
-    throw new Error(`${api} answered error ${errorCode}`);
+    throw new Error(`${request[0]} answered error ${errorCode}`);
   }
 
-  #ask(api: string, version: number, body: Tree): Promise<Tree> {
+  #ask<Name extends Api>([api, version, body]: Request<Name>): Promise<ResponseOf<Name>> {
     this.requests++;
-    return this.#client.call(api, version, body);
+    return this.#client.call(api, version, body as Tree) as Promise<ResponseOf<Name>>;
   }
 }
 

@@ -1,74 +1,44 @@
 /**
  * A producer that commits one record in each transaction, with the requests of `transaction.version` 2.
  *
+ * Shape   its requests go over a raw connection and are repeated at once, so that the load generator is not the bottleneck.
  * Errors  an error code that a client does not retry throws.
  */
 
+import type { Client } from '../../conformance/driver/client.ts';
 import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
-import { buildBatch } from '../../conformance/wire/batch.ts';
-import { RawClient } from '../../conformance/wire/raw-client.ts';
+import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
+import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
+import type { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 
 const value = new Uint8Array(100);
 
-/** Asks until the answer has no error. */
-async function succeeded(what: string, ask: () => Promise<Tree>): Promise<Tree> {
-  for (;;) {
-    const answer = await ask();
-    if (answer.errorCode === 0) return answer;
-    if (!busyCoordinatorErrors.has(answer.errorCode))
-      throw new Error(`${what} answered error ${answer.errorCode}`);
-  }
+/** `client` only finds the coordinator. */
+export async function startProducer(
+  client: Client,
+  connection: RawClient,
+  transactionalId: string,
+): Promise<TransactionalProducer> {
+  await client.coordinatorOf('transaction', transactionalId);
+  const producer = new TransactionalProducer(client, transactionalId, {
+    send: async <Name extends Api>([api, version, body]: Request<Name>) =>
+      (await connection.call(api, version, body as Tree)) as ResponseOf<Name>,
+    async retry(api, attempt) {
+      for (;;) {
+        const result = await attempt();
+        if (result.errorCode === NONE) return result;
+        if (!busyCoordinatorErrors.has(result.errorCode))
+          throw new Error(`${api} answered error ${result.errorCode}`);
+      }
+    },
+  });
+  await producer.init(4);
+  return producer;
 }
 
-export class TransactionalProducer {
-  readonly #client: RawClient;
-  readonly #transactionalId: string;
-  /** The last answer that named a producer id and an epoch; each commit raises the epoch. */
-  #granted: Tree;
-
-  private constructor(client: RawClient, transactionalId: string, granted: Tree) {
-    this.#client = client;
-    this.#transactionalId = transactionalId;
-    this.#granted = granted;
-  }
-
-  static async start(bootstrap: string, transactionalId: string): Promise<TransactionalProducer> {
-    const client = await RawClient.connect(bootstrap);
-    await succeeded('FindCoordinator', () =>
-      client.call('FindCoordinator', 3, { key: transactionalId, keyType: 1 }),
-    );
-    const asked = { transactionalId, transactionTimeoutMs: 60_000, producerId: -1n, producerEpoch: -1 };
-    const granted = await succeeded('InitProducerId', () => client.call('InitProducerId', 4, asked));
-    return new TransactionalProducer(client, transactionalId, granted);
-  }
-
-  async commitRecord(topic: string): Promise<void> {
-    const transactionalId = this.#transactionalId;
-    const producerId = this.#granted.producerId as bigint;
-    const producerEpoch = this.#granted.producerEpoch as number;
-    const records = buildBatch({
-      records: [{ key: null, value, timestamp: BigInt(Date.now()) }],
-      producerId,
-      producerEpoch,
-      baseSequence: 0,
-      transactional: true,
-    });
-    const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
-    await succeeded('Produce', async () => {
-      const { responses } = await this.#client.call('Produce', 12, {
-        transactionalId,
-        acks: -1,
-        timeoutMs: 30_000,
-        topicData,
-      });
-      return ((responses as Tree[])[0]!.partitionResponses as Tree[])[0]!;
-    });
-    const end = { transactionalId, producerId, producerEpoch, committed: true };
-    this.#granted = await succeeded('EndTxn', () => this.#client.call('EndTxn', 5, end));
-  }
-
-  close(): void {
-    this.#client.close();
-  }
+export async function commitRecord(producer: TransactionalProducer, topic: string): Promise<void> {
+  await producer.write(topic, [{ key: null, value, timestamp: BigInt(Date.now()) }], { version: 12 });
+  await producer.end(true, 5);
 }
