@@ -4,11 +4,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { codec } from '../../reference/core/protocol/codec.ts';
-import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
+import { encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
-import { WireClient } from '../../reference/testing/wire-client.ts';
-import { apiKeys } from '../../spec/protocol/api-keys.ts';
+import { ConnectionEnded, WireClient } from '../../reference/testing/wire-client.ts';
 
 const UNKNOWN_SERVER_ERROR = -1;
 /** As U+FFFD they take 32,769 bytes: more than a text of the protocol may have. */
@@ -60,26 +58,23 @@ const commit = async (groupId: string, partitions: readonly object[], changes = 
   return [...new Set(topics[0]!.partitions.map(({ errorCode }) => errorCode))];
 };
 
-/** Sends the request with a damaged byte in place of each `~`. */
+/** Sends the request on a new connection, with a damaged byte in place of each `~`. */
 async function damaged(api: 'JoinGroup' | 'OffsetCommit', version: number, body) {
   const bytes = encodeRequest(api, version, { correlationId: 9, clientId: 'test' }, body);
   for (let at = bytes.indexOf(0x7e); at >= 0 && bytes[at] === 0x7e; at++) bytes[at] = 0xff;
-  const frame = await client.exchange(bytes);
-  const { end } = decodeResponseHeader(apiKeys[api], version, frame);
-  return codec(`${api}Response`, version).decode(frame, end).value;
+  return await (await WireClient.connect(cluster.nodes[0]!.port)).exchange(bytes);
 }
 
-test('texts that fit in a request but in no record are refused', async () => {
+test('the longest texts are stored, and longer ones close the connection', async () => {
   const offset = { partitionIndex: 0, committedOffset: 1, committedMetadata: '' };
   expect(await commit(longest, [offset])).toEqual([0]);
   expect((await joined(longest)).errorCode).toBe(0);
   expect((await joined('g', { protocolType: longest })).errorCode).toBe(0);
   const groupId = '~'.repeat(DAMAGED_CHARACTERS);
-  const { errorCode } = await damaged('JoinGroup', 3, { groupId, memberId: '', ...times, protocols });
-  expect(errorCode).toBe(UNKNOWN_SERVER_ERROR);
+  const join = { groupId, memberId: '', ...times, protocols };
+  await expect(damaged('JoinGroup', 3, join)).rejects.toThrow(ConnectionEnded);
   const body = { groupId, generationIdOrMemberEpoch: -1, topics: [{ name: 't', partitions: [offset] }] };
-  const { topics } = await damaged('OffsetCommit', 4, body);
-  expect(topics[0].partitions[0].errorCode).toBe(UNKNOWN_SERVER_ERROR);
+  await expect(damaged('OffsetCommit', 4, body)).rejects.toThrow(ConnectionEnded);
   await stillHealthy();
 });
 
