@@ -65,7 +65,7 @@ test.each([
   ['remoteTier: {}', /add waits\.tieringMs to the subject file/],
   [
     `remoteTier: { topicConfig: {} }\n${waits}`,
-    /ListOffsets −4 gives 0; check waits\.tieringMs and remoteTier/,
+    /check waits\.tieringMs and remoteTier.*the last value was 0/,
   ],
 ])('with "%s" the cases are untestable, and say what to add', limits, async (keys, reason) => {
   const results = await resultsOf(
