@@ -114,5 +114,7 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
     { ...reader.page('README.md', 'readme', 'Project'), title: 'README' },
     ...project,
     ...folders,
+    // This page keeps the address of the folder in which it was released.
+    reader.page('tests/real-clients/README.md', 'folders/conformance-clients', 'Project'),
   ];
 }
