@@ -291,10 +291,10 @@ export const legacyMutants: readonly Mutant[] = [
     id: 'OLD-023-a',
     requirement: 'OLD-023',
     file: 'reference/storage/log/recover-segment.ts',
-    from: 'return magic === 2 ? isIntact(',
-    to: 'return magic === 2 && position === 0 ? isIntact(',
+    // Every batch is checked in the format of the first one of its segment.
+    from: 'sizeBytes, batchScanner.magic, digest)',
+    to: 'sizeBytes, (segment.firstMagic ??= batchScanner.magic), digest)',
     killedBy: 'legacy/old-segments',
-    fundamental: 'Every log is cut behind its first batch.',
   },
   {
     id: 'OLD-024-a',
