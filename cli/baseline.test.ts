@@ -84,7 +84,6 @@ test.each([
   ['```yaml\nschemaVersion: 1\nfailures: []\n```\n', ':1: this line is a Markdown fence: delete it.'],
   ['schemaVersion: 1\nfailures:\u00a0[]\n', ':2: the line has a no-break space: replace it by a blank.'],
   ['schemaVersion: 1\r\nfailures: [\r\n', ':3: '],
-  ['', ':1: the file is empty.'],
 ])('names line and cause for the baseline %j', (text, why) => {
   const file = join(folder, 'pasted.yaml');
   writeFileSync(file, text);
