@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
@@ -27,7 +28,12 @@ export default defineCase({
     await createOn(context, unlisted, [hidden.id, serving.id]);
     await createOn(context, leaderless, [lost.id]);
     await lost.heartbeat({ wantFence: true });
-    await untilPartition(client, leaderless, ({ leader, offline }) => leader === -1 && offline.length > 0);
+    await untilPartition(
+      client,
+      leaderless,
+      ({ leader, offline }) => leader === -1 && offline.length > 0,
+      promised('META-029', 'an offline replica and no leader'),
+    );
 
     const stateIn = (
       answer: { readonly topics: readonly (Tree & { readonly name: string | null })[] },
