@@ -264,7 +264,7 @@ export const authorizationMutants: readonly Mutant[] = [
     requirement: 'ACL-021',
     file: acl,
     from: 'if (patternType !== MATCH) return false;',
-    to: 'if (patternType > MATCH) return false;',
+    to: 'return false;',
     killedBy: 'authorization/filters',
   },
   {

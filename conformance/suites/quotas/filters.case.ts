@@ -13,7 +13,7 @@ import {
   quotaApis,
   set,
   setQuotas,
-  waitForQuota,
+  untilDescribed,
 } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -35,7 +35,8 @@ export default defineCase({
       context,
       all.map((entity) => set(entity, values)),
     );
-    for (const entity of all) await waitForQuota(client, entity, values, over);
+    // This wait uses the filters under test, so the checks below judge its timeout.
+    for (const entity of all) await untilDescribed(client, entity, values, over);
 
     const found = async (strict: boolean, ...components: Component[]): Promise<string[]> =>
       entitiesIn(await describeQuotas(client, components, { strict, over }));
