@@ -113,7 +113,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: 'fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset;',
     to: 'fetchOffset >= log.highWatermark;',
     kinds: ['late', 'pause', 'cut'],
-    seed: 77,
+    seed: 89,
     within: 100,
     model: 'expand-without-waiting',
     killedBy: 'isr/joining-follower',
