@@ -115,7 +115,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   };
 }
 
-/** Whether the case went wrong, and has waited for a response in vain or lost a connection. */
+/** Whether the case went wrong, and a response timed out or a connection was closed. */
 function lacksResponse({ observations, ending }: Trace, { frames }: Transcript): boolean {
   const hasFailed = ending?.kind !== 'gone' && observations.some(({ passed }) => !passed);
   const wentWrong = hasFailed || ending?.kind === 'unexpected' || ending?.kind === 'inconclusive';
