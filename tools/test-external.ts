@@ -106,6 +106,7 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
       selection: { select: [], skip: await skippedCases(connection.profiles), reqs: [], levels: [] },
       briefly: brief,
       ...budget,
+      ...(write && { clientsMs: 30_000 }),
       progress: new Progress(screen),
       argv: ['run', connection.address],
     };
@@ -127,6 +128,7 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
         ...found,
         subject: asked,
         commit: currentCommit(),
+        date: outcome.report.footer.finishedAt.slice(0, 10),
         ...(brief ? { limits: 'Each case ran with one value of its axes.' } : {}),
       });
     }

@@ -115,3 +115,14 @@ test('a repeated run keeps the text and bytes of the same failure', () => {
     'no longer: PRD-002 fail in produce/acks',
   ]);
 });
+
+test('the table of clients is kept without the requests and the topic names of one run', () => {
+  const cell = { client: 'kcat', feature: 'produce', state: 'breaks' };
+  const report = reportOf();
+  const clients = [
+    { ...cell, cause: 'ktck-0123abcd-produce-1 has no leader', exchange: { api: 'Metadata' } },
+  ];
+  expect(
+    committedVerdicts({ ...report, summary: { ...report.summary, clients } }, () => request).clients,
+  ).toEqual([{ ...cell, cause: 'produce-1 has no leader' }]);
+});

@@ -11,7 +11,7 @@ import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import { caseName } from '../runner/case-result.ts';
 import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
-import type { CaseResult, CheckResult, Evidence, Report } from '../runner/result.ts';
+import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
 import { range } from '../wire/schema.ts';
 
@@ -56,6 +56,8 @@ export interface CommittedVerdicts {
   };
   /** Of this project, when the cases ran. */
   readonly commit?: string;
+  /** The day of the run, for example `2026-12-26`. */
+  readonly date?: string;
   readonly counts: Readonly<Record<string, number>>;
   /** What the run left out, in a sentence. */
   readonly limits?: string | undefined;
@@ -64,6 +66,8 @@ export interface CommittedVerdicts {
   /** The state of each requirement, by id; `known-fault` if only known faults violate it. */
   readonly requirements: Readonly<Record<string, string>>;
   readonly failures: readonly CommittedFailure[];
+  /** The table of clients, if the run played them. */
+  readonly clients?: readonly Omit<ClientCell, 'exchange'>[];
   /** Runs with different seeds, and the cases whose verdicts differed between them. */
   readonly repeated?: { readonly runs: number; readonly differing: readonly string[] };
 }
@@ -96,8 +100,14 @@ export function committedVerdicts(
         ]),
     ),
     failures: failuresOf(results, sendersIn(results, header.subject.identity?.apiVersions), read),
+    ...(summary.clients && { clients: summary.clients.map(committedCell) }),
   };
 }
+
+const committedCell = ({ exchange: _, cause, ...cell }: ClientCell): Omit<ClientCell, 'exchange'> => ({
+  ...cell,
+  ...(cause && { cause: cause.replace(/ktck-[0-9a-f]{8}-/g, '') }),
+});
 
 /**
  * A case that gets no readable response to an advertised version ends there. This says nothing about the requirement that it was about to check,

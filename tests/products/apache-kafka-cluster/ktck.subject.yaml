@@ -1,5 +1,5 @@
 schemaVersion: 1
-name: Apache Kafka, three brokers by a subject file
+name: Apache Kafka cluster
 version: 4.3.1
 language: Java
 source: https://github.com/apache/kafka
