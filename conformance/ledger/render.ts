@@ -32,12 +32,21 @@ export function requirementLink(ledger: Ledger, id: string, toRoot = fromLedger(
   return chapter ? `[${id}](${toRoot}${chapter.path}#${id})` : id;
 }
 
+const repositories: Readonly<Record<string, string>> = {
+  kafka: 'apache/kafka',
+  zookeeper: 'apache/zookeeper',
+  redpanda: 'redpanda-data/redpanda',
+  'redpanda-docs': 'redpanda-data/docs',
+  inkless: 'aiven/inkless',
+};
+
 /** A citation of source code links to the file in the cited commit. */
 function citation(source: string): string {
-  const [, project, commit, path] = /^(kafka|zookeeper)@([\w.-]+):([\w./-]+)/.exec(source) ?? [];
-  return path === undefined
+  const [, project, commit, path] = /^([a-z-]+)@([\w.-]+):([\w./-]+)/.exec(source) ?? [];
+  const repository = repositories[project ?? ''];
+  return repository === undefined
     ? `\`${source}\``
-    : `[\`${source}\`](https://github.com/apache/${project}/blob/${commit}/${path})`;
+    : `[\`${source}\`](https://github.com/${repository}/blob/${commit}/${path})`;
 }
 
 function sourcesOf(requirement: Requirement): string[] {

@@ -324,4 +324,51 @@ export const guaranteeMutants: readonly Mutant[] = [
     to: 'if (this.#isLoaded) offsets.setPending(transaction, topic, partition, committed); else offsets.set(topic, partition, committed);',
     killedBy: 'guarantees/transactions',
   },
+  {
+    // Only the first leader of a partition becomes a transaction coordinator.
+    id: 'GUA-060-a',
+    requirement: 'GUA-060',
+    file: coordinatorLog,
+    from: 'if (partition !== undefined) this.#lead(',
+    to: "if (partition?.leaderEpoch === 0 || partition?.topic === '__consumer_offsets') this.#lead(",
+    killedBy: 'guarantees/transactions',
+    fundamental: 'no transaction coordinator returns after a restart',
+  },
+  {
+    // A controller that needs every broker.
+    id: 'GUA-061-a',
+    requirement: 'GUA-061',
+    file: 'reference/cluster/controller/controller.ts',
+    from: 'const { results, records } = decideCreateTopics(',
+    to: 'if ([...view.image.brokers.values()].some(({ fenced }) => fenced)) return { result: command.topics.map(({ name }) => ({ name, errorCode: 41 })), records: [] }; const { results, records } = decideCreateTopics(',
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    // The first leader waits for all replicas.
+    id: 'GUA-062-a',
+    requirement: 'GUA-062',
+    file: 'reference/partitions/isr/partition-leader.ts',
+    from: 'this.#maximalIsr.includes(id) ||',
+    to: 'this.#maximalIsr.includes(id) || this.#image.leaderEpoch === 0 ||',
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    // Sessions begin with the first heartbeat to the new controller.
+    id: 'GUA-063-a',
+    requirement: 'GUA-063',
+    file: 'reference/cluster/membership/membership.ts',
+    from: 'if (!fenced) this.#touch(id, now);',
+    to: '',
+    killedBy: 'guarantees/lost-with-controller',
+  },
+  {
+    // Metadata shows the followers only after the first change of a partition.
+    id: 'GUA-064-a',
+    requirement: 'GUA-064',
+    file: metadata,
+    from: 'isrNodes: partition.isr,',
+    to: 'isrNodes: partition.partitionEpoch === 0 ? [partition.leader] : partition.isr,',
+    killedBy: 'election/killed-leader',
+    fundamental: 'no new topic is in sync',
+  },
 ];

@@ -159,4 +159,13 @@ export const isrMutants: readonly Mutant[] = [
     to: 'query.replicaId < 0',
     killedBy: 'replication/requests-to-a-follower',
   },
+  {
+    // Only a leader is removed from the ISR when its broker is fenced.
+    id: 'ISR-008-a',
+    requirement: 'ISR-008',
+    file: 'reference/cluster/controller/partition-changes.ts',
+    from: 'if (leader !== broker && !isr.includes(broker) && !isLeft) continue;',
+    to: 'if (leader !== broker && !isLeft) continue;',
+    killedBy: 'election/killed-leader',
+  },
 ];

@@ -4,7 +4,9 @@
  * Shape   spliced by id into `spec/text/39-guarantees.md`, which defines "lost", "acknowledged" and "durable topic".
  * Source  the design chapter of Kafka's documentation; KIP-98, KIP-101, KIP-207, KIP-320, KIP-447, KIP-848, KIP-951.
  */
+
 import { area, must, should } from './define.ts';
+import { inkless, inklessFeatures, redpanda, redpandaDocs } from './other-brokers.ts';
 
 const design = 'kafka@1eb7644:docs/design.html#replication';
 const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
@@ -13,6 +15,8 @@ const runtime =
   'kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java';
 const transactions =
   'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionsForTxnTopicPartition';
+const raft = redpandaDocs('get-started/pages/architecture.adoc');
+const disklessLeaders = inkless('metadata/InklessTopicMetadataTransformer.java');
 const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
 const withoutFault = ['wire'] as const;
 const withFault = ['wire', 'lifecycle'] as const;
@@ -429,5 +433,65 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withFault,
     source: ['KIP-98', 'KIP-447'],
+  }),
+  'GUA-060': must({
+    title: 'A lost transaction coordinator is replaced',
+    text: `If the coordinator of a transactional id is lost while all other brokers run and are in sync, FindCoordinator MUST come to
+      name another broker, and this broker MUST answer InitProducerId with error 0, without the return of the lost one.`,
+    why: 'A transactional application cannot start without the coordinator of its id.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [transactions, redpanda('cluster/tx_topic_manager.cc'), inklessFeatures],
+  }),
+  'GUA-061': must({
+    title: 'Topics can be created and deleted while one broker is lost',
+    text: `If one of three or more brokers is lost, also the one that is the controller, CreateTopics for a topic with one replica and
+      DeleteTopics MUST come to succeed, without the return of the lost broker.`,
+    why: 'Applications create their topics when they start, and cannot know which broker controls the cluster.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [design, raft, inklessFeatures],
+  }),
+  'GUA-062': must({
+    title: 'Writes continue while one follower is lost',
+    text: `If a broker that does not lead a partition of a durable topic is lost while all other brokers run and are in sync, the
+      partition MUST come to acknowledge records again, without the return of the lost broker.`,
+    why: 'A leader that waits for every replica is less available than a single broker.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [design, raft, disklessLeaders],
+  }),
+  'GUA-063': must({
+    title: 'A leader that is lost together with the controller is replaced',
+    text: `If the leader of a partition of a durable topic and the controller are two nodes that are lost at once while all brokers are
+      in sync, and the controller is started again, another broker MUST come to lead the partition and acknowledge records, without
+      the return of the lost leader.`,
+    why: 'A new controller that only watches the brokers that it hears from never notices this loss.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#activate',
+      raft,
+      disklessLeaders,
+    ],
+  }),
+  'GUA-064': must({
+    title: 'A replica that runs comes to be in sync',
+    text: `While the broker of a replica runs and reaches the leader and the controller, isr_nodes in Metadata MUST come to contain it:
+      in a new topic, after a reassignment has added it, and after its broker was paused or cut off.`,
+    why: 'Operators and their tools wait for a complete ISR before they stop the next broker.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [`${partition}#maybeExpandIsr`, redpanda('kafka/server/handlers/metadata.cc'), disklessLeaders],
   }),
 });

@@ -14,11 +14,11 @@ const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
 export const isr = area('ISR', {
   'ISR-001': must({
     title: 'A follower that is behind for too long leaves the ISR',
-    text: `If a follower in the ISR has not had all records of the leader for longer than replica.lag.time.max.ms, the leader
-      MUST ask the controller to remove it from the ISR, at the latest after one and a half times this period. A follower
-      that has all records MUST stay, however long nothing is written.`,
+    text: `If a follower in the ISR has not had all records of the leader for longer than replica.lag.time.max.ms, the leader MUST begin
+      to remove it from the ISR, at the latest after one and a half times this period. A follower that has all records MUST stay,
+      however long nothing is written.`,
     why: 'Writes with acks=all wait for every replica in the ISR.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'client',
     applies: both,
     seenBy: ['wire', 'lifecycle', 'time'],
@@ -38,10 +38,10 @@ export const isr = area('ISR', {
   }),
   'ISR-003': must({
     title: 'A follower joins the ISR with all committed records',
-    text: `The leader MUST ask the controller to add a follower to the ISR when the log end offset of the follower is at least
-      the high watermark and at least the start offset of the current leader epoch, and MUST NOT ask before.`,
+    text: `A follower MUST join the ISR when its log end offset is at least the high watermark and at least the start offset of the
+      current leader epoch, and MUST NOT join before.`,
     why: 'A replica in the ISR can be elected. Every committed record has to be on it.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
@@ -175,6 +175,19 @@ export const isr = area('ISR', {
     source: [
       'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#getLocalLog',
       'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#deleteRecordsOnLeader',
+    ],
+  }),
+  'ISR-008': must({
+    title: 'A broker that is lost or stopped leaves the ISR',
+    text: `If the broker of a follower is killed, paused or stopped while the leader and the controller run, isr_nodes in Metadata MUST
+      come to lack it, also if nothing is written to the partition.`,
+    why: 'Operators see from the ISR how many more brokers a partition can lose.',
+    profile: 'isr',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
     ],
   }),
 });

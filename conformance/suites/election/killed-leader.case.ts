@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import {
   eventualBrokers,
+  eventualIsr,
   eventualPartition,
   type PartitionState,
   readUpTo,
@@ -13,7 +14,7 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 export default defineCase({
   id: 'election/killed-leader',
   why: 'An acknowledged record must survive the broker that acknowledged it.',
-  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005'],
+  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064'],
   nodes: 3,
   needs: ['crash'],
   destructive: true,
@@ -26,7 +27,11 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [first, third, second], configs });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+    // Nothing is written to this topic, and the first killed broker follows it.
+    const idle = topicName('idle');
+    await client.createTopic(idle, { replicas: [second, first] });
+    const { isr } = await eventualIsr(client, topic, cluster.nodes);
+    expect('GUA-064', isr, 'ISR of a new topic').equals(sorted(cluster.nodes)).orStop();
 
     for (const [killed, next] of [
       [first, third],
@@ -49,6 +54,12 @@ export default defineCase({
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
       const listed = await eventualBrokers(client, (ids) => ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
+      const left = await eventualPartition(client, idle, (state) => !state.isr.includes(killed));
+      expect(
+        'ISR-008',
+        left.isr.includes(killed),
+        'the killed broker is in the ISR of an idle partition',
+      ).equals(false);
       const { baseOffset } = await producer.write(2, `b${killed}-`);
       const read = valuesOf(await readUpTo(client, topic, baseOffset + 2n));
       expect('ELE-001', read, 'records at the new leader').equals(producer.acknowledged);

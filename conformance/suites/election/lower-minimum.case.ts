@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   readUpTo,
@@ -34,7 +35,12 @@ export default defineCase({
     await producer.write(1, 'b');
 
     await cluster.stop(last, 'clean');
-    await untilPartition(client, topic, ({ leader }) => leader !== last);
+    await untilPartition(
+      client,
+      topic,
+      ({ leader }) => leader !== last,
+      promised('ELE-002', 'a partition without its stopped leader'),
+    );
     await cluster.start(behind);
     await untilListed(client, behind);
     await cluster.start(last);

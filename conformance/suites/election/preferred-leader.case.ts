@@ -43,7 +43,7 @@ export default defineCase({
     expect('ELE-021', kept.leader, 'leader after the refused election').equals(first);
 
     await cluster.mend(first, second);
-    await untilInSync(client, topic, cluster.nodes, 'ISR-003');
+    await untilInSync(client, topic, cluster.nodes);
     const last = await client.eventually(
       elect,
       (errorCode) => errorCode === NONE || errorCode === ELECTION_NOT_NEEDED,

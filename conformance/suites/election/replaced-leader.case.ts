@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -21,7 +22,12 @@ export default defineCase({
     const topic = topicName();
     const before = await createOn(context, topic, [leader, follower]);
     await errorOfReassignment(client, topic, [follower, added]);
-    await untilPartition(client, topic, ({ replicas }) => replicas.length === 3);
+    await untilPartition(
+      client,
+      topic,
+      ({ replicas }) => replicas.length === 3,
+      promised('RAS-002', 'the old and the new replicas'),
+    );
 
     const errorCode = await broker.alterPartition(await client.topicId(topic), {
       leaderEpoch: before.leaderEpoch,

@@ -65,7 +65,7 @@ export default defineCase({
 
     await cluster.cut(leader, follower);
     await producer.write(1, 'b');
-    await untilInSync(client, topic, [leader, cluster.nodes[2]!]);
+    await untilInSync(client, topic, [leader, cluster.nodes[2]!], 'ISR-001');
     const kept = await untilReplica('b', -1);
     expect('FET-035', kept, 'preferred replica and records when the follower is out of sync').equals([
       -1,

@@ -5,11 +5,11 @@ import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import {
   createDurableTopic,
-  createTopic,
   deleteTopic,
   isInSync,
   isListed,
   settingOf,
+  tryCreateTopic,
   type View,
   viewOf,
 } from '../../testkit/cluster/durable-topics.ts';
@@ -33,8 +33,17 @@ async function described(brokers: Brokers, node: number, topic: string): Promise
 const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: partitions.length });
 
 /** Creates one topic, and deletes the one of the round before. */
-async function changeTopics(brokers: Brokers, topics: Topics, name: string, former?: string): Promise<void> {
-  await createTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
+async function changeTopics(
+  { expect }: CaseContext,
+  brokers: Brokers,
+  topics: Topics,
+  name: string,
+  former?: string,
+): Promise<void> {
+  const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
+  expect('GUA-061', errorCode, 'error code of CreateTopics while one broker is lost')
+    .isError('NONE')
+    .orStop();
   const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
     const found = await viewOf(brokers, name);
     return found?.partitions.length === 2 ? found : undefined;
@@ -98,12 +107,12 @@ async function expectBack(
 export default defineCase({
   id: 'guarantees/every-broker',
   why: 'Clients cannot know which broker controls the cluster, so each of three is killed in turn and returns.',
-  checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014'],
+  checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014', 'GUA-061', 'GUA-062'],
   nodes: 3,
   needs: ['crash'],
   apis: { ...partitionApis, DeleteTopics: 0, DescribeConfigs: 0, InitProducerId: 0 },
   destructive: true,
-  minEvidence: { returned: 3 },
+  minEvidence: { returned: 3, lostFollowers: 1 },
 
   async run(context) {
     const { cluster, expect, evidence, topicName } = context;
@@ -126,15 +135,23 @@ export default defineCase({
 
     await expectNewProducerIds();
     let former: string | undefined;
-    for (const node of cluster.nodes.slice(0, 3)) {
+    // A follower comes first: otherwise the leadership could move ahead of the faults.
+    const inTurn = cluster.nodes.slice(0, 3);
+    if (inTurn[0] === traffic.leader) inTurn.reverse();
+    for (const node of inTurn) {
       await traffic.write();
       if (traffic.leader === node) await traffic.killLeader();
-      else await brokers.kill(node);
+      else {
+        await brokers.kill(node);
+        const record = await brokers.eventually(traffic.tryWrite);
+        expect('GUA-062', record, `an acknowledged record without follower ${node}`).isPresent().orStop();
+        evidence('lostFollowers');
+      }
       await traffic.write();
       // A cluster that keeps lost brokers in its list takes the whole wait to show it; once is enough.
-      if (node === cluster.nodes[0]) await expectGone(context, brokers, topic, node);
+      if (node === inTurn[0]) await expectGone(context, brokers, topic, node);
       const name = topicName(`without-${node}`);
-      await changeTopics(brokers, topics, name, former);
+      await changeTopics(context, brokers, topics, name, former);
       former = name;
 
       await brokers.start(node);

@@ -80,10 +80,21 @@ async function expectFenced(
     expect('GUA-036', identity, 'answer to the next InitProducerId').notEquals(earlier.identity);
 }
 
+async function expectServed({ client, expect }: CaseContext, coordinator: Coordinator): Promise<void> {
+  const body = { transactionalId: coordinator.key, transactionTimeoutMs: 60_000 };
+  const init = async () =>
+    await coordinator.tryAsk(['InitProducerId', client.version('InitProducerId', 2), body]);
+  const answer =
+    (await coordinator.trySuccessor()) === undefined ? undefined : await coordinator.brokers.eventually(init);
+  expect('GUA-060', answer?.errorCode, 'error code of InitProducerId after the loss of the coordinator')
+    .isError('NONE')
+    .orStop();
+}
+
 export default defineCase({
   id: 'guarantees/transactions',
   why: 'A transaction must be all or nothing, also if its coordinator, a leader and the coordinator of its group are lost.',
-  checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037'],
+  checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037', 'GUA-060'],
   nodes: 3,
   needs: ['crash'],
   apis: { ...partitionApis, ...commitApis, ...transactionApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 },
@@ -114,6 +125,8 @@ export default defineCase({
 
     const fenced = await begin('fenced');
     const successor = await openFailoverProducer(fenced.coordinator);
+    const idle = await on('transaction', 'idle');
+    await openFailoverProducer(idle);
     const aborting = await begin('aborted', aborted);
     const committing = await begin('committed', committed);
     const staying = await begin('open', open);
@@ -133,6 +146,7 @@ export default defineCase({
     });
     evidence('lostRoles', holders.length);
 
+    await expectServed(context, idle);
     for (const coordinator of [group, staying.coordinator]) await coordinator.successor();
     for (const partition of partitions) {
       await new Traffic(partition).write();

@@ -1,5 +1,6 @@
 import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
@@ -40,7 +41,12 @@ async function loseBroker(context: CaseContext, other: number): Promise<() => Pr
   for (const broker of [elected, lost]) await broker.heartbeat({ wantFence: true });
   await elected.heartbeat();
   await errorOfElection(client, topic, 'unclean');
-  const { leaderEpoch } = await untilPartition(client, topic, ({ leader }) => leader === elected.id);
+  const { leaderEpoch } = await untilPartition(
+    client,
+    topic,
+    ({ leader }) => leader === elected.id,
+    promised('ELE-026', 'an unclean election'),
+  );
   const topicId = await client.topicId(topic);
   return async () => {
     const broker = await FakeBroker.open(context, elected.id);
@@ -87,7 +93,7 @@ export default defineCase({
     await errorOfReassignment(client, topic, [leader.id, absent]);
     const partitionEpoch = 3; // Two changes for the leader epoch, and the reassignment.
     await leader.alterPartition(topicId, { leaderEpoch, partitionEpoch });
-    await untilPartition(client, topic, ({ isr }) => isr.length === 1);
+    await untilPartition(client, topic, ({ isr }) => isr.length === 1, promised('ELE-025', 'the new ISR'));
     const allocate = async (broker: FakeBroker): Promise<Tree> =>
       await broker.call('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
     const block = await allocate(leader);

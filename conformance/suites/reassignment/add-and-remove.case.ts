@@ -5,9 +5,9 @@ import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignmen
 import {
   eventualIsr,
   eventualPartition,
+  partitionState,
   readUpTo,
   sorted,
-  untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -47,7 +47,7 @@ export default defineCase({
     expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
     expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);
     await producer.write(1, 'b');
-    const still = await untilPartition(client, topic, () => true);
+    const still = await partitionState(client, topic);
     expect(
       'RAS-003',
       await inProgress(client, topic),

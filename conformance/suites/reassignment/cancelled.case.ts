@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -37,7 +38,12 @@ export default defineCase({
         partitionEpoch: 1,
         newIsrWithEpochs,
       });
-      await untilPartition(client, topic, ({ isr }) => isr.includes(added.id));
+      await untilPartition(
+        client,
+        topic,
+        ({ isr }) => isr.includes(added.id),
+        promised('ELE-025', 'the new ISR'),
+      );
       return topic;
     };
     const cancel = async (topic: string): Promise<unknown> => {

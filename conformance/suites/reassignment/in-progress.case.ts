@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -54,7 +55,12 @@ export default defineCase({
       newIsrWithEpochs,
     });
     await old.heartbeat({ wantFence: true });
-    await untilPartition(client, topic, ({ leader }) => leader === added.id);
+    await untilPartition(
+      client,
+      topic,
+      ({ leader }) => leader === added.id,
+      promised('ELE-001', 'the election of the only replica in sync'),
+    );
     await expectNoEffect(context, own, [
       {
         id: 'RAS-015',

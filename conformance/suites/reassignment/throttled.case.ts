@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualIsr, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
@@ -41,6 +42,11 @@ export default defineCase({
     const { monotonicMs: endMs } = await client.now();
     expect('RAS-007', isr, 'ISR after the copy').equals(sorted([first, second]));
     expect('RAS-007', endMs - startMs, 'milliseconds until the new replica was in sync').atLeast(leastMs);
-    await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+    await untilPartition(
+      client,
+      topic,
+      ({ replicas }) => replicas.length === 2,
+      promised('RAS-003', 'the end of the reassignment'),
+    );
   },
 });

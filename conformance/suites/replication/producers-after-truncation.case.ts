@@ -36,19 +36,19 @@ export default defineCase({
     const unreplicated = await client.produce(topic, 0, removed!, { timeoutMs: 1_000 });
     if (unreplicated.errorCode === NONE) untestable('the leader has stored the batch without its followers');
     await cluster.stop(old, 'kill');
-    await untilLeader(context, topic, others, 'ELE-001');
+    await untilLeader(context, topic, others, 'GUA-013');
     const { baseOffset } = await client.store(topic, 0, batch(records(1, now, 'other')));
     if (baseOffset !== 1n)
       untestable('the next leader has the batch that was not replicated, or a record of its own');
     for (const other of others) await cluster.mend(old, other);
     await cluster.start(old);
-    await untilInSync(client, topic, cluster.nodes, 'REP-001');
+    await untilInSync(client, topic, cluster.nodes);
     await client.waitFor(
       preparation('the election of the preferred leader'),
       async () => await errorOfElection(client, topic, 'preferred'),
       (code) => code === NONE || code === ELECTION_NOT_NEEDED,
     );
-    await untilLeader(context, topic, [old]);
+    await untilLeader(context, topic, [old], 'ELE-027');
 
     for (const [what, bytes, offset] of [
       ['that it has kept', kept!, 0n],

@@ -3,6 +3,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
+import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
@@ -24,6 +25,7 @@ export async function moveToNewReplica(
     client,
     name,
     ({ replicas, leader }) => replicas.length === 1 && leader === node,
+    promised('RAS-003', 'the end of the reassignment'),
   );
   return state.leader === node;
 }

@@ -44,7 +44,12 @@ async function commitWithoutFollower(
   await producer.add(topic);
   await producer.write(topic, 'a');
   await cluster.stop(follower, 'clean');
-  await untilPartition(client, topic, ({ isr }) => !isr.includes(follower));
+  await untilPartition(
+    client,
+    topic,
+    ({ isr }) => !isr.includes(follower),
+    promised('ISR-008', 'an ISR without the stopped broker'),
+  );
   const { transactionalId, producerId, producerEpoch } = producer;
   const body = { transactionalId, producerId, producerEpoch, committed: true };
   const connection = await client.connect(coordinator);

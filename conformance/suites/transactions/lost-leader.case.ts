@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
   findCoordinator,
@@ -29,10 +30,20 @@ export default defineCase({
     await producer.add(topic);
     await producer.write(topic, 'a');
     await cluster.stop(leader, 'kill');
-    await untilPartition(client, topic, (state) => state.leader === -1);
+    await untilPartition(
+      client,
+      topic,
+      (state) => state.leader === -1,
+      promised('ELE-002', 'a partition without a leader'),
+    );
     await producer.end(true);
     await cluster.start(leader);
-    await untilPartition(client, topic, (state) => state.leader === leader);
+    await untilPartition(
+      client,
+      topic,
+      (state) => state.leader === leader,
+      promised('GUA-003', 'the leader after its return'),
+    );
 
     const stateNow = async (): Promise<unknown> => {
       const body = { transactionalIds: [producer.transactionalId] };

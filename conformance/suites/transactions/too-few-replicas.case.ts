@@ -48,6 +48,7 @@ export default defineCase({
       client,
       internal,
       ({ leader }) => leader !== -1,
+      promised('GUA-003', 'a leader of the transaction log'),
     );
     const follower = replicas.find((node) => node !== coordinator)!;
     const third = cluster.nodes.find((node) => !replicas.includes(node))!;

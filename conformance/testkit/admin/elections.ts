@@ -1,6 +1,8 @@
 /** Asks the controller to elect a leader for partition 0, and changes which replica is preferred. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
-import { untilPartition } from '../cluster/replicas.ts';
+import { awaitedAs, untilPartition } from '../cluster/replicas.ts';
+import { errorOfReassignment } from './reassignments.ts';
 
 /** The election types of ElectLeaders. */
 export const electionTypes = { preferred: 0, unclean: 1 } as const;
@@ -21,9 +23,7 @@ export async function errorOfElection(
 
 /** Names the same replicas in another order, which changes the preferred leader. */
 export async function reorder(client: Client, topic: string, replicas: readonly number[]): Promise<void> {
-  await client.call('AlterPartitionReassignments', {
-    timeoutMs: 30_000,
-    topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: [...replicas] }] }],
-  });
-  await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join());
+  const errorCode = await errorOfReassignment(client, topic, replicas);
+  const awaited = awaitedAs('the new order of the replicas', errorCode === NONE ? 'RAS-003' : undefined);
+  await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join(), awaited);
 }

@@ -39,6 +39,10 @@ export class Brokers extends FailoverClient {
     return this.#cluster.nodes.filter((node) => !this.#lost.has(node));
   }
 
+  get isWhole(): boolean {
+    return this.#lost.size === 0;
+  }
+
   /** How the last lost broker came back, if all brokers run again. */
   get lastReturn(): 'start' | 'resume' | undefined {
     return this.#lost.size === 0 ? this.#lastReturn : undefined;
@@ -84,6 +88,18 @@ export class Brokers extends FailoverClient {
     return isPromised
       ? promised(requirement, `${what} after the loss of broker ${holder}`)
       : preparation(what);
+  }
+
+  /** The holder of a role must go on if it is in sync with all brokers, and one other is lost. */
+  survives(role: string): boolean {
+    const holder = this.#holders.get(role);
+    return holder !== undefined && this.#lost.size === 1 && !this.#lost.has(holder);
+  }
+
+  /** Changes of topics are promised while one of three or more brokers is lost. */
+  topicChange(what: string): Awaited {
+    const isPromised = this.#lost.size === 1 && this.running.length >= 2;
+    return isPromised ? promised('GUA-061', `${what} while one broker is lost`) : preparation(what);
   }
 
   /** Connections that the broker has accepted, so that it finds their requests at once after a pause. */

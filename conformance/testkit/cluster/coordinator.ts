@@ -8,7 +8,7 @@ import type { CaseContext } from '../../case.ts';
 import { untestable } from '../../driver/endings.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
-import { type Awaited, endAfterTimeout, preparation } from '../../driver/waits.ts';
+import { type Awaited, endAfterTimeout } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';
 import { isInSync, replicasInSync, survivesOneLoss, viewOf } from './durable-topics.ts';
@@ -35,7 +35,7 @@ const mostKeys = 40;
 export class Coordinator {
   readonly brokers: Brokers;
   readonly key: string;
-  /** Of a transaction coordinator: a failover is promised only for an open transaction. */
+  /** Of a transaction coordinator: another requirement promises the failover then. */
   hasOpenTransaction = false;
   readonly #kind: Kind;
 
@@ -70,7 +70,7 @@ export class Coordinator {
   /** What the timeout of a wait for the coordinator means now. */
   awaited(what: string): Awaited {
     if (this.#kind === 'group') return this.brokers.failoverOf(this.#role, 'GUA-029', what);
-    return this.hasOpenTransaction ? this.brokers.failoverOf(this.#role, 'GUA-035', what) : preparation(what);
+    return this.brokers.failoverOf(this.#role, this.hasOpenTransaction ? 'GUA-035' : 'GUA-060', what);
   }
 
   /** Waits until there is one. */

@@ -75,10 +75,11 @@ const partitionView = (
 export const survivesOneLoss = ({ replicas, isr }: PartitionView): boolean =>
   replicas.length >= 3 && replicas.every((id) => isr.includes(id));
 
-/** Replicas that get in sync are promised after a restart. */
-export const replicasInSync = ({ lastReturn }: Brokers, topic: string): Awaited => {
+/** Replicas that get in sync are promised while all brokers run. */
+export const replicasInSync = ({ lastReturn, isWhole }: Brokers, topic: string): Awaited => {
   const what = `all replicas of ${topic} in sync`;
-  return lastReturn === 'start' ? promised('GUA-009', what) : preparation(what);
+  if (!isWhole) return preparation(what);
+  return promised(lastReturn === 'start' ? 'GUA-009' : 'GUA-064', what);
 };
 
 export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
@@ -123,13 +124,21 @@ interface NewTopic {
   readonly configs?: Configs;
 }
 
-export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<void> {
+const notCreated = (errorCode: number): string =>
+  `the topic that the case needs could not be created: ${errorName(errorCode) ?? errorCode}`;
+
+/** Returns the error code, and 0 if an earlier attempt has created the topic. */
+export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise<number> {
   const errorCode = await errorOfCreation(brokers, topic, false);
-  if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return;
-  const reason = `the topic that the case needs could not be created: ${errorName(errorCode) ?? errorCode}`;
   if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR || errorCode === errorCodes.INVALID_CONFIG)
-    untestable('declined', reason);
-  throw new CaseEnded({ kind: 'inconclusive', reason });
+    untestable('declined', notCreated(errorCode));
+  return errorCode === errorCodes.TOPIC_ALREADY_EXISTS ? errorCodes.NONE : errorCode;
+}
+
+export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<void> {
+  const errorCode = await tryCreateTopic(brokers, topic);
+  if (errorCode !== errorCodes.NONE)
+    throw new CaseEnded({ kind: 'inconclusive', reason: notCreated(errorCode) });
 }
 
 async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {
@@ -137,7 +146,7 @@ async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: 
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
   const version = brokers.client.version('CreateTopics', 7);
-  return await brokers.waitFor(preparation('an answer to CreateTopics'), async () => {
+  return await brokers.waitFor(brokers.topicChange('an answer to CreateTopics'), async () => {
     const answer = await askController(brokers, 'CreateTopics', version, { topics, timeoutMs, validateOnly });
     const errorCode = answer?.topics[0]?.errorCode;
     return controllerErrors.has(errorCode) ? undefined : errorCode;
@@ -146,7 +155,7 @@ async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: 
 
 export async function deleteTopic(brokers: Brokers, name: string): Promise<void> {
   const version = brokers.client.version('DeleteTopics', 5);
-  await brokers.waitFor(preparation(`the deletion of ${name}`), async () => {
+  await brokers.waitFor(brokers.topicChange(`the deletion of ${name}`), async () => {
     const answer = await askController(brokers, 'DeleteTopics', version, { topicNames: [name], timeoutMs });
     const errorCode = answer?.responses[0]?.errorCode;
     if (errorCode === errorCodes.TOPIC_DELETION_DISABLED)

@@ -59,7 +59,9 @@ export class Partition {
   /** What the timeout of a wait for the leader means now. */
   awaited(what: string): Awaited {
     if (this.brokers.lastReturn) return promised('GUA-003', `${what} after all brokers have returned`);
-    return this.brokers.failoverOf(`${this.topic}-${this.index}`, 'GUA-013', what);
+    const role = `${this.topic}-${this.index}`;
+    if (this.brokers.survives(role)) return promised('GUA-062', `${what} while one follower is lost`);
+    return this.brokers.failoverOf(role, 'GUA-013', what);
   }
 
   /** Waits until Metadata names a leader that runs. */

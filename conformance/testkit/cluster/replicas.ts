@@ -66,7 +66,7 @@ export async function listedBrokers(client: Client): Promise<number[]> {
   return sorted(body.brokers.map(({ nodeId }) => nodeId));
 }
 
-const awaitedAs = (what: string, promisedBy?: RequirementId): Awaited =>
+export const awaitedAs = (what: string, promisedBy?: RequirementId): Awaited =>
   promisedBy === undefined ? preparation(what) : promised(promisedBy, what);
 
 export const eventualBrokers = async (
@@ -74,21 +74,21 @@ export const eventualBrokers = async (
   isDone: (ids: number[]) => boolean,
 ): Promise<number[]> => await client.eventually(async () => await listedBrokers(client), isDone);
 
-/** Waits until Metadata lists the broker. */
+/** Waits until Metadata lists a broker that was started again. */
 export const untilListed = async (
   client: Client,
   broker: number,
-  promisedBy?: RequirementId,
+  promisedBy: RequirementId = 'GUA-008',
 ): Promise<number[]> =>
   await client.waitFor(
-    awaitedAs(`broker ${broker} in Metadata`, promisedBy),
+    promised(promisedBy, `broker ${broker} in Metadata`),
     async () => await listedBrokers(client),
     (ids) => ids.includes(broker),
   );
 
 type Condition = (state: PartitionState) => boolean;
 
-const hasIsr =
+export const hasIsr =
   (brokers: readonly number[]): Condition =>
   ({ isr }) =>
     isr.join() === sorted(brokers).join();
@@ -115,19 +115,26 @@ export const untilPartition = async (
 ): Promise<PartitionState> =>
   await client.waitFor(awaited, async () => await partitionState(client, topic), isDone);
 
-/** Waits until exactly these brokers are in the ISR. */
-export const untilInSync = async (
+/** Waits until exactly these brokers are in the ISR. By default they run, and the other replicas are lost or stopped. */
+export async function untilInSync(
   client: Client,
   topic: string,
   brokers: readonly number[],
   promisedBy?: RequirementId,
-): Promise<PartitionState> =>
-  await untilPartition(
-    client,
-    topic,
-    hasIsr(brokers),
-    awaitedAs(`the ISR [${brokers.join(', ')}]`, promisedBy),
-  );
+): Promise<PartitionState> {
+  let hasOthers = false;
+  const awaited: Awaited = {
+    what: `the ISR [${brokers.join(', ')}]`,
+    get promisedBy() {
+      return promisedBy ?? (hasOthers ? 'ISR-008' : 'GUA-064');
+    },
+  };
+  const isDone: Condition = (state) => {
+    hasOthers = state.isr.some((id) => !brokers.includes(id));
+    return hasIsr(brokers)(state);
+  };
+  return await untilPartition(client, topic, isDone, awaited);
+}
 
 /** Waits until one of these brokers leads partition 0, for longer if the subject states a slow failover. */
 export const untilLeader = async (

@@ -22,7 +22,7 @@ import { preparation } from '../../driver/waits.ts';
 import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
-import { type PartitionState, untilInSync } from '../cluster/replicas.ts';
+import { awaitedAs, hasIsr, type PartitionState, untilPartition } from '../cluster/replicas.ts';
 
 /** A UUID in Kafka's notation, always the same for the same text. */
 export const uuidOf = (text: string): string =>
@@ -253,7 +253,12 @@ export async function createOn(
   };
   const version = client.version('CreateTopics', 7);
   await client.call('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
-  const created = await untilInSync(client, name, inSync, promisedBy);
+  const created = await untilPartition(
+    client,
+    name,
+    hasIsr(inSync),
+    awaitedAs(`the ISR [${inSync.join(', ')}]`, promisedBy),
+  );
   if (cluster.nodes.includes(created.leader))
     await client.waitFor(
       preparation(`a leader that serves ${name}-0`),

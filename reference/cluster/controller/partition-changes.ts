@@ -61,7 +61,7 @@ export function withoutBroker(
     const { isr, leader, eligibleLeaders = [] } = found.partition;
     const isLeft = hasCrashed && eligibleLeaders.includes(broker);
     if (leader !== broker && !isr.includes(broker) && !isLeft) continue;
-    const wanted = { isr: isr.filter((id) => id !== broker), unclean: hasCrashed ? [broker] : [] };
+    const wanted = { isr: isr.filter((id) => id !== broker), unclean: hasCrashed ? [broker] : [] }; // GUA-062, ISR-008
     records.push(...partitionChange(view, found, wanted, { isFit }));
   }
   return records;

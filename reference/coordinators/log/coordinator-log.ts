@@ -124,7 +124,7 @@ export class CoordinatorLog<State extends CoordinatorState> {
     const led = this.#led.get(number);
     if (led !== undefined && led.partition === partition && led.leaderEpoch === partition.leaderEpoch) return;
     if (led !== undefined) this.#resign(number, now);
-    if (partition !== undefined) this.#lead(number, partition, now); // GUA-029
+    if (partition !== undefined) this.#lead(number, partition, now); // GUA-029, GUA-060
   }
 
   #lead(number: number, partition: Partition, now: Now): void {

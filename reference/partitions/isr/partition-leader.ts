@@ -102,7 +102,7 @@ export class PartitionLeader {
     // A new leader's high watermark may be too low: records up to the start of its epoch may be committed already.
     const isInSync = fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset; // ISR-003
     const mayJoin = !this.isr.includes(replicaId) && isInSync && this.#isEligible(replicaId, follower);
-    if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009
+    if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009, GUA-064
   }
 
   /** A follower that has everything and has said so before: true if its Fetch changes nothing but the time. */
