@@ -61,6 +61,14 @@ test('every schema compiles in strict mode', () => {
   for (const name of names) expect(schema(name), name).toBeTypeOf('function');
 });
 
+test('references to other schemas are absolute, since Python resolves no relative one against these ids', () => {
+  const references = names.flatMap(
+    (name) => readFileSync(join(here, name), 'utf8').match(/(?<="\$ref": ?")[^#"][^"]*/g) ?? [],
+  );
+  expect(references.length).toBeGreaterThan(0);
+  expect(references.filter((target) => !target.startsWith('kafka-tck:/schemas/'))).toEqual([]);
+});
+
 test('message files are valid, and invalid ones are rejected', () => {
   const validate = schema('message.schema.json');
   const fetch = json('protocol/messages/FetchRequest.json');
