@@ -52,13 +52,16 @@ test('compare names the field that differs, unless it is accepted', limits, () =
   expect(stepsIn(`.ktck/compare/${cause}.json`).length).toBeLessThan(4);
 });
 
-test('a scenario with a wrong step is refused before anything starts', limits, () => {
-  const steps = [{ do: 'write', partition: 7 }];
+test.each([
+  [{ do: 'write', partition: 7 }, /wrong\.json is no scenario: .*partition/],
+  [{ do: 'writ' }, /wrong\.json is no scenario: steps\.0\.do must be .*"write"/],
+])('a scenario with the step %o is refused before anything starts', limits, (step, reason) => {
+  const steps = [step];
   writeFileSync(
     join(folder, 'wrong.json'),
     JSON.stringify({ schemaVersion: 1, model: 'fetch-sessions', steps }),
   );
   const { status, output } = ktck('run builtin:reference --cases wrong.json');
   expect(status).toBe(65);
-  expect(output).toMatch(/wrong\.json is no scenario: .*partition/);
+  expect(output).toMatch(reason);
 });

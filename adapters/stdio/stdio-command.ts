@@ -3,12 +3,14 @@
  *
  * Errors  `AdapterFault` if it ends, is silent or writes something else.
  */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
 import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
 import type { ValueOf } from '../../conformance/driver/library/shapes.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { allowedValues } from '../../spec/protocol/similar-name.ts';
 import { LineExchange, type Request } from './line-exchange.ts';
 
 /** A first start may compile the program. */
@@ -42,9 +44,9 @@ export class StdioCommand {
     const facts = (answer as { ok?: unknown }).ok;
     if (validate(facts)) return facts;
     await this.kill();
-    const { instancePath, message } = validate.errors![0]!;
+    const { instancePath, message, params } = validate.errors![0]!;
     throw new AdapterFault(
-      `${this.#source} answered hello with ${shown(answer)}: "ok"${instancePath.replaceAll('/', '.')} ${message}`,
+      `${this.#source} answered hello with ${shown(answer)}: "ok"${instancePath.replaceAll('/', '.')} ${message}${allowedValues(params)}`,
     );
   }
 

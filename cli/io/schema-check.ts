@@ -5,7 +5,7 @@
  */
 
 import { Ajv2020, type ErrorObject } from 'ajv/dist/2020.js';
-import { didYouMean } from '../../spec/protocol/similar-name.ts';
+import { allowedValues, didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
 
 type Refuse = (why: string) => CommandError;
@@ -39,7 +39,7 @@ function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject
   const extra = (params as { additionalProperty?: string }).additionalProperty;
   const where = instancePath.slice(1).replaceAll('/', '.') || 'the file';
   return extra === undefined
-    ? `${where} ${message}`
+    ? `${where} ${message}${allowedValues(params)}`
     : `${where} has the unknown key ${JSON.stringify(extra)}${didYouMean(extra, Object.keys(parentSchema?.properties ?? {}))}`;
 }
 

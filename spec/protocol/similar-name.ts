@@ -19,6 +19,12 @@ export function didYouMean(name: string, known: Iterable<string>): string {
   return similar === undefined ? '' : ` (did you mean ${similar}?)`;
 }
 
+/** To append to the message of a JSON Schema validator, which does not say what `enum` and `const` allow. `params` are those of ajv. */
+export function allowedValues(params: Readonly<Record<string, unknown>>): string {
+  const values = 'allowedValue' in params ? [params.allowedValue] : params.allowedValues;
+  return Array.isArray(values) ? `: ${values.map((value) => JSON.stringify(value)).join(', ')}` : '';
+}
+
 /** A sentence about the first option that is not known, or `undefined`. `owner` is the function that takes them. */
 export function unknownOption(owner: string, options: object, known: readonly string[]): string | undefined {
   const name = Object.keys(options).find((given) => !known.includes(given));

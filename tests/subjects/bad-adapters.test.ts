@@ -123,7 +123,7 @@ test.each([
   [
     'speaks another version',
     command('old', '', '{"protocol":0,"name":"x","version":"1","operations":[]}'),
-    '"ok".protocol must be equal to one of the allowed values',
+    '"ok".protocol must be equal to one of the allowed values: 1',
   ],
   [
     'lists nothing',

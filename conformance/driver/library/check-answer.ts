@@ -3,7 +3,9 @@
  *
  * Errors  `AdapterFault` names the adapter, the answer and what was expected.
  */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import { allowedValues } from '../../../spec/protocol/similar-name.ts';
 import { type LibraryAnswer, type LibraryOperationName, libraryOperations } from './operations.ts';
 import { object, type Shape, text } from './shapes.ts';
 import { AdapterFault } from './subject.ts';
@@ -48,5 +50,5 @@ function answerFault(ok: Shape<unknown>, answer: unknown): string | undefined {
   const [first] = validate.errors!;
   const extra = (first!.params as { additionalProperty?: string }).additionalProperty;
   const where = `"${kind}"${first!.instancePath.replaceAll('/', '.')}`;
-  return `${where} ${first!.message}${extra === undefined ? '' : ` (${extra})`}`;
+  return `${where} ${first!.message}${allowedValues(first!.params)}${extra === undefined ? '' : ` (${extra})`}`;
 }
