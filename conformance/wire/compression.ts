@@ -11,8 +11,9 @@
  */
 
 import { Buffer } from 'node:buffer';
+import { createRequire } from 'node:module';
 import * as zlib from 'node:zlib';
-import lz4 from 'lz4-napi';
+import type * as Lz4 from 'lz4-napi';
 import { compress as compressSnappyBlock } from 'snappyjs';
 import { joinBytes } from './bytes.ts';
 import { CompressionError } from './compression-error.ts';
@@ -31,6 +32,13 @@ const xerialHeader = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x0
 const xerialMagicBytes = 8;
 const xerialBlockBytes = 32 * 1024;
 
+/** Loaded on first use: Jest reports an open handle in every test that loads this addon. */
+let addon: typeof Lz4 | undefined;
+function lz4(): typeof Lz4 {
+  addon ??= createRequire(import.meta.url)('lz4-napi') as typeof Lz4;
+  return addon;
+}
+
 /** Bytes as a broker or client would store them under that codec. */
 export function compress(codec: Codec, bytes: Uint8Array): Uint8Array {
   switch (codec) {
@@ -41,7 +49,7 @@ export function compress(codec: Codec, bytes: Uint8Array): Uint8Array {
     case 'snappy':
       return compressSnappy(bytes);
     case 'lz4':
-      return new Uint8Array(lz4.compressFrameSync(Buffer.from(bytes)));
+      return new Uint8Array(lz4().compressFrameSync(Buffer.from(bytes)));
     case 'zstd':
       return packZstd(bytes);
   }

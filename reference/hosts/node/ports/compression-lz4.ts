@@ -11,9 +11,10 @@
  * Source  kafka@1eb7644:…/common/compress/{Lz4BlockInputStream,Lz4BlockOutputStream}.java;
  *         LZ4 frame format 1.6.4
  */
-import { createRequire } from 'node:module';
+
 import { DecompressionFailed } from '../../../core/ports/codecs.ts';
 import { headerChecksum } from '../../../core/records/lz4-header.ts';
+import { requireDirectly } from './require-directly.ts';
 
 /**
  * Magic number, flags 0x60 (version 1, independent blocks), block descriptor 0x40 (64 KiB), and the checksum
@@ -39,7 +40,7 @@ interface Library {
 }
 let loaded: Library | undefined;
 const library = (): Library => {
-  loaded ??= createRequire(import.meta.url)('lz4-napi') as Library;
+  loaded ??= requireDirectly<Library>('lz4-napi');
   return loaded;
 };
 

@@ -6,9 +6,9 @@
  * Units   bytes.
  * Errors  none: a library that does not load is not missed.
  */
-import { createRequire } from 'node:module';
 import type { Digest } from '../../../core/ports/codecs.ts';
 import { crc32c } from './digest-crc32c.ts';
+import { requireDirectly } from './require-directly.ts';
 
 /** Measured break-even between a native call and our tables: 300 to 350 bytes. */
 const SMALLEST_NATIVE_BYTES = 350;
@@ -24,8 +24,7 @@ export function nativeCrc32c(): NativeCrc | null {
 
 function load(): NativeCrc | null {
   try {
-    const library = createRequire(import.meta.url)('@node-rs/crc32') as { crc32c: NativeCrc };
-    return library.crc32c;
+    return requireDirectly<{ crc32c: NativeCrc }>('@node-rs/crc32').crc32c;
   } catch {
     return null; // Not installed, or not for this machine.
   }
