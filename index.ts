@@ -82,6 +82,7 @@ export {
   type StartedCluster,
   type StartedNode,
   startCluster,
+  type TopicOption,
 } from './reference/hosts/node/launch/start-cluster.ts';
 export { StartRefused } from './reference/hosts/node/launch/start-refused.ts';
 export * as errorCodes from './spec/protocol/generated/error-codes.ts';

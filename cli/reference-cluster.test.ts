@@ -4,7 +4,16 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -93,6 +102,19 @@ test('without --data the directory lasts as long as the broker', async () => {
   expect(existsSync(dataDir)).toBe(true);
   expect(await end(broker)).toBe(0);
   expect(existsSync(dataDir)).toBe(false);
+});
+
+test('SIGKILL of a cluster leaves neither its data nor its settings', { timeout: 90_000 }, async () => {
+  mkdirSync(directory, { recursive: true });
+  const args = [ktck, 'reference', '--brokers', '2', '--port', '0', '--config', 'ssl.key.password=secret'];
+  const env = { ...process.env, TMPDIR: directory };
+  const cluster = spawn(process.execPath, args, { env, stdio: ['pipe', 'pipe', 'inherit'] });
+  const { nodes, controller } = await readyLine(cluster);
+  const left = (): string[] => readdirSync(directory).filter((name) => name.startsWith('ktck-'));
+  expect(left()).toHaveLength(2);
+  cluster.kill('SIGKILL');
+  await expect.poll(() => [...nodes, controller].some(isAlive), { timeout: 60_000 }).toBe(false);
+  await expect.poll(left, { timeout: 20_000 }).toEqual([]);
 });
 
 test('SIGTERM ends a broker that waits for its controller', { timeout: 90_000 }, async () => {

@@ -6,10 +6,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 
 /** What `testSubject` uses of `import * as vitest from 'vitest'`. */
 export interface TestFunctions {
@@ -52,8 +52,8 @@ export async function testSubject({ test }: TestFunctions, args: readonly string
 const failureText = ({ name, message = '', trace = '' }: CaseRun): string => `${name}: ${message}\n${trace}`;
 
 async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'ktck-tests-'));
-  const file = join(folder, 'ctrf.json');
+  const folder = temporaryDirectory('ktck-tests-');
+  const file = join(folder.path, 'ctrf.json');
   try {
     const words = [ktck, 'run', ...args, '--format', `ctrf=${file}`];
     const child = spawn(process.execPath, words, { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -66,6 +66,6 @@ async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
     if (text === '') throw new Error(`ktck run ended with ${status} and gave no report:\n${said}`);
     return (JSON.parse(text) as { results: { tests: CaseRun[] } }).results.tests;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    await folder.remove();
   }
 }

@@ -1,11 +1,11 @@
 /** `ktck reference`: runs the reference broker until it is stopped. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { freePort } from '../../reference/hosts/node/launch/free-port.ts';
 import { withProvidedValues } from '../../reference/hosts/node/launch/settings.ts';
 import { type RefusalKind, StartRefused } from '../../reference/hosts/node/launch/start-refused.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import {
@@ -192,12 +192,12 @@ async function referenceAction(file: string | undefined, asked: AskedFlags, comm
     hasPrivateSettings: file !== undefined || settings !== undefined || 'config.providers' in asked.config,
   };
   if (data !== undefined) return await runAsAsked({ ...flags, data });
-  const temporary = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
+  const temporary = temporaryDirectory('ktck-reference-');
   try {
     process.stderr.write(TEMPORARY);
-    await runAsAsked({ ...flags, data: [temporary] });
+    await runAsAsked({ ...flags, data: [temporary.path] });
   } finally {
-    rmSync(temporary, { recursive: true, force: true });
+    await temporary.remove();
   }
 }
 

@@ -4,13 +4,12 @@
  * Shape   each way to run is loaded when it is needed, so that one broker does not wait for the code of clusters.
  * Errors  `StartRefused`.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
 import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/launch/settings.ts';
 import { isSecret, settingsFileArgs } from '../../reference/hosts/node/launch/settings-file.ts';
 import type { HostedNodeOptions } from '../../reference/hosts/node/launch/start-node.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import type { End } from '../../reference/hosts/node/launch/until-asked.ts';
 import { remoteLocation } from '../../reference/hosts/node/remote/remote-location.ts';
 import { storeSettings, withRemote } from '../../reference/hosts/node/remote/remote-settings.ts';
@@ -96,11 +95,11 @@ async function withSettingArgs(
 ): Promise<End> {
   if (!hasPrivateSettings && !Object.keys(config).some(isSecret))
     return await run(Object.entries(config).flatMap(([name, value]) => ['--config', `${name}=${value}`]));
-  const directory = mkdtempSync(join(tmpdir(), 'ktck-settings-'));
+  const directory = temporaryDirectory('ktck-settings-');
   try {
-    return await run(settingsFileArgs(directory, config));
+    return await run(settingsFileArgs(directory.path, config));
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    await directory.remove();
   }
 }
 

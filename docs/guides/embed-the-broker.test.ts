@@ -12,7 +12,11 @@ const folder = exampleProject(join(import.meta.dirname, 'embed-the-broker.md'), 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([
-  ['orders.test.ts', [join(clone, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder], /1 passed/],
+  [
+    'orders.test.ts',
+    [join(clone, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder],
+    /Tests +2 passed/,
+  ],
   ['orders.node.ts', ['--test', join(folder, 'orders.node.ts')], /pass 1\b/],
 ])('%s runs and passes', { timeout: 120_000 }, (name, args, passed) => {
   expect(existsSync(join(folder, name))).toBe(true);

@@ -16,6 +16,8 @@ test.each<[string, () => unknown]>([
   ['tls', () => startCluster({ TLS: true } as never)],
   ['dataDirectory', () => startCluster({ dataDir: 'data' } as never)],
   ['authorizer.class.name', () => startCluster({ config: { 'authoriser.class.name': 'a' } })],
+  ['topics', () => startCluster({ topic: ['a'] } as never)],
+  ['partitions', () => startCluster({ topics: [{ name: 'a', partition: 3 }] } as never)],
   ['deny', () => startCluster({ users: { a: 'b' }, acls: [{ ...acl, deyn: true }] } as never)],
   [
     'checksum.crc32c',
@@ -36,6 +38,14 @@ test.each([
   [{ config: new Map([['authorizer.class.name', 'a']]) }, /config must be a plain object/],
   [{ config: { 'super.users': `\${env:ADMINS}` } }, /config.providers does not list env/],
   [{ users: { a: 'b' }, acls: [{ ...acl, deny: 'false' }] }, /true or false/],
+  [{ topics: 'orders' }, /topics must be a list/],
+  [{ topics: [null] }, /must be a name or an object/],
+  [{ topics: [{ name: 'a', partitions: 0 }] }, /partitions of the topic a must be from 1/],
+  [{ topics: [{ name: 'a', config: { 'retention.ms': null } }] }, /retention.ms must be a text/],
+  [{ topics: [{ name: 'a', config: { 'retention.mss': 1 } }] }, /'a' was refused: .*retention.mss/],
+  [{ topics: [{ name: 'a', replicationFactor: 2 }] }, /'a' was refused: .*replication factor/],
+  [{ topics: ['a b'] }, /'a b' was refused/],
+  [{ topics: ['a', 'a'] }, /'a' was refused: Duplicate/],
 ])('startCluster refuses %o', async (options, reason) => {
   await expect(startCluster(options as never)).rejects.toThrow(reason);
 });

@@ -11,7 +11,12 @@ const { nodeId, dataDir, config } = JSON.parse(line) as {
   dataDir: string;
   config: Readonly<Record<string, string>>;
 };
-const cluster = await startCluster({ nodeId, dataDirectory: [dataDir], config });
+const kafkaDefaults = { 'group.initial.rebalance.delay.ms': 3_000 };
+const cluster = await startCluster({
+  nodeId,
+  dataDirectory: [dataDir],
+  config: { ...kafkaDefaults, ...config },
+});
 const stop = async (): Promise<void> => {
   await cluster.stop();
   process.exit();

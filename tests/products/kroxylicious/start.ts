@@ -18,7 +18,8 @@ const built = cached('kroxylicious', sources, (target) => {
 });
 
 const nodeId = 1;
-const cluster = await startCluster({ nodeId, dataDirectory: [process.env.KTCK_DATA_DIR!] });
+const config = { 'group.initial.rebalance.delay.ms': 3_000 }; // Kafka's default.
+const cluster = await startCluster({ nodeId, dataDirectory: [process.env.KTCK_DATA_DIR!], config });
 const [nodeStartPort] = await freePorts(1);
 const portIdentifiesNode = {
   bootstrapAddress: process.env.KTCK_LISTEN,

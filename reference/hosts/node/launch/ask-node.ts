@@ -4,6 +4,7 @@
  * Units   milliseconds.
  * Errors  `undefined` if the node refuses or closes the connection, or is silent.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeAddress } from '../../../core/ports/network.ts';
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 import type { PeerApi } from '../../../network/channels/channel.ts';
@@ -12,6 +13,7 @@ import { isDisconnected } from '../../../network/channels/disconnected.ts';
 import { EventLoop } from '../ports/event-loop.ts';
 import { NodeNetwork } from '../ports/sockets.ts';
 import type { SecuredNode } from './secure-node.ts';
+import { StartRefused } from './start-refused.ts';
 
 /** A listener between brokers. */
 export interface AskedNode extends NodeAddress {
@@ -19,6 +21,9 @@ export interface AskedNode extends NodeAddress {
 }
 
 const SILENCE_MS = 10_000;
+const PAUSE_MS = 10;
+/** Waits are counted, so that a busy machine gets more time. */
+const MOST_LOOKS = 6_000;
 
 export async function askNode<Name extends PeerApi>(
   { host, port, secured }: AskedNode,
@@ -46,4 +51,18 @@ export async function askNode<Name extends PeerApi>(
     loop.stop();
     await network.shutdown();
   }
+}
+
+/** Waits until every broker has what an option of `startCluster` has stored; else `StartRefused`. */
+export async function untilAll(
+  brokers: readonly AskedNode[],
+  option: string,
+  hasThem: (broker: AskedNode) => Promise<boolean | undefined>,
+): Promise<void> {
+  for (const broker of brokers)
+    for (let looks = 0; !(await hasThem(broker)); looks++) {
+      if (looks === MOST_LOOKS)
+        throw new StartRefused('unavailable', `The ${option} have not reached all brokers.`);
+      await sleep(PAUSE_MS);
+    }
 }

@@ -5,11 +5,12 @@
  *         ends, since its standard input does.
  * Errors  `StartRefused` if the node does not start; it has said why on standard error.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { reportOnce } from './settings.ts';
 import { type RefusalKind, StartRefused } from './start-refused.ts';
+import { watcherPipes } from './temporary-directory.ts';
 
 export interface ChildNode<Line> {
   readonly process: ChildProcess;
@@ -28,7 +29,10 @@ export async function startChild<Line>(
 ): Promise<ChildNode<Line>> {
   signal.throwIfAborted();
   const [program = '', ...before] = command;
-  const child = spawn(program, [...before, ...args], { detached: true });
+  const child = spawn(program, [...before, ...args], {
+    detached: true,
+    stdio: ['pipe', 'pipe', 'pipe', ...watcherPipes()],
+  }) as ChildProcessWithoutNullStreams;
   child.stdin.on('error', () => undefined); // The node has gone.
   createInterface({ input: child.stderr }).on('line', (text) => {
     if (text.startsWith('Warning: ')) reportOnce(text);

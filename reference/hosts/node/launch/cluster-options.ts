@@ -7,9 +7,10 @@ import { inspect } from 'node:util';
 import { type ReleaseName, releasesByName } from '../../../../spec/protocol/api-keys.ts';
 import { unknownOption } from '../../../../spec/protocol/similar-name.ts';
 import { withRemote } from '../remote/remote-settings.ts';
+import { checkedTopics } from './initial-topics.ts';
 import { withProvidedValues } from './settings.ts';
 import { StartRefused } from './start-refused.ts';
-import type { ClusterOptions } from './started-cluster.ts';
+import type { ClusterOptions, TopicOption } from './started-cluster.ts';
 
 export interface CheckedOptions extends ClusterOptions {
   readonly host: string;
@@ -18,10 +19,13 @@ export interface CheckedOptions extends ClusterOptions {
   readonly controllers: number;
   readonly config: Readonly<Record<string, string>>;
   readonly release: ReleaseName;
+  readonly topics: readonly TopicOption[];
 }
 
 /** More do not help to test a client. */
 const MOST_NODES = 9;
+/** Kafka lets a new group wait three seconds for more members, which is most of the time that a test has. */
+const TEST_DEFAULTS = { 'group.initial.rebalance.delay.ms': 0 };
 
 /** The type of each option. Those without one have a check of their own. */
 const TYPES: Readonly<Record<keyof ClusterOptions, 'string' | 'number' | 'object' | undefined>> = {
@@ -37,6 +41,7 @@ const TYPES: Readonly<Record<keyof ClusterOptions, 'string' | 'number' | 'object
   release: undefined,
   remote: undefined,
   tls: undefined,
+  topics: undefined,
   users: undefined,
 };
 
@@ -50,14 +55,15 @@ export function checkedOptions(options: ClusterOptions): CheckedOptions {
   for (const [what, count] of Object.entries({ brokers, controllers }))
     if (!Number.isSafeInteger(count) || count < 1 || count > MOST_NODES)
       refuse(`The number of ${what} must be from 1 to ${MOST_NODES}, not ${inspect(count)}.`);
-  const settings = Object.entries(options.config ?? {}).map(([name, value]) => [name, textOf(name, value)]);
+  const settings = textsOf({ ...TEST_DEFAULTS, ...options.config });
   return {
     ...options,
     host,
     port,
     brokers,
     controllers,
-    config: withRemote(withProvidedValues(Object.fromEntries(settings)), options.remote, brokers),
+    topics: checkedTopics(options.topics).map((topic) => ({ ...topic, config: textsOf(topic.config ?? {}) })),
+    config: withRemote(withProvidedValues(settings), options.remote, brokers),
     release:
       releasesByName.get(String(release)) ??
       refuse(`The release must be '4.3' or '3.9', not ${inspect(release)}.`),
@@ -81,6 +87,9 @@ function checkNames(options: ClusterOptions): void {
     if (Symbol.iterator in Object(options[name]))
       refuse(`The option ${name} must be a plain object with ${what} by name.`);
 }
+
+const textsOf = (settings: object): Record<string, string> =>
+  Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, textOf(name, value)]));
 
 const textOf = (name: string, value: unknown): string =>
   ['string', 'number', 'bigint', 'boolean'].includes(typeof value)

@@ -91,6 +91,46 @@ test('without arguments it takes a free port and a temporary directory, and remo
   expect(directories.map((path) => fs.existsSync(path))).toEqual([false, false]);
 });
 
+test('await using stops the cluster', async () => {
+  const cluster = await startCluster();
+  await cluster[Symbol.asyncDispose]();
+  expect(fs.existsSync(cluster.nodes[0]!.dataDir)).toBe(false);
+  await expect(client(cluster)).rejects.toThrow();
+});
+
+test('every broker knows the topics of the option, also at a second start', async () => {
+  const prices = { name: 'prices', partitions: 4, replicationFactor: 2, config: { 'retention.ms': 5_000 } };
+  await (await start({ brokers: 2, topics: [prices] })).stop();
+  const cluster = await start({ brokers: 2, topics: ['orders', prices] });
+  for (const { port } of cluster.nodes) {
+    const asked = await WireClient.connect(port);
+    clients.push(asked);
+    const { topics } = await asked.call('Metadata', 12, { topics: null });
+    const replicas = topics.map(({ name, partitions }) => [
+      name,
+      partitions.map((each) => each.replicaNodes.length),
+    ]);
+    expect(Object.fromEntries(replicas)).toEqual({ orders: [1], prices: [2, 2, 2, 2] });
+    const resources = [{ resourceType: 2, resourceName: 'prices', configurationKeys: ['retention.ms'] }];
+    const { results } = await asked.call('DescribeConfigs', 4, { resources });
+    expect(results[0].configs).toMatchObject([{ value: '5000' }]);
+  }
+});
+
+test.each([
+  [{}, '0'],
+  [{ 'group.initial.rebalance.delay.ms': 3_000 }, '3000'],
+])('with the settings %o a new group waits %s ms', async (config, value) => {
+  const asked = await client(await start({ config }));
+  const resource = {
+    resourceType: 4,
+    resourceName: '1',
+    configurationKeys: ['group.initial.rebalance.delay.ms'],
+  };
+  const { results } = await asked.call('DescribeConfigs', 4, { resources: [resource] });
+  expect(results[0].configs).toMatchObject([{ value }]);
+});
+
 test('kafkajs works unchanged: topics, metadata, produce, offsets', { timeout: 30_000 }, async () => {
   const kafka = kafkajs(await start());
   const admin = kafka.admin();

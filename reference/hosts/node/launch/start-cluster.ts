@@ -5,7 +5,7 @@
  *     cluster.bootstrap;   // ['127.0.0.1:40123']: a free port, and a temporary directory that `stop` removes
  *     await cluster.stop();
  *
- *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, config: { 'num.partitions': 3 } });
+ *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, topics: [{ name: 'orders', partitions: 3 }] });
  *     await startCluster({ users: { ann: 'secret' }, acls: [{ user: 'ann', operations: ['All'], topic: 'orders' }], tls: true });
  *
  * Shape   several nodes talk to each other over sockets, as if each had a process of its own. Their files are in `node-1`, `node-2` … of
@@ -13,15 +13,13 @@
  * Errors  `StartRefused` with a sentence; nodes that run are stopped first. A node that fails later stops serving, and `failed` resolves
  *         with the reason.
  */
-import fs from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { addressText } from '../../../core/config/listeners.ts';
 import { clusterLayout } from '../../cluster-layout.ts';
 import { nodeDisk } from '../ports/node-disk.ts';
 import { processDisk } from '../ports/process-disk.ts';
 import { type CheckedOptions, checkedOptions } from './cluster-options.ts';
 import { EmbeddedBrokers } from './embedded-brokers.ts';
+import { createTopics } from './initial-topics.ts';
 import { type NodePlace, placeNodes } from './place-nodes.ts';
 import { clientSettings } from './secured/client-settings.ts';
 import { isSecured } from './secured/security-options.ts';
@@ -29,21 +27,23 @@ import { parseClusterConfig } from './settings.ts';
 import { type HostedNode, type HostedNodeOptions, startNode } from './start-node.ts';
 import { StartRefused } from './start-refused.ts';
 import { startTogether } from './start-together.ts';
-import type { ClusterOptions, StartedCluster, StartedNode } from './started-cluster.ts';
+import type { ClusterOptions, StartedCluster, StartedNode, TopicOption } from './started-cluster.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
-export type { ClusterOptions, StartedCluster, StartedNode };
+export type { ClusterOptions, StartedCluster, StartedNode, TopicOption };
+
+/** Where the symbol is missing, as in the sandbox of an older Jest, compilers use the second one for `await using`. */
+const asyncDispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose');
 
 /** Starts one node, which is broker and controller in one, or several brokers with a controller. */
 export async function startCluster(given: ClusterOptions = {}): Promise<StartedCluster> {
   const options = checkedOptions(given);
   if (options.dataDirectory !== undefined) return await startIn([options.dataDirectory].flat(), options);
-  const temporary = fs.mkdtempSync(join(tmpdir(), 'kafka-tck-'));
-  const remove = (): void => fs.rmSync(temporary, { recursive: true, force: true });
+  const { path, remove } = temporaryDirectory('kafka-tck-');
   try {
-    const cluster = await startIn([temporary], options);
-    return { ...cluster, stop: () => cluster.stop().finally(remove) };
+    return await startIn([path], options, remove);
   } catch (error) {
-    remove();
+    await remove();
     throw error;
   }
 }
@@ -57,7 +57,11 @@ async function placesOf(directories: readonly string[], options: CheckedOptions)
   return await placeNodes(clusterLayout({ brokers, controllers }), cluster);
 }
 
-async function startIn(directories: readonly string[], given: CheckedOptions): Promise<StartedCluster> {
+async function startIn(
+  directories: readonly string[],
+  given: CheckedOptions,
+  afterStop?: () => Promise<void>,
+): Promise<StartedCluster> {
   const secured = isSecured(given)
     ? await (await import('./secured/secured-cluster.ts')).securedCluster(given)
     : undefined;
@@ -89,7 +93,9 @@ async function startIn(directories: readonly string[], given: CheckedOptions): P
       brokers.add(member, (signal) => start(places[at]!, signal));
     }
     await brokers.ready();
-    await secured?.store(members.slice(0, options.brokers).map(({ peer }) => peer.bound));
+    const peers = members.slice(0, options.brokers).map(({ peer }) => peer.bound);
+    await secured?.store(peers);
+    await createTopics(peers, options.topics);
   } catch (error) {
     await stop();
     throw error;
@@ -97,8 +103,12 @@ async function startIn(directories: readonly string[], given: CheckedOptions): P
   const controllers = members.slice(options.brokers).map(described);
   const bootstrap = members.slice(0, options.brokers).map(({ address }) => addressText(address));
   let stopped: Promise<void> | undefined;
+  const stopOnce = (): Promise<void> => {
+    stopped ??= stop().finally(afterStop);
+    return stopped;
+  };
   return {
-    bootstrap,
+    bootstrap: [...bootstrap],
     clientSettings: (user, mechanism) => clientSettings(bootstrap, secured ?? {}, user, mechanism),
     clusterId: members[0]!.clusterId,
     nodes: members.slice(0, options.brokers).map(described),
@@ -106,10 +116,8 @@ async function startIn(directories: readonly string[], given: CheckedOptions): P
     faults: brokers.faults,
     failed: Promise.race([brokers.failed, ...members.map(({ failed }) => failed)]),
     ...brokers.controls,
-    stop: () => {
-      stopped ??= stop();
-      return stopped;
-    },
+    stop: stopOnce,
+    [asyncDispose]: stopOnce,
   };
 }
 

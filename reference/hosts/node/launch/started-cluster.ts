@@ -4,7 +4,19 @@ import type { ClusterFaults } from '../../embedded/cluster-faults.ts';
 import type { ClientSettings, PasswordMechanism } from './secured/client-settings.ts';
 import type { SecurityOptions } from './secured/security-options.ts';
 
+export interface TopicOption {
+  readonly name: string;
+  /** By default the broker's `num.partitions`. */
+  readonly partitions?: number;
+  /** By default the broker's `default.replication.factor`. */
+  readonly replicationFactor?: number;
+  /** Settings of the topic, such as `cleanup.policy`. */
+  readonly config?: Readonly<Record<string, string | number | bigint | boolean>>;
+}
+
 export interface ClusterOptions extends SecurityOptions {
+  /** Topics to create at the start. One that `dataDirectory` has already stays as it is. */
+  readonly topics?: readonly (string | TopicOption)[];
   /**
    * The log directory, or several of them, in Kafka's own layout; made when missing. Without this option the
    * cluster has a temporary directory and removes it when it stops.
@@ -28,7 +40,7 @@ export interface ClusterOptions extends SecurityOptions {
   readonly controllers?: number;
   /** For a fresh directory; 22 characters of base64url. */
   readonly clusterId?: string;
-  /** Kafka's names and values, as in server.properties. */
+  /** Kafka's names and values, as in server.properties. Unlike in Kafka, `group.initial.rebalance.delay.ms` is 0 by default. */
   readonly config?: Readonly<Record<string, string | number | bigint | boolean>>;
   /** Whose APIs are served, in its versions; 4.3 unless said otherwise. */
   readonly release?: '4.3' | '3.9' | ReleaseName;
@@ -63,8 +75,8 @@ export interface BrokerControls {
 }
 
 export interface StartedCluster extends BrokerControls {
-  /** `host:port` of each node. */
-  readonly bootstrap: readonly string[];
+  /** `host:port` of each broker. The list is not `readonly`, since the types of clients would refuse it. */
+  readonly bootstrap: string[];
   readonly clusterId: string;
   /** The brokers. */
   readonly nodes: readonly StartedNode[];
@@ -83,4 +95,6 @@ export interface StartedCluster extends BrokerControls {
   readonly failed: Promise<Error>;
   /** Stops in good order. A second call waits for the first. */
   stop(): Promise<void>;
+  /** `stop`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

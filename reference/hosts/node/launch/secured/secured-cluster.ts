@@ -5,7 +5,6 @@
  * Errors  `StartRefused`.
  */
 import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { AUTHORIZER_CLASSES } from '../../../../core/config/authorizer-settings.ts';
 import { bytesOf } from '../../../../security/authentication/encodings.ts';
 import {
@@ -14,7 +13,7 @@ import {
   type ScramKind,
 } from '../../../../security/authentication/mechanisms/scram-keys.ts';
 import { nodeCryptography } from '../../ports/cryptography.ts';
-import { type AskedNode, askNode } from '../ask-node.ts';
+import { type AskedNode, askNode, untilAll } from '../ask-node.ts';
 import { StartRefused } from '../start-refused.ts';
 import { selfSigned } from './certificate.ts';
 import { type Admission, jaasOf, PASSWORD_MECHANISMS, protocolOf } from './client-settings.ts';
@@ -35,9 +34,6 @@ export interface SecuredCluster extends Admission {
   store(brokers: readonly AskedNode[]): Promise<void>;
 }
 
-const PAUSE_MS = 10;
-/** Waits are counted, so that a busy machine gets more time. */
-const MOST_LOOKS = 6_000;
 const ANY = 1;
 
 export async function securedCluster(
@@ -155,17 +151,4 @@ function checkResults(
       'config',
       `The option ${option} was refused: ${failed.errorMessage ?? `error ${failed.errorCode}`}`,
     );
-}
-
-async function untilAll(
-  brokers: readonly AskedNode[],
-  option: string,
-  hasThem: (broker: AskedNode) => Promise<boolean | undefined>,
-): Promise<void> {
-  for (const broker of brokers)
-    for (let looks = 0; !(await hasThem(broker)); looks++) {
-      if (looks === MOST_LOOKS)
-        throw new StartRefused('unavailable', `The ${option} have not reached all brokers.`);
-      await sleep(PAUSE_MS);
-    }
 }
