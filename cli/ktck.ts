@@ -12,7 +12,7 @@ import { Command, CommanderError } from 'commander';
 import { harmlessLines } from '../conformance/wire/harmless.ts';
 import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
 import { exitCodeOfError, exitCodes, sentenceOf } from './exit.ts';
-import { toolVersion } from './tool.ts';
+import { guidesFolder, toolVersion } from './tool.ts';
 
 type Loader = () => Promise<Command>;
 
@@ -62,6 +62,10 @@ export async function program(argv: readonly string[]): Promise<Command> {
       "A conformance kit for Apache Kafka's protocol, storage, clusters, groups and transactions. Not affiliated with the Apache Software Foundation.",
     )
     .version(toolVersion())
+    .addHelpText(
+      'after',
+      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-broker.md, test-your-client.md or embed-the-broker.md.`,
+    )
     .showHelpAfterError('(--help shows what is possible)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>
     Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),

@@ -1,10 +1,13 @@
-/** The version of ktck, and its commit in a clone. */
+/** The version of ktck, its commit in a clone, and where its guides are. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ToolFacts } from '../conformance/runner/header.ts';
 
 const root = new URL('..', import.meta.url);
+
+/** The folder of the guides, in a clone and in the installed package. */
+export const guidesFolder = (): string => fileURLToPath(new URL('docs/guides', root));
 
 /** Reads package.json beside the sources or the bundle. */
 export function toolVersion(): string {

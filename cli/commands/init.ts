@@ -3,8 +3,8 @@
  *
  * Errors  `CommandError` 64 if the file exists already.
  */
-import { constants, copyFileSync, existsSync, mkdirSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { constants, copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { asTyped } from '../../conformance/runner/command-line.ts';
@@ -16,8 +16,10 @@ interface Template {
   readonly example: string;
   readonly file: string;
   readonly subject: string;
-  /** For a client: the command that installs or compiles what the adapter needs. */
-  readonly prepare?: string;
+  /** For a client: the commands that install or compile what the adapter needs. */
+  readonly prepare?: readonly string[];
+  /** A second example that these commands need, and the name that it gets. */
+  readonly buildFile?: { readonly example: string; readonly file: string };
 }
 
 const languages = {
@@ -48,19 +50,42 @@ const cargoExample: Template = {
   subject: "'stdio:cargo run -q --example ktck'",
 };
 
-const script = (program: string, file: string, prepare: string): Template => ({
+/** In a CommonJS project Node.js takes only this extension for an ES module. */
+const inCommonJs: Template = {
+  ...languages.typescript,
+  file: 'adapter.mts',
+  subject: '--adapter ./adapter.mts',
+};
+
+/** The nearest file of this name, in the current folder or above it, where Go and Node.js look for it. */
+function nearest(name: string, folder = process.cwd()): string | undefined {
+  if (existsSync(join(folder, name))) return join(folder, name);
+  return dirname(folder) === folder ? undefined : nearest(name, dirname(folder));
+}
+
+const script = (program: string, file: string, ...prepare: string[]): Template => ({
   example: `clients/${file}`,
   file,
   subject: `'client:${program} ${file}'`,
   prepare,
 });
 
+/** The Python of most systems lets pip install only into a virtual environment. */
+const inPython = (file: string, requirement: string): Template =>
+  process.env.VIRTUAL_ENV
+    ? script('python3', file, `pip install ${requirement}`)
+    : script('.venv/bin/python', file, 'python3 -m venv .venv', `.venv/bin/pip install ${requirement}`);
+
 /** Each case starts the adapter, so it is compiled once before. */
 const inGo = (library: string): Template => ({
   example: `clients/${library}/main.go`,
   file: 'ktck-adapter/main.go',
   subject: "'client:./ktck-adapter/adapter'",
-  prepare: 'go mod tidy && go build -o ktck-adapter/adapter ./ktck-adapter',
+  prepare: [
+    ...(nearest('go.mod') === undefined ? ['go mod init adapter'] : []),
+    'go mod tidy',
+    'go build -o ktck-adapter/adapter ./ktck-adapter',
+  ],
 });
 
 const clients = {
@@ -68,16 +93,19 @@ const clients = {
     example: 'clients/ClientAdapter.java',
     file: 'ClientAdapter.java',
     subject: '\'client:java -XX:TieredStopAtLevel=1 -cp "libs/*:." ClientAdapter\'',
-    prepare:
-      "javac -cp 'libs/*' ClientAdapter.java   # libs holds kafka-clients, jackson-databind and what they need",
+    prepare: [
+      'mvn -q -f ktck-pom.xml dependency:copy-dependencies -DoutputDirectory=libs',
+      "javac -cp 'libs/*' ClientAdapter.java",
+    ],
+    buildFile: { example: 'clients/pom.xml', file: 'ktck-pom.xml' },
   },
-  librdkafka: script('python3', 'librdkafka_adapter.py', 'pip install confluent-kafka'),
+  librdkafka: inPython('librdkafka_adapter.py', 'confluent-kafka'),
   'franz-go': inGo('franz-go'),
   sarama: inGo('sarama'),
   kafkajs: script('node', 'kafkajs-adapter.mjs', 'npm install kafkajs'),
   platformatic: script('node', 'platformatic-adapter.mjs', 'npm install @platformatic/kafka'),
-  'kafka-python': script('python3', 'kafka_python_adapter.py', 'pip install kafka-python'),
-  aiokafka: script('python3', 'aiokafka_adapter.py', 'pip install aiokafka'),
+  'kafka-python': inPython('kafka_python_adapter.py', 'kafka-python'),
+  aiokafka: inPython('aiokafka_adapter.py', "'aiokafka[snappy,lz4,zstd]'"),
 } as const satisfies Readonly<Record<string, Template>>;
 
 interface InitFlags {
@@ -120,15 +148,22 @@ export const initCommand = (): Command =>
 
 function templateOf(lang: keyof typeof languages): Template {
   if (lang === 'rust' && existsSync('Cargo.toml')) return cargoExample;
-  if (lang !== 'typescript' || process.features.typescript) return languages[lang];
+  if (lang !== 'typescript') return languages[lang];
+  if (process.features.typescript) return isCommonJs() ? inCommonJs : languages.typescript;
   process.stdout.write(
     `Node.js ${process.versions.node} runs no TypeScript, so the adapter is JavaScript.\n`,
   );
   return languages.javascript;
 }
 
-function write({ example, file, subject, prepare }: Template): void {
-  const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';
+/** Without `"type": "module"` Node.js refuses `import` in a `.ts` file, or warns about it. */
+function isCommonJs(): boolean {
+  const project = nearest('package.json');
+  return project !== undefined && !/"type"\s*:\s*"module"/.test(readFileSync(project, 'utf8'));
+}
+
+function copy(example: string, file: string): void {
+  const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : '../examples/';
   try {
     mkdirSync(dirname(file), { recursive: true });
     copyFileSync(
@@ -141,6 +176,12 @@ function write({ example, file, subject, prepare }: Template): void {
     const why = code === 'EEXIST' ? 'exists already' : `cannot be written: ${message}`;
     throw new CommandError(exitCodes.usage, `${file} ${why}.`);
   }
+}
+
+function write({ example, file, subject, prepare, buildFile }: Template): void {
+  copy(example, file);
+  if (buildFile !== undefined && !existsSync(buildFile.file)) copy(buildFile.example, buildFile.file);
+  const written = buildFile === undefined ? file : `${file} and ${buildFile.file}`;
   const commands = [asTyped(`ktck doctor ${subject}`), asTyped(`ktck run ${subject}`)];
   const [first, last] = prepare
     ? ['Run it as it is:', 'Then replace the calls to the library by calls to yours.']
@@ -149,6 +190,6 @@ function write({ example, file, subject, prepare }: Template): void {
         'Then replace the first part of the file by calls to your library.',
       ];
   process.stdout.write(
-    `Wrote ${file}. ${first}\n\n  ${[prepare ?? [], commands].flat().join('\n  ')}\n\n${last}\n`,
+    `Wrote ${written}. ${first}\n\n  ${[prepare ?? [], commands].flat().join('\n  ')}\n\n${last}\n`,
   );
 }

@@ -40,7 +40,7 @@ const inGo =
   };
 
 const inJava: Command = () => {
-  const [pom, source] = [join(here, 'pom.xml'), join(examples, 'ClientAdapter.java')];
+  const [pom, source] = [join(examples, 'pom.xml'), join(examples, 'ClientAdapter.java')];
   const tool = (name: string): string =>
     process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', name) : name;
   const options = (folder: string): string[] => [

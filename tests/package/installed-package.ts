@@ -2,35 +2,54 @@
  * Installs the package with npm into a folder outside the clone, and uses it there.
  *
  * Shape   `packClone` builds the tarball. `tryPackage` installs it, or another npm source, with one Node version, and runs a cluster, the
- *         command, an adapter and the type checker. Both remove their files.
+ *         command, an adapter, the type checker and Jest. Both remove their files.
  * Errors  a failed step throws with the end of its output.
  */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 
 const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
-const maxInstalledBytes = 30_000_000;
+const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
+/** Of `dist` and the dependencies, and of the documentation with the sources that it links to. */
+const maxCodeBytes = 30_000_000;
+const maxDocumentationBytes = 10_000_000;
 
 const program = `import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { once } from 'node:events';
 import { type StartedCluster, startCluster } from 'kafka-tck';
 
-const cluster: StartedCluster = await startCluster();
-const { port, dataDir } = cluster.nodes[0]!;
-await once(connect(port, '127.0.0.1').end(), 'connect');
-const wasThere = existsSync(dataDir);
-await cluster.stop();
-if (!wasThere || existsSync(dataDir)) throw new Error('the temporary directory was not made, or not removed');
+async function use(): Promise<string> {
+  await using cluster: StartedCluster = await startCluster({ topics: ['orders'] });
+  const brokers: string[] = cluster.bootstrap;
+  await once(connect(Number(brokers[0]!.split(':')[1]), '127.0.0.1').end(), 'connect');
+  if (!existsSync(cluster.nodes[0]!.dataDir)) throw new Error('the temporary directory was not made');
+  return cluster.nodes[0]!.dataDir;
+}
+use().then((dataDir) => {
+  if (existsSync(dataDir)) throw new Error('the temporary directory was not removed');
+});
 `;
 
-/** The `require` of Jest loads only CommonJS, while that of Node.js would also take an ES module. */
-const programOfJest = `if (!require.resolve('kafka-tck').endsWith('.cjs')) throw new Error('require gets no CommonJS');
-require('kafka-tck').startCluster({ brokers: 2 }).then((cluster) => cluster.stop());
-`;
+/** The compiler's options and files for each way to resolve modules. The first writes the programs. */
+const moduleModes = [
+  '--module node16 use.ts use.cts adapter.ts',
+  '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0 --noEmit --skipLibCheck use.ts',
+  '--module esnext --moduleResolution bundler --noEmit --skipLibCheck use.ts',
+];
 
 /** The environment of a user's shell: this Node comes first in PATH, and npm's own variables are removed. */
 function environment(node: string): NodeJS.ProcessEnv {
@@ -61,26 +80,67 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
   const folder = mkdtempSync(join(tmpdir(), 'ktck-package-'));
   try {
     writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }');
-    run(folder, node, 'npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...flags, spec]);
-    writeFileSync(join(folder, 'use.ts'), program);
-    const types = join(clone, 'node_modules/@types');
-    const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--typeRoots', types];
-    copyFileSync(join(clone, 'examples/typescript/library-adapter.ts'), join(folder, 'adapter.ts'));
-    const sources = ['use.ts', 'adapter.ts'];
-    run(folder, process.execPath, process.execPath, [typeScript, ...options, '--types', 'node', ...sources]);
-    run(folder, node, node, ['use.js']);
-    run(folder, node, node, ['-e', programOfJest]);
+    run(folder, node, 'npm', [...install, ...flags, spec]);
+    const installedBytes = checkedSize(join(folder, 'node_modules'));
+    checkGuides(folder, node);
+    compileAndRun(folder, node);
     run(folder, node, node, ['-e', "require('kafka-tck/schemas/message-value.schema.json')"]);
 
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
     copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));
     run(folder, node, node, ['every-command.mjs']);
-    const installedBytes = sizeOf(join(folder, 'node_modules'));
-    if (installedBytes > maxInstalledBytes) throw new Error(`the package takes ${installedBytes} bytes`);
+    runJest(folder, node);
     return installedBytes;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** `--help` names their folder, and no page links to a file that `files` in package.json leaves out. */
+function checkGuides(folder: string, node: string): void {
+  const installed = join(folder, 'node_modules/kafka-tck');
+  const help = run(folder, node, node, [join(installed, 'dist/ktck.js'), '--help']);
+  if (!existsSync(join(/The guides are in (.*)/.exec(help)?.[1] ?? '', 'embed-the-broker.md')))
+    throw new Error('--help does not say where the guides are');
+  const broken = globSync(['*.md', '{docs,spec}/**/*.md'], { cwd: installed }).flatMap((page) => {
+    const links = readFileSync(join(installed, page), 'utf8').match(/(?<=\]\()[^)#:\s]+(?=[)#])/g) ?? [];
+    return links
+      .filter((link) => !existsSync(join(installed, dirname(page), link)))
+      .map((link) => `${page}: ${link}`);
+  });
+  if (broken.length > 0) throw new Error(`add these to "files" in package.json:\n${broken.join('\n')}`);
+}
+
+function compileAndRun(folder: string, node: string): void {
+  for (const name of ['use.ts', 'use.cts']) writeFileSync(join(folder, name), program);
+  copyFileSync(join(clone, 'examples/typescript/library-adapter.ts'), join(folder, 'adapter.ts'));
+  const types = ['--typeRoots', join(clone, 'node_modules/@types'), '--types', 'node'];
+  const options = [typeScript, '--strict', '--target', 'es2022', '--lib', 'es2022', ...types];
+  for (const mode of moduleModes)
+    run(folder, process.execPath, process.execPath, [...options, ...mode.split(' ')]);
+  for (const name of ['use.js', 'use.cjs']) run(folder, node, node, [name]);
+}
+
+function runJest(folder: string, node: string): void {
+  run(folder, node, 'npm', [...install, 'jest@29.7.0', 'kafkajs@2.2.4']);
+  copyFileSync(join(import.meta.dirname, 'every-option.cjs'), join(folder, 'every-option.test.cjs'));
+  const jest = [
+    'node_modules/jest/bin/jest.js',
+    '--testRegex',
+    'every-option',
+    '--detectOpenHandles',
+    '--json',
+  ];
+  const { openHandles } = JSON.parse(run(folder, node, node, jest)) as { openHandles: unknown[] };
+  if (openHandles.length > 0) throw new Error(`Jest reports open handles: ${JSON.stringify(openHandles)}`);
+}
+
+function checkedSize(modules: string): number {
+  const documentation = sizeOf(join(modules, 'kafka-tck')) - sizeOf(join(modules, 'kafka-tck/dist'));
+  const code = sizeOf(modules) - documentation;
+  if (code > maxCodeBytes || documentation > maxDocumentationBytes)
+    throw new Error(`the package takes ${code} bytes of code and ${documentation} of documentation`);
+  return code + documentation;
 }
 
 const sizeOf = (folder: string): number =>
