@@ -71,7 +71,8 @@ export async function serveNode(
     fail(error);
   });
   const flush = (): boolean => {
-    const moved = networks.map((one) => one.flush()).includes(true);
+    let moved = false;
+    for (const one of networks) if (one.flush()) moved = true;
     waiting.get(state())?.();
     return moved;
   };

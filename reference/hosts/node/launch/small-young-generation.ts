@@ -1,15 +1,27 @@
 /**
- * A young generation that stays small.
+ * Limits V8's young generation to a few megabytes, for the whole process.
  *
- * V8 lets the space of fresh objects grow to three times 16 MB. What a broker holds for long, and the bytes
- * it passes on, do not live there: with a space that stays as it starts, 5,000 partitions take 35 MB less and
- * no workload of `npm run bench` takes longer.
- *
- * Shape   called once, before the broker starts; the setting is the process's.
+ * By default it grows to three times 16 MB, which costs a broker with 5,000 partitions 35 MB more and makes no workload faster. But it must
+ * grow again after V8 has shrunk it in an idle process: with 1 MB, about one small request in a hundred waits for a collection.
  */
-import { setFlagsFromString } from 'node:v8';
+import { PerformanceObserver } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** Keeps the young generation at the size it has now. */
+/** A semi-space below this size may double, which ends at 4 MB. */
+const SMALL_BYTES = 3 * 1024 * 1024;
+
+/** V8 reads its size limits only at the start of the process, so this switches growth on and off instead. */
 export function keepYoungGenerationSmall(): void {
-  setFlagsFromString('--semi-space-growth-factor=1');
+  let mayGrow = false;
+  const applyGrowth = (): void => setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`);
+  applyGrowth();
+  // Few objects survive a request: waking helper threads takes longer than the collection.
+  setFlagsFromString('--no-parallel-scavenge');
+  new PerformanceObserver(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
+    const isSmall = young !== undefined && young.space_used_size + young.space_available_size < SMALL_BYTES;
+    if (isSmall === mayGrow) return;
+    mayGrow = isSmall;
+    applyGrowth();
+  }).observe({ entryTypes: ['gc'] });
 }

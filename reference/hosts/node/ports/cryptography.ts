@@ -21,6 +21,10 @@ const FEWEST_RSA_BITS = 2048;
 
 const hash = (name: HashName, bytes: Uint8Array): Uint8Array => createHash(name).update(bytes).digest();
 
+/** The key is passed as text: for bytes, Node 24 throws and catches two exceptions to find out that they are no key object. */
+const hmac = (name: HashName, key: Uint8Array, bytes: Uint8Array): Uint8Array =>
+  createHmac(name, Buffer.from(key).toString('hex'), { encoding: 'hex' }).update(bytes).digest();
+
 const imported = new WeakMap<WebKey, KeyObject>();
 
 function verifies(webKey: WebKey, algorithm: string, signed: Uint8Array, signature: Uint8Array): boolean {
@@ -41,7 +45,7 @@ function verifies(webKey: WebKey, algorithm: string, signed: Uint8Array, signatu
 
 export const nodeCryptography: Cryptography = {
   hash,
-  hmac: (name, key, bytes) => createHmac(name, key).update(bytes).digest(),
+  hmac,
   stretch: (name, password, salt, iterations) =>
     pbkdf2Sync(password, salt, iterations, HASH_BYTES[name], name),
   // Hashes have one length, so that the length of the secret stays hidden, too.

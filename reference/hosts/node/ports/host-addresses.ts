@@ -11,6 +11,7 @@ const IPV4_IN_IPV6 = '::ffff:';
 
 /** `::FFFF:127.0.0.1` → `127.0.0.1`, `0:0:0:0:0:0:0:1` → `::1`. */
 export function canonicalAddress(address: string): string {
+  if (!address.includes(':')) return address;
   const [plain = ''] = address.split('%'); // An IPv6 address can name its network interface.
   const short = isIPv6(plain) ? new SocketAddress({ address: plain, family: 'ipv6' }).address : plain;
   return short.startsWith(IPV4_IN_IPV6) ? short.slice(IPV4_IN_IPV6.length) : short;

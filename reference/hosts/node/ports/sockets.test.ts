@@ -13,9 +13,9 @@ import { encodeRequest } from '../../../core/protocol/headers.ts';
 import { ApiRegistry } from '../../../network/requests/api-registry.ts';
 import type { Request, Respond } from '../../../network/requests/handler.ts';
 import { requestPipeline } from '../../../network/requests/pipeline.ts';
-import { canReadInPlace } from './accepted-socket.ts';
 import { EventLoop } from './event-loop.ts';
 import { nodeDisk } from './node-disk.ts';
+import { canReadInPlace } from './socket-io.ts';
 import { NodeNetwork } from './sockets.ts';
 
 /** More than the kernel keeps for a reader that does not read. */

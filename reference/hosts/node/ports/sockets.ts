@@ -20,8 +20,8 @@ import type {
   PeerNetwork,
 } from '../../../core/ports/network.ts';
 import type { SocketServer } from '../../../network/requests/socket-server.ts';
-import { adoptSocket, canReadInPlace, openSocket, type Reads } from './accepted-socket.ts';
 import { canonicalAddress, HostAddresses } from './host-addresses.ts';
+import { canReadInPlace, openSocket, type Reads, readAccepted, writeDirectly } from './socket-io.ts';
 
 const READ_BUFFER_BYTES = 256 * 1024;
 /** Reads are collected from so many connections on, and up to this size. Otherwise the core runs at once. */
@@ -194,10 +194,12 @@ export class NodeNetwork implements PeerNetwork {
     const reads = this.#requestReads(id, listener);
     const secured = (certificate: Uint8Array | undefined): void => {
       line.certificate = certificate;
-      socket.on('data', reads.bytes);
+      // A paused socket must hold back the bytes that it has decrypted already, which only its stream does.
+      readAccepted(socket, reads, this.#inPlace && !socket.isPaused() && socket.readableLength === 0);
     };
     const tls = listenerName === undefined ? undefined : this.#tls.get(listenerName);
-    const socket: Socket = tls?.accept(accepted, secured) ?? adoptSocket(accepted, reads, this.#inPlace); // AUN-029
+    const socket: Socket =
+      tls?.accept(accepted, secured) ?? readAccepted(accepted, reads, this.#inPlace).resume(); // AUN-029
     const line = this.#add(id, socket, listener);
     listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''), listenerName);
     this.#wake();
@@ -283,6 +285,7 @@ export class NodeNetwork implements PeerNetwork {
   #written(line: Line): void {
     if (!line.writing || line.socket.writableLength > 0 || line.socket.destroyed) return;
     line.writing = false;
+    this.#returnSlices(line);
     if (line.parts.length > 0) line.listener.wrote?.(line.id);
     this.#write(line);
     this.#wake();
@@ -309,9 +312,16 @@ export class NodeNetwork implements PeerNetwork {
     return true;
   }
 
-  /** One cork: all bytes up to and with the first slice of a file region. */
+  /** Writes all parts up to and including the first slice of a file region, in one system call. */
   #writeSome(line: Line): void {
     const { socket, parts } = line;
+    const [first] = parts;
+    if (parts.length === 1 && first instanceof Uint8Array) {
+      parts.pop();
+      const sentBytes = writeDirectly(socket, first);
+      if (sentBytes < first.length) socket.write(first.subarray(sentBytes), line.written);
+      return;
+    }
     socket.cork();
     try {
       let taken = 0;
