@@ -64,15 +64,16 @@ export function frameRecord(record: MetadataRecord): Uint8Array {
 
 /** The record in the value of a log record. The bytes are copied where the record keeps some. */
 export function unframeRecord(value: Uint8Array): MetadataRecord {
-  const [frameVersion, typeAt] = uvarint(value, 0);
-  const [id, versionAt] = uvarint(value, typeAt);
-  const [version, at] = uvarint(value, versionAt);
+  const frame = { bytes: value, at: 0 };
+  const frameVersion = uvarint(frame);
+  const id = uvarint(frame);
+  const version = uvarint(frame);
   if (frameVersion !== FRAME_VERSION) throw new MetadataFault(`frame version ${frameVersion} is not known`);
   const { type, codecs, wide } = knownType(id);
   const codec = codecs[version];
   if (codec === undefined) throw new MetadataFault(`version ${version} of ${type} is not known`);
   try {
-    const decoded = codec.decode(value, at);
+    const decoded = codec.decode(value, frame.at);
     if (decoded.end !== value.length) throw new MetadataFault(`bytes follow a ${type}`);
     const fields = decoded.value as Record<string, unknown>;
     for (const field of wide)
@@ -85,12 +86,13 @@ export function unframeRecord(value: Uint8Array): MetadataRecord {
   }
 }
 
-function uvarint(bytes: Uint8Array, start: number): [value: number, end: number] {
+/** Reads an unsigned varint of at most five bytes, and advances the position. */
+function uvarint(frame: { readonly bytes: Uint8Array; at: number }): number {
   let value = 0;
-  for (let at = start; at < start + 5 && at < bytes.length; at += 1) {
-    const byte = bytes[at] ?? 0;
-    value += (byte & 0x7f) * 2 ** (7 * (at - start));
-    if (byte < 0x80) return [value, at + 1];
+  for (let weight = 1; weight <= 2 ** 28 && frame.at < frame.bytes.length; weight *= 128) {
+    const byte = frame.bytes[frame.at++]!;
+    value += (byte & 0x7f) * weight;
+    if (byte < 0x80) return value;
   }
   throw new MetadataFault('a metadata record ends inside its frame');
 }

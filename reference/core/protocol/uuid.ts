@@ -12,7 +12,8 @@ import { assert } from '../base/assert.ts';
 import { ZERO_UUID } from '../base/ids.ts';
 import { readInt32 } from './int64.ts';
 
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+const HEX_CODES = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
+const digitCodes = new Array<number>(32).fill(0);
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
 /** Ids come again in every fetch: as many are remembered as there are slots, by their four words. */
@@ -31,8 +32,11 @@ export function readUuid(bytes: Uint8Array, at: number): string {
   if (words[base] === a && words[base + 1] === b && words[base + 2] === c && words[base + 3] === d) {
     return remembered[slot]!;
   }
-  let text = '';
-  for (let i = 0; i < 16; i++) text += HEX[bytes[at + i]!]!;
+  for (let i = 0; i < 16; i++) {
+    digitCodes[2 * i] = HEX_CODES[bytes[at + i]! >> 4]!;
+    digitCodes[2 * i + 1] = HEX_CODES[bytes[at + i]! & 15]!;
+  }
+  const text = String.fromCharCode(...digitCodes); // A concatenation would be copied again at its first use as a key.
   words[base] = a;
   words[base + 1] = b;
   words[base + 2] = c;
