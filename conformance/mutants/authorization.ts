@@ -91,8 +91,8 @@ export const authorizationMutants: readonly Mutant[] = [
     id: 'ACL-008-a',
     requirement: 'ACL-008',
     file: 'reference/partitions/apis/fetch.ts',
-    from: 'readableBy(accessOf(request), params),',
-    to: 'body.sessionEpoch > 0 ? () => true : readableBy(accessOf(request), params),',
+    from: 'readableBy(access, params))',
+    to: 'body.sessionEpoch > 0 ? () => true : readableBy(access, params))',
     killedBy: 'authorization/revoked',
   },
   {

@@ -241,8 +241,10 @@ export const fetchSessionMutants: readonly Mutant[] = [
     id: 'FET-021-c',
     requirement: 'FET-021',
     file: 'reference/partitions/apis/fetch.ts',
-    from: 'const keys = known.map(({ watchKey }) => watchKey);',
-    to: "const keys = body.topics.length === 0 ? ['none'] : known.map(({ watchKey }) => watchKey);",
+    from: 'new DelayedFetch(replicas, params, known, deadline, answer, found).watch(now);',
+    to: `const waiting = new DelayedFetch(replicas, params, known, deadline, answer, found);
+    if (body.topics.length > 0) waiting.watch(now);
+    else replicas.fetches.tryCompleteElseWatch(waiting, ['none'], now);`,
     killedBy: 'fetch-sessions/waits-for-unlisted',
   },
   {

@@ -9,8 +9,8 @@ export const isrMutants: readonly Mutant[] = [
     id: 'ISR-001-a',
     requirement: 'ISR-001',
     file: 'reference/partitions/isr/follower-progress.ts',
-    from: 'return this.logEndOffset === leaderEndOffset || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;',
-    to: 'return this.logEndOffset >= 0 || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;',
+    from: 'return this.logEndOffset === leaderEndOffset || nowMs - this.lastCaughtUpMs <= lagTimeMaxMs;',
+    to: 'return this.logEndOffset >= 0 || nowMs - this.lastCaughtUpMs <= lagTimeMaxMs;',
     killedBy: 'isr/slow-follower',
   },
   {

@@ -101,8 +101,8 @@ export const quotasMutants: readonly Mutant[] = [
     id: 'QTA-009-a',
     requirement: 'QTA-009',
     file: sessions,
-    from: 'return { asked, answer, throttled: withoutResults };',
-    to: 'return { asked, answer, throttled: () => answer([]) };',
+    from: 'return { asked: () => asked, answer, throttled: withoutResults };',
+    to: 'return { asked: () => asked, answer, throttled: () => answer([]) };',
     killedBy: 'quotas/fetch',
   },
   {

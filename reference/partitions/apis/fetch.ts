@@ -17,7 +17,7 @@ import type { FetchableTopicResponse, PartitionData } from '../../core/protocol/
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { type Access, accessOf } from '../../security/authorization/access.ts';
 import { CLUSTER } from '../../security/authorization/operations.ts';
-import { DelayedFetch } from '../fetch/delayed-fetch.ts';
+import { DelayedFetch, delayIdleFetch } from '../fetch/delayed-fetch.ts';
 import { downConversion } from '../fetch/down-conversion.ts';
 import { type FetchOutcome, mustWait, readAll, releaseAll, sortTargets } from '../fetch/fetch.ts';
 import {
@@ -29,6 +29,7 @@ import {
   TOPIC_IDS_SINCE_VERSION,
 } from '../fetch/fetch-params.ts';
 import { limitedTo, responseBytes } from '../fetch/fetch-quota.ts';
+import { IdleFollowers } from '../fetch/idle-followers.ts';
 import { noteFollower } from '../fetch/note-follower.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 import { RemoteFetch } from '../fetch/remote-fetch.ts';
@@ -63,6 +64,7 @@ export function fetchHandler({
   const drawId = () => 1 + random.draw('fetch-sessions', SESSION_IDS); // FSN-021
   const sessions = new FetchSessions(new SessionCache(slots, drawId), (id) => replicas.topicName(id));
   const throttle = new ReplicationThrottle('leader', replicas.nodeId, config);
+  const idleFollowers = new IdleFollowers(replicas, image);
   return (request, respond, now) => {
     const { body, apiVersion, listenerName } = request;
     const wanted = paramsOf(body, apiVersion, settingsOf(config()));
@@ -77,19 +79,13 @@ export function fetchHandler({
       respond.answer(wholeError(session));
       return;
     }
-    const { known: targets, unknown } = sortTargets(
-      replicas,
-      session.asked,
-      readableBy(accessOf(request), params),
-    );
-    const known = heldBack(replicas, throttle, params, targets, now);
-    let hasNews = false;
-    const note = isFollower(params)
-      ? (result: PartitionResult) => {
-          if (noteFollower(replicas, params, result, now)) hasNews = true;
-        }
-      : undefined;
-    const outcome = readAll(replicas, params, known, note);
+    const access = accessOf(request);
+    const follower =
+      isFollower(params) && mayReplicate(access) ? idleFollowers.begin(body, params, now) : undefined;
+    const { known: targets, unknown } =
+      follower?.idle === undefined
+        ? sortTargets(replicas, session.asked(), readableBy(access, params))
+        : { known: follower.idle.targets, unknown: [] };
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);
       const throttleTimeMs = isCounted ? quotas.fetched(request, responseBytes(done), then) : 0;
@@ -101,8 +97,24 @@ export function fetchHandler({
       const fitted = convert?.(done, apiVersion) ?? done; // OLD-012
       const hints =
         apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image(), listenerName) : undefined;
-      respond.answer(answerOf(session.answer([...fitted.results, ...unknown]), params.isolation, hints));
+      const sent = session.answer([...fitted.results, ...unknown]);
+      if (follower !== undefined && sent.errorCode === errorCodes.NONE && sent.results.length === 0)
+        follower.unchanged = targets;
+      respond.answer(answerOf(sent, params.isolation, hints));
     };
+    const deadline = monotonicMs(now.monotonicMs + params.maxWaitMs);
+    if (follower?.idle !== undefined) {
+      delayIdleFetch(replicas, params, targets, deadline, answer, now);
+      return;
+    }
+    const known = heldBack(replicas, throttle, params, targets, now);
+    let hasNews = false;
+    const note = isFollower(params)
+      ? (result: PartitionResult) => {
+          if (noteFollower(replicas, params, result, now)) hasNews = true;
+        }
+      : undefined;
+    const outcome = readAll(replicas, params, known, note);
     if (remoteReader !== undefined && outcome.results.some(({ isRemote }) => isRemote)) {
       const fetch = { replicas, params, targets: known, answer };
       if (RemoteFetch.begin(fetch, outcome, remoteReader, now)) {
@@ -116,18 +128,15 @@ export function fetchHandler({
     }
     releaseAll(outcome);
     const found = outcome.bytes > 0 || hasNews ? undefined : outcome;
-    const deadline = monotonicMs(now.monotonicMs + params.maxWaitMs);
-    const waiting = new DelayedFetch(replicas, params, known, deadline, answer, found);
-    const keys = known.map(({ watchKey }) => watchKey);
-    replicas.fetches.tryCompleteElseWatch(waiting, keys, now);
+    new DelayedFetch(replicas, params, known, deadline, answer, found).watch(now);
   };
 }
 
-/** A follower reads every topic, or none. */
+const mayReplicate = (access: Access): boolean => access.allows('ClusterAction', 'Cluster', CLUSTER); // ACL-016
+
+/** A follower may read every topic, or none. */
 const readableBy = (access: Access, params: FetchParams): ((topic: string) => boolean) =>
-  isFollower(params)
-    ? () => access.allows('ClusterAction', 'Cluster', CLUSTER) // ACL-016
-    : (topic) => access.allows('Read', 'Topic', topic);
+  isFollower(params) ? () => mayReplicate(access) : (topic) => access.allows('Read', 'Topic', topic);
 
 const settingsOf = (config: BrokerConfig): FetchSettings => ({
   fetchMaxBytes: config.fetchMaxBytes,

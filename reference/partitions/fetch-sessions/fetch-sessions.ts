@@ -34,7 +34,7 @@ export interface SessionAnswer {
 }
 
 export interface SessionFetch {
-  readonly asked: readonly AskedPartition[];
+  asked(): readonly AskedPartition[];
   /** Called once, with the results of all partitions. */
   answer(results: readonly PartitionResult[]): SessionAnswer;
   /** Called instead: no session is opened, and one that is open notes nothing as told. @requirement QTA-009 QTA-010 */
@@ -69,7 +69,7 @@ export class FetchSessions {
       const session = this.#cache.open({ privileged: isFollower(params), usesTopicIds, createdMs }, results);
       return { errorCode: errorCodes.NONE, sessionId: session?.origin.id ?? NO_SESSION, results }; // FET-025
     };
-    return { asked, answer, throttled: withoutResults };
+    return { asked: () => asked, answer, throttled: withoutResults };
   }
 
   #continue(
@@ -95,7 +95,7 @@ export class FetchSessions {
     }
     session.epoch = nextEpoch(session.epoch);
     const answer = incremental(session);
-    return { asked: session.asked(this.#topicName), answer, throttled: () => answer([]) };
+    return { asked: () => session.asked(this.#topicName), answer, throttled: () => answer([]) };
   }
 }
 
@@ -106,7 +106,7 @@ const withoutResults = (): SessionAnswer => ({
 });
 
 const withoutSession = (asked: readonly AskedPartition[]): SessionFetch => ({
-  asked,
+  asked: () => asked,
   answer: (results) => ({ errorCode: errorCodes.NONE, sessionId: NO_SESSION, results }),
   throttled: withoutResults,
 });

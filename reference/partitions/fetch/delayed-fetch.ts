@@ -13,7 +13,7 @@ import type { DelayedOperation } from '../../core/purgatory/purgatory.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
-import type { ReplicaManager } from '../replication/replica-manager.ts';
+import { ANY_PARTITION, type ReplicaManager } from '../replication/replica-manager.ts';
 import { type FetchOutcome, readAll } from './fetch.ts';
 import { type FetchParams, type FetchTarget, isFollower } from './fetch-params.ts';
 import { boundOf, servingPartition } from './read-partition.ts';
@@ -51,6 +51,12 @@ export class DelayedFetch implements DelayedOperation {
     this.deadline = deadline;
     this.#answer = answer;
     this.#found = found;
+  }
+
+  /** Waits in the purgatory for a change of one of its partitions. */
+  watch(now: Now): void {
+    const keys = this.#targets.map(({ watchKey }) => watchKey);
+    this.#replicas.fetches.tryCompleteElseWatch(this, keys, now);
   }
 
   canComplete(): boolean {
@@ -99,4 +105,25 @@ export class DelayedFetch implements DelayedOperation {
     // FET-030: a segment that others follow does not grow, so the client gets what there is and asks for the rest.
     return read.moreFollows ? 'changed' : seen.bytes;
   }
+}
+
+/** The Fetch of an idle follower waits under one key, and becomes a `DelayedFetch` when any partition of this broker changes. */
+export function delayIdleFetch(
+  replicas: ReplicaManager,
+  params: FetchParams,
+  targets: readonly FetchTarget[],
+  deadline: MonotonicMs,
+  answer: (outcome: FetchOutcome, now: Now) => void,
+  now: Now,
+): void {
+  const { changes } = replicas;
+  const operation: DelayedOperation = {
+    deadline,
+    canComplete: () => replicas.changes !== changes,
+    complete: (then, reason) => {
+      if (reason === 'expired') answer({ results: [], bytes: 0 }, then);
+      else new DelayedFetch(replicas, params, targets, deadline, answer).watch(then);
+    },
+  };
+  replicas.fetches.tryCompleteElseWatch(operation, [ANY_PARTITION], now);
 }

@@ -15,7 +15,7 @@ import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import { FIRST_EPOCH, nextEpoch } from '../fetch-sessions/fetch-session.ts';
 import type { FollowedPartition, Position } from './followed-partition.ts';
 
-const NO_SESSION = 0;
+export const NO_SESSION = 0;
 
 /** A partition as the leader was told of it. */
 export interface Asked {
@@ -77,6 +77,12 @@ export class FollowerSession {
       forgottenTopicsData: byTopic(this.#forgetOthers(wanted), ({ position }) => position.partition),
     };
     return { fields, isFull, usesTopicIds: this.#usesTopicIds };
+  }
+
+  /** The request for the same partitions at the same positions as before. */
+  repeat(): SessionRequest {
+    const fields = { sessionId: this.#id, sessionEpoch: this.#epoch, topics: [], forgottenTopicsData: [] };
+    return { fields, isFull: false, usesTopicIds: this.#usesTopicIds };
   }
 
   /** True if the response can be used. Without one it is unknown whether the leader has continued the session. @requirement REP-017 */

@@ -20,7 +20,7 @@ import type { ReplicationThrottle } from '../replication/replication-throttle.ts
 import type { RemoteReader } from '../tiered/remote-reader.ts';
 import type { RemoteTask } from '../tiered/remote-tasks.ts';
 import type { Effect, FollowedPartition } from './followed-partition.ts';
-import { FollowerSession } from './follower-session.ts';
+import { FollowerSession, NO_SESSION, type SessionRequest } from './follower-session.ts';
 import type { PeerChannel } from './peer-channel.ts';
 import { RemoteStart } from './remote-start.ts';
 
@@ -55,6 +55,11 @@ export class ReplicaFetcher {
   /** The partitions that wait for the remote tier, by their keys. The others go on meanwhile. */
   readonly #downloads = new Map<string, RemoteTask>();
   #isAsking = false;
+  /**
+   * `ReplicaManager.changes` when all partitions were last fetched. While it stays the same and the responses are empty, the request is
+   * repeated without a look at each partition.
+   */
+  #idleAtChanges: number | undefined;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
@@ -70,10 +75,12 @@ export class ReplicaFetcher {
 
   follow(followed: FollowedPartition): void {
     this.#followed.set(followed.partition.key, followed);
+    this.#idleAtChanges = undefined;
   }
 
   forget(key: string): void {
     this.#followed.delete(key);
+    this.#idleAtChanges = undefined;
     this.#downloads.get(key)?.cancel();
     this.#downloads.delete(key);
   }
@@ -94,6 +101,10 @@ export class ReplicaFetcher {
   turn(now: Now): void {
     if (this.#isAsking) return;
     this.#holdBack(now);
+    if (this.#idleAtChanges === this.#options.replicas.changes) {
+      this.#send(this.#session.repeat(), now);
+      return;
+    }
     const ready = [...this.#followed.values()].filter(
       ({ readyAt, startStep }) => readyAt <= now.monotonicMs && startStep?.asks !== 'state',
     );
@@ -108,6 +119,7 @@ export class ReplicaFetcher {
   #holdBack(now: Now): void {
     const { throttle, config } = this.#options;
     if (!throttle.quota.isExceeded(now)) return;
+    this.#idleAtChanges = undefined;
     const { freeAt } = throttle.quota;
     const lookAgainAt = later(now.monotonicMs, config().number('replica.fetch.backoff.ms'));
     for (const followed of this.#followed.values()) {
@@ -118,10 +130,15 @@ export class ReplicaFetcher {
   }
 
   #fetch(ready: readonly FollowedPartition[], now: Now): void {
+    const { replicas, config } = this.#options;
+    const partitionMaxBytes = config().number('replica.fetch.max.bytes');
+    this.#idleAtChanges = ready.length === this.#followed.size ? replicas.changes : undefined;
+    this.#send(this.#session.next(ready, partitionMaxBytes), now);
+  }
+
+  #send({ fields, isFull, usesTopicIds }: SessionRequest, now: Now): void {
     const { nodeId, channel, config, brokerEpoch } = this.#options;
     const settings = config();
-    const partitionMaxBytes = settings.number('replica.fetch.max.bytes');
-    const { fields, isFull, usesTopicIds } = this.#session.next(ready, partitionMaxBytes);
     const request = {
       ...(usesTopicIds
         ? { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch() } }
@@ -142,6 +159,8 @@ export class ReplicaFetcher {
 
   #fetched(isFull: boolean, answer: Messages['FetchResponse'] | undefined, now: Now): void {
     this.#isAsking = false;
+    const isEmpty = answer?.errorCode === errorCodes.NONE && answer.responses.length === 0;
+    if (isFull || !isEmpty || answer.sessionId === NO_SESSION) this.#idleAtChanges = undefined;
     const effects = new Map<FollowedPartition, Effect>();
     if (this.#session.answered(answer)) {
       for (const { topic, topicId, partitions } of answer!.responses) {

@@ -13,12 +13,18 @@ export interface FollowerPosition {
   readonly brokerEpoch: number;
 }
 
+/** Shared by all partitions of an idle follower (`fetch/idle-followers.ts`). */
+export interface IdleFetches {
+  lastFetchMs: number;
+}
+
 export class FollowerProgress {
   #position: FollowerPosition = { fetchOffset: -1, logStartOffset: -1, brokerEpoch: -1 };
   #lastFetchMs = Number.NEGATIVE_INFINITY;
   /** Where the log of the leader ended at that Fetch. */
   #leaderEndOffset = -1;
   #lastCaughtUpMs: number;
+  #idle: IdleFetches | undefined;
 
   /** A replica that is in sync at the election has until now been caught up. */
   constructor(inSync: boolean, nowMs: number) {
@@ -38,7 +44,12 @@ export class FollowerProgress {
   }
 
   get lastCaughtUpMs(): number {
-    return this.#lastCaughtUpMs;
+    return this.#idle?.lastFetchMs ?? this.#lastCaughtUpMs;
+  }
+
+  /** The follower is at the log end offset, and its further fetches from there are noted only in `fetches`. */
+  markIdle(fetches: IdleFetches): void {
+    this.#idle = fetches;
   }
 
   isAt({ fetchOffset, logStartOffset, brokerEpoch }: FollowerPosition): boolean {
@@ -56,6 +67,8 @@ export class FollowerProgress {
    */
   fetched(position: FollowerPosition, leaderEndOffset: number, nowMs: number): void {
     const { fetchOffset } = position;
+    this.#lastCaughtUpMs = this.lastCaughtUpMs;
+    this.#idle = undefined;
     if (fetchOffset >= leaderEndOffset) this.#lastCaughtUpMs = nowMs;
     else if (fetchOffset >= this.#leaderEndOffset)
       this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs); // ISR-002
@@ -66,6 +79,6 @@ export class FollowerProgress {
 
   /** @requirement ISR-001 */
   isCaughtUp(leaderEndOffset: number, nowMs: number, lagTimeMaxMs: number): boolean {
-    return this.logEndOffset === leaderEndOffset || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;
+    return this.logEndOffset === leaderEndOffset || nowMs - this.lastCaughtUpMs <= lagTimeMaxMs;
   }
 }

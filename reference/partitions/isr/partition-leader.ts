@@ -17,7 +17,7 @@ import { type NodeId, type Offset, offset, type PartitionEpoch, ZERO_UUID } from
 import { fenced } from '../../core/fencing/epoch-rules.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { closestReplica, type ReadableFollower } from './closest-replica.ts';
-import { type FollowerPosition, FollowerProgress } from './follower-progress.ts';
+import { type FollowerPosition, FollowerProgress, type IdleFetches } from './follower-progress.ts';
 import { effectiveMinIsr, nextHighWatermark } from './high-watermark.ts';
 import type { IsrAnswer, IsrPort, IsrProposal } from './isr-port.ts';
 
@@ -107,13 +107,28 @@ export class PartitionLeader {
 
   /** A follower that has everything and has said so before: true if its Fetch changes nothing but the time. */
   fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
-    const follower = this.#followers.get(replicaId);
+    const follower = this.#unchangedFollower(replicaId, position, log);
+    follower?.fetched(position, log.logEndOffset, now.monotonicMs);
+    return follower !== undefined;
+  }
+
+  /** Like `fetchedAgain`, for a follower at the log end offset: until its next normal Fetch it is caught up at the time in `fetches`. */
+  markIdle(replicaId: number, position: FollowerPosition, log: PartitionLog, fetches: IdleFetches): boolean {
+    const follower = this.#unchangedFollower(replicaId, position, log);
+    if (follower === undefined || position.fetchOffset !== log.logEndOffset) return false;
+    follower.markIdle(fetches);
+    return true;
+  }
+
+  #unchangedFollower(
+    id: number,
+    position: FollowerPosition,
+    log: PartitionLog,
+  ): FollowerProgress | undefined {
+    const follower = this.#followers.get(id);
     const hasNews =
-      follower?.isAt(position) !== true ||
-      log.highWatermark < log.logEndOffset ||
-      !this.isr.includes(replicaId);
-    if (!hasNews) follower.fetched(position, log.logEndOffset, now.monotonicMs);
-    return !hasNews;
+      follower?.isAt(position) !== true || log.highWatermark < log.logEndOffset || !this.isr.includes(id);
+    return hasNews ? undefined : follower;
   }
 
   /** The follower that a consumer in this rack should read from, if there is one with the offset. */

@@ -23,7 +23,7 @@ import { fenced } from '../../core/fencing/epoch-rules.ts';
 import { type AppendInfo, isLogError, type LogError, logError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { MarkerRequest } from '../../storage/markers/marker.ts';
-import type { FollowerPosition } from '../isr/follower-progress.ts';
+import type { FollowerPosition, IdleFetches } from '../isr/follower-progress.ts';
 import type { IsrAnswer, IsrProposal } from '../isr/isr-port.ts';
 import { type LeaderContext, PartitionLeader } from '../isr/partition-leader.ts';
 
@@ -163,6 +163,11 @@ export class Partition {
     leadership.fetched(replicaId, position, this.log, now);
     const hasMoved = leadership.advanceHighWatermark(this.log, now);
     return hasMoved || leadership.lowWatermark(this.log) > before;
+  }
+
+  /** See `PartitionLeader.markIdle`. */
+  markIdle(replicaId: number, position: FollowerPosition, fetches: IdleFetches): boolean {
+    return this.#leadership?.markIdle(replicaId, position, this.log, fetches) === true;
   }
 
   /** Proposes to remove followers from the ISR that are behind for too long. */

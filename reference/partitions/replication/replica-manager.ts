@@ -37,6 +37,9 @@ export interface ReplicaManagerOptions {
   readonly lagTimeMaxMs?: () => number;
 }
 
+/** The key in the fetch purgatory that is checked whenever the key of a partition is. */
+export const ANY_PARTITION = '*';
+
 /** The default of Kafka. */
 const LAG_TIME_MAX_MS = 30_000;
 
@@ -69,6 +72,7 @@ export class ReplicaManager {
   readonly #byName = new Map<string, HostedTopic>();
   readonly #byId = new Map<string, HostedTopic>();
   #published = false;
+  #wakeCount = 0;
   readonly #watchers: ReplicaWatcher[] = [];
 
   constructor(options: ReplicaManagerOptions) {
@@ -94,6 +98,11 @@ export class ReplicaManager {
   /** The logs of this node, moving ones among them. */
   get logs(): LogManager {
     return this.#options.logs;
+  }
+
+  /** Stays the same as long as no partition changes its leader, its ISR or one of its offsets. */
+  get changes(): number {
+    return this.#wakeCount + this.logs.changes;
   }
 
   watch(watcher: ReplicaWatcher): void {
@@ -147,7 +156,9 @@ export class ReplicaManager {
 
   /** Checks the waiting requests of a partition again after it has changed. */
   wake(key: string, now: Now): void {
+    this.#wakeCount += 1;
     this.produces.checkAndComplete(key, now);
+    this.fetches.checkAndComplete(ANY_PARTITION, now);
     this.fetches.checkAndComplete(key, now);
   }
 

@@ -18,7 +18,7 @@ type Row = readonly [string, number, Offset];
 /** What one directory says about the logs in it. @requirement DIR-009 */
 export class DirectoryCheckpoints {
   readonly #logDir: LogDirectory;
-  readonly #written = new Map<string, string>();
+  readonly #written = new Map<string, readonly Row[]>();
 
   constructor(logDir: LogDirectory) {
     this.#logDir = logDir;
@@ -48,10 +48,14 @@ export class DirectoryCheckpoints {
   }
 
   #write(name: string, logs: readonly PartitionLog[], offsetOf: (log: PartitionLog) => Offset): void {
+    const written = this.#written.get(name);
+    const isWritten = (log: PartitionLog, at: number): boolean => {
+      const row = written![at]!;
+      return row[0] === log.topic && row[1] === log.partition && row[2] === offsetOf(log);
+    };
+    if (written?.length === logs.length && logs.every(isWritten)) return;
     const rows: Row[] = logs.map((log) => [log.topic, log.partition, offsetOf(log)]);
-    const text = rows.join('\n');
-    if (this.#written.get(name) === text) return;
     writeRows(this.#logDir.disk, this.#logDir.path, name, rows);
-    this.#written.set(name, text);
+    this.#written.set(name, rows);
   }
 }

@@ -263,6 +263,11 @@ export class LogManager {
     return [...this.#failedAtOpen, ...failed].map(({ path }) => path);
   }
 
+  /** The sum of `LogDirectory.changes`. */
+  get changes(): number {
+    return this.#claimed.reduce((sum, { directory }) => sum + directory.changes, 0);
+  }
+
   /** Why the last directory went offline; `undefined` while there is one left. */
   get lastFault(): DiskFault | undefined {
     const working = this.#claimed.some(({ directory }) => !directory.offline);

@@ -108,6 +108,7 @@ export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo
 /** The log ends behind this offset from now on. */
 export function endBehind(state: LogState, lastOffset: Offset, now: Now): void {
   state.logEndOffset = offset(lastOffset + 1);
+  state.logDir.changes += 1;
   const unflushed = state.logEndOffset - state.durability.recoveryPoint;
   if (unflushed >= state.config.flushMessages) flushAll(state, now.wallMs); // LOG-015
 }

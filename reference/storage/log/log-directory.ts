@@ -26,6 +26,8 @@ export class LogDirectory {
   readonly writes = new DeferredWrites();
   /** The start of a tiered log has moved since the checkpoint of log starts was written. */
   hasMovedLogStart = false;
+  /** Grows when the start, the end or the topic id of one of its logs changes, and when the directory fails. */
+  changes = 0;
   #failure: DiskFault | undefined;
 
   constructor(disk: Disk, path: string) {
@@ -65,6 +67,7 @@ export class LogDirectory {
       return work();
     } catch (fault) {
       if (!(fault instanceof DiskFault)) throw fault;
+      this.changes += 1;
       this.#failure = fault; // RCV-011, DIR-018
       return this.#refusal(fault);
     }

@@ -32,6 +32,7 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   }
   if (to <= state.logStartOffset) return undefined; // RET-007, DRC-003
   state.logStartOffset = to;
+  state.logDir.changes += 1;
   if (state.config.tiered) state.logDir.hasMovedLogStart = true; // TIR-059
   state.durability.nothingBelow(to);
   state.epochs.truncateFromStart(to);

@@ -101,6 +101,7 @@ export class PartitionLog {
   identify(topicId: string): void {
     assert(this.topicId === undefined, 'the topic id of a log never changes');
     this.#state.topicId = topicId;
+    this.logDir.changes += 1;
     this.#state.metadataWritten = false; // LOG-003
     this.#writeLater();
   }

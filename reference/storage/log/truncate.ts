@@ -79,6 +79,7 @@ export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
 export function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
   const { ports, directory, segments, logStartOffset } = state;
   state.logEndOffset = end;
+  state.logDir.changes += 1;
   state.highWatermark = clamp(state.highWatermark, localStartOf(state), end); // REP-015
   state.highestCopiedOffset = Math.min(state.highestCopiedOffset, end - 1);
   state.durability.nothingAbove(end);

@@ -1,0 +1,81 @@
+/**
+ * Answers the fetches of an idle follower without reading its partitions, of which there may be thousands.
+ *
+ * A follower is idle if its last Fetch got an empty response, its next one in that session lists no partition, and no partition of this
+ * broker has changed in between. A read would then find the same again. Its only effect would be to note the time at which the follower
+ * was caught up, so the partitions share one such time. After any change the Fetch takes the normal path.
+ *
+ * Source  OURS: Apache Kafka reads every partition of the session for each Fetch.
+ */
+import type { BrokerImage, MetadataImage } from '../../cluster/metadata/image.ts';
+import type { Now } from '../../core/base/actor.ts';
+import type { FetchRequest } from '../../core/protocol/generated/FetchRequest.ts';
+import { nextEpoch } from '../fetch-sessions/fetch-session.ts';
+import type { IdleFetches } from '../isr/follower-progress.ts';
+import { Partition } from '../replication/partition.ts';
+import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { FetchParams, FetchTarget } from './fetch-params.ts';
+
+/** A Fetch of a follower, and the state of the broker when it arrived. */
+interface FollowerFetch {
+  readonly request: FetchRequest;
+  readonly params: FetchParams;
+  /** `ReplicaManager.changes` */
+  readonly changes: number;
+  readonly registration: BrokerImage;
+  /** Set if the follower is idle. */
+  idle?: { readonly targets: readonly FetchTarget[]; readonly fetches: IdleFetches };
+  /** The handler sets this to all partitions of the session if the response has neither a partition nor an error. */
+  unchanged?: readonly FetchTarget[];
+}
+
+export class IdleFollowers {
+  readonly #replicas: ReplicaManager;
+  readonly #image: () => MetadataImage;
+  /** By the id of a registered broker. */
+  readonly #lastFetches = new Map<number, FollowerFetch>();
+
+  constructor(replicas: ReplicaManager, image: () => MetadataImage) {
+    this.#replicas = replicas;
+    this.#image = image;
+  }
+
+  /** Called for each Fetch of a follower, before anything is read. */
+  begin(request: FetchRequest, params: FetchParams, now: Now): FollowerFetch | undefined {
+    const last = this.#lastFetches.get(params.replicaId);
+    this.#lastFetches.delete(params.replicaId);
+    const registration = this.#image().brokers.get(params.replicaId);
+    if (registration === undefined) return undefined;
+    const fetch: FollowerFetch = { request, params, changes: this.#replicas.changes, registration };
+    this.#lastFetches.set(params.replicaId, fetch);
+    if (!last?.unchanged?.length || !repeats(fetch, last)) return fetch;
+    const fetches = last.idle?.fetches ?? this.#markIdle(last.unchanged, params, now);
+    if (fetches === undefined) return fetch;
+    fetches.lastFetchMs = now.monotonicMs;
+    fetch.idle = { targets: last.unchanged, fetches };
+    return fetch;
+  }
+
+  /** `undefined` unless the follower is in the ISR of every partition, and at its log end offset. */
+  #markIdle(targets: readonly FetchTarget[], params: FetchParams, now: Now): IdleFetches | undefined {
+    const fetches = { lastFetchMs: now.monotonicMs };
+    const isIdle = targets.every(({ topic, partition: number, fetchOffset, logStartOffset }) => {
+      const partition = this.#replicas.find(topic, number);
+      const position = { fetchOffset, logStartOffset, brokerEpoch: params.replicaEpoch };
+      return partition instanceof Partition && partition.markIdle(params.replicaId, position, fetches);
+    });
+    return isIdle ? fetches : undefined;
+  }
+}
+
+/** Whether a Fetch directly follows the last one in its session, and would wait for the same partitions in the same state. */
+const repeats = ({ request, params, changes, registration }: FollowerFetch, last: FollowerFetch): boolean =>
+  request.sessionId === last.request.sessionId &&
+  request.sessionEpoch === nextEpoch(last.request.sessionEpoch) &&
+  request.topics.length === 0 &&
+  request.forgottenTopicsData.length === 0 &&
+  params.maxWaitMs > 0 &&
+  params.minBytes > 0 &&
+  params.replicaEpoch === last.params.replicaEpoch &&
+  registration === last.registration &&
+  changes === last.changes;
