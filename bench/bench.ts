@@ -28,7 +28,7 @@ const root = join(import.meta.dirname, '..');
 const parts = ['produce', 'consume', 'partitions', 'single', 'connections', 'wide', 'alone'];
 const help = `npm run bench [-- --quick] [--write] [--only ID,ID] [--profile FOLDER]
 The reference beside Apache Kafka 4.3.1 with its full JIT.
-  --write            renews its sections of docs/generated/bench.md
+  --write            renews its sections of docs/generated/bench.md; with --only, the rows that were measured
   --only ID,ID       ${parts.join(', ')}
   --profile FOLDER   runs the reference alone and leaves a CPU profile there`;
 const { values: flags } = flagsOf(help, {
@@ -41,6 +41,8 @@ const { values: flags } = flagsOf(help, {
 });
 const { quick } = flags;
 const chosen = choice(help, flags.only, parts);
+/** Memory and start times belong to a run of all workloads. */
+const isPartial = parts.some((part) => part !== 'alone' && !chosen(part));
 const amount = quick
   ? { records: 250_000, smallRecords: 20_000, requests: { seconds: 1 } }
   : { records: 1_000_000, smallRecords: 200_000, requests: { seconds: 4 } };
@@ -69,7 +71,8 @@ async function warm(clients: Clients, brokers: readonly BenchBroker[]): Promise<
   const heavy = workloads(clients, { records: warmRecords, smallRecords: 20_000, requests: warmRequests });
   for (const broker of brokers) {
     say(`warming ${broker.name} with ${warmRecords / 1e6} M records`);
-    for (const workload of heavy) if (chosen(workload.id)) await workload.run(broker, 'warm');
+    for (const workload of heavy)
+      if (workload.id === 'produce' || chosen(workload.id)) await workload.run(broker, 'warm');
   }
 }
 
@@ -117,6 +120,7 @@ async function compare(clients: Clients): Promise<Measured[]> {
     const rows = Object.entries(workloadRows)
       .map(([key, row]) => ({ ...row, apache: ofApache.of(key), reference: ofReference.of(key) }))
       .filter((measured) => measured.reference.length > 0);
+    if (isPartial) return rows;
     const life = (row: Row, [theirs, ours]: readonly number[]): Measured => ({
       ...row,
       apache: [theirs!],
@@ -174,6 +178,7 @@ function alone(): Section[] {
 
 const oneBroker = (rows: readonly Measured[]): Section => ({
   title: 'One broker',
+  isPartial,
   text: `The reference (\`${referenceCommand}\`) beside Apache Kafka 4.3.1 with C2 and 1 GB of heap: both warmed with ${warmRecords / 1e6} M records, then ${rounds} alternating
 rounds. Medians, with minimum and maximum where there are three or more values.
 

@@ -20,14 +20,13 @@ import { type TlsCost, tlsCost } from './security/tls.ts';
 
 const help = `npm run bench:security [-- --write]
 Broker CPU for records over TLS, for logins, and for a Produce among 10,000 ACLs: the reference beside Apache Kafka 4.3.1.
-  --only    some of tls, logins, acls
+  --only    some of tls, logins, acls; scram is one of the logins
   --tiny    a hundredth of the work, to try the benchmark
-  --write   renews its section of docs/generated/bench.md`;
+  --write   renews its section of docs/generated/bench.md; with --only, the rows that were measured`;
 const off = { type: 'boolean', default: false } as const;
 const { values: flags } = flagsOf(help, { options: { only: { type: 'string' }, tiny: off, write: off } });
-if (flags.write && (flags.tiny || flags.only !== undefined))
-  refuse(help, '--write needs the whole benchmark.');
-const isChosen = choice(help, flags.only, ['tls', 'logins', 'acls']);
+if (flags.write && flags.tiny) refuse(help, '--write needs the full amount of work: leave out --tiny.');
+const isChosen = choice(help, flags.only, ['tls', 'logins', 'scram', 'acls']);
 
 const share = flags.tiny ? 0.01 : 1;
 const records = 1_000_000 * share;
@@ -75,7 +74,7 @@ async function tlsRows(clients: Clients, brokers: Pair<BenchBroker>): Promise<Me
 async function loginRows(ca: string, brokers: Pair<BenchBroker>): Promise<Measured[]> {
   for (const broker of brokers) await addScramUser(broker);
   const rows: Measured[] = [];
-  for (const kind of loginKinds) {
+  for (const kind of isChosen('logins') ? loginKinds : (['SCRAM-SHA-256'] as const)) {
     const costs = await inTurns(kind, brokers, { warm: 2, rounds: 3 }, (broker) =>
       loginCpuUs(broker, kind, ca, logins),
     );
@@ -130,14 +129,21 @@ await conclude(async () => {
       rows.push(...(await aclRows(clients, secured, open)));
       for (const broker of started.splice(-2)) await broker.stop();
     }
-    if (isChosen('logins')) rows.unshift(...(await loginRows((await sockets.authority).cert, secured)));
+    if (isChosen('logins') || isChosen('scram'))
+      rows.unshift(...(await loginRows((await sockets.authority).cert, secured)));
     if (isChosen('tls'))
       rows.unshift(
         ...(await tlsRows({ ...clients, authority: settings['ssl.truststore.location']! }, secured)),
       );
     publish(
       'bench:security',
-      [{ title: 'Security', text: `${introduction}\n\n${comparison(rows)}` }],
+      [
+        {
+          title: 'Security',
+          text: `${introduction}\n\n${comparison(rows)}`,
+          isPartial: flags.only !== undefined,
+        },
+      ],
       flags.write,
     );
   } finally {

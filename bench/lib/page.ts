@@ -5,8 +5,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
-import { machineLine } from './report.ts';
+import { currentCommit, withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { machineLine, table } from './report.ts';
 
 const titles = [
   'One broker',
@@ -33,21 +33,58 @@ const titles = [
 export interface Section {
   readonly title: (typeof titles)[number];
   readonly text: string;
+  /** The run has measured only some rows of the section's table. The page keeps the others. */
+  readonly isPartial?: boolean;
 }
 
 const introduction = `# Benchmarks
 
-Each section is one run on one machine, which clients and brokers share: compare figures within a section. CPU time of a broker says more than a rate.
+Each section is one run, apart from rows that it lists as measured again. Clients and brokers share one machine: compare only figures of the same run. CPU time of a broker says more than a rate.
 `;
 
 const file = new URL('../../docs/generated/bench.md', import.meta.url);
 const loadBefore = loadavg()[0]!;
 
+const sectionIn = (sections: readonly string[], title: string): string | undefined =>
+  sections.find((section) => section.startsWith(`## ${title}\n`));
+
 /** The page with these sections in place of the earlier ones. */
 export function withSections(page: string, sections: readonly string[]): string {
   const all = [...sections, ...page.split(/\n(?=## )/)];
-  const kept = titles.flatMap((title) => all.find((section) => section.startsWith(`## ${title}\n`)) ?? []);
+  const kept = titles.flatMap((title) => sectionIn(all, title) ?? []);
   return [introduction, ...kept].join('\n');
+}
+
+/** The lines of the table in a section, as cells. */
+const rowsOf = (section: string): string[][] =>
+  (section.match(/^\|.*\|$/gm) ?? []).map((line) =>
+    line
+      .slice(1, -1)
+      .split('|')
+      .map((cell) => cell.trim()),
+  );
+
+const continues = ([title]: readonly string[]): boolean => title!.startsWith('the same');
+
+/** A row that begins with "the same" is identified together with the row that it continues. */
+const keyOf = (row: readonly string[], at: number, rows: readonly string[][]): string =>
+  `${rows.slice(0, at + 1).findLast((one) => !continues(one))![0]}|${row[0]}`;
+
+/** The section with the rows of a partial run in place of the earlier ones, and a paragraph that says how they were measured. */
+export function withRows(section: string, partial: string, how: string): string {
+  const measured = rowsOf(partial).slice(2);
+  const [head, , ...earlier] = rowsOf(section);
+  const rows = new Map(
+    [earlier, measured].flatMap((all) => all.map((row, at) => [keyOf(row, at, all), row])),
+  );
+  const names = measured.filter((row) => !continues(row)).map(([title]) => `"${title}"`);
+  const start = `Measured again: ${names.join(', ')}.`;
+  const paragraphs = section
+    .trimEnd()
+    .split('\n\n')
+    .filter((one) => !one.startsWith(start));
+  const renewed = paragraphs.map((one) => (one.startsWith('|') ? table(head!, [...rows.values()]) : one));
+  return `${[...renewed, `${start} ${how}`].join('\n\n')}\n`;
 }
 
 /** Prints the sections, and with `--write` puts them into the page. */
@@ -56,5 +93,13 @@ export function publish(script: string, sections: readonly Section[], write: boo
   const how = `${machineLine()}; load average before the run: ${loadBefore.toFixed(1)}. Made by \`${command}\`.`;
   const texts = sections.map(({ title, text }) => withCommit(`## ${title}\n${text.trim()}\n\n${how}`));
   process.stdout.write(texts.join('\n'));
-  if (write) writeFileSync(file, withSections(readFileSync(file, 'utf8'), texts));
+  if (!write) return;
+  const page = readFileSync(file, 'utf8');
+  const written = sections.map(({ title, text, isPartial }, at) => {
+    const earlier = isPartial ? sectionIn(page.split(/\n(?=## )/), title) : undefined;
+    return earlier === undefined
+      ? texts[at]!
+      : withRows(earlier, text, `${how} Measured at commit ${currentCommit()}.`);
+  });
+  writeFileSync(file, withSections(page, written));
 }

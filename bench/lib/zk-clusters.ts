@@ -7,12 +7,12 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
 import type { LinkFrame, NodeAddress, Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { referenceCommand } from './brokers.ts';
 
 export interface ZkBenchCluster {
@@ -116,7 +116,7 @@ async function withReference(
       ports: nodes.map((node) => node.port),
       async stop(id, how) {
         process.kill(pids[id - 1]!, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
-        while (existsSync(`/proc/${pids[id - 1]}`)) await sleep(50);
+        await waitInRealTime(`the exit of broker ${id}`, () => !existsSync(`/proc/${pids[id - 1]}`));
       },
       async restart(id) {
         const again = new ManagedProcess('sh', ['-c', `exec ${nodes[id - 1]!.start}`]);

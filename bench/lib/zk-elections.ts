@@ -4,8 +4,7 @@
  * Units   milliseconds since the signal was sent.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
-import { waitInRealTime } from '../../conformance/driver/waits.ts';
+import { pollInRealTime, waitInRealTime } from '../../conformance/driver/waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { TakeSent, ZkBenchCluster } from './zk-clusters.ts';
@@ -14,6 +13,8 @@ const partitionsOfTopic = 1_000;
 const replicas = 2;
 /** A controller that has sent nothing for so long is done. */
 const settledAfterMs = 1_000;
+/** The limit of each wait. Apache Kafka has needed 37 s to replace a controller with 10,000 partitions. */
+const timeoutMs = 180_000;
 
 export const events = ['a broker stops', 'a broker is killed', 'the controller is killed'] as const;
 export type Event = (typeof events)[number];
@@ -46,12 +47,13 @@ async function view(client: RawClient): Promise<View> {
   };
 }
 
-/** Waits until Metadata shows this state. */
-const until = (client: RawClient, isDone: (seen: View) => boolean): Promise<View> =>
-  waitInRealTime('a state in Metadata', () => view(client).then((seen) => isDone(seen) && seen), {
-    timeoutMs: 300_000,
-    intervalMs: 5,
-  });
+/** Waits until Metadata shows this state. A timeout ends the benchmark with the last state. */
+async function until(client: RawClient, what: string, isDone: (seen: View) => boolean): Promise<View> {
+  const { value, timedOut } = await pollInRealTime(() => view(client), isDone, { timeoutMs, intervalMs: 5 });
+  if (!timedOut) return value;
+  const last = { ...value, partitions: value.leaders.length, leaders: [...new Set(value.leaders)] };
+  throw new Error(`timed out waiting for ${what} after ${timeoutMs / 1_000} s: ${JSON.stringify(last)}`);
+}
 
 /** The id of the next broker; the first one follows the last. */
 const after = ({ ports }: ZkBenchCluster, id: number): number => (id % ports.length) + 1;
@@ -79,7 +81,11 @@ export async function grow(cluster: ZkBenchCluster, from: number, to: number): P
     const { errorCode } = ((await client.call('CreateTopics', 4, body)).topics as readonly Tree[])[0]!;
     if (errorCode !== 0) throw new Error(`CreateTopics answered error ${errorCode}`);
   }
-  await until(client, ({ leaders, isWhole }) => leaders.length === to && !leaders.includes(-1) && isWhole);
+  await until(
+    client,
+    'the new partitions',
+    ({ leaders, isWhole }) => leaders.length === to && !leaders.includes(-1) && isWhole,
+  );
   client.close();
 }
 
@@ -87,6 +93,7 @@ async function controllerOf(cluster: ZkBenchCluster): Promise<View> {
   const client = await connect(cluster, 1);
   const seen = await until(
     client,
+    'a controller and all brokers',
     ({ controller, brokers }) => controller > 0 && brokers.length === cluster.ports.length,
   );
   client.close();
@@ -98,19 +105,21 @@ export async function measure(cluster: ZkBenchCluster, event: Event): Promise<re
   const { controller } = await controllerOf(cluster);
   const ended = event === 'the controller is killed' ? controller : after(cluster, controller);
   const client = await connect(cluster, after(cluster, ended));
-  const before = await until(client, ({ leaders }) => leaders.includes(ended));
+  const before = await until(client, `a partition led by broker ${ended}`, ({ leaders }) =>
+    leaders.includes(ended),
+  );
   const led = before.leaders.flatMap((leader, at) => (leader === ended ? [at] : []));
   const isMoved = ({ leaders }: View, at: number): boolean => leaders[at] !== ended && leaders[at] !== -1;
   const beganMs = performance.now();
   const stopped = cluster.stop(ended, event === 'a broker stops' ? 'clean' : 'kill');
-  await until(client, (seen) => led.some((at) => isMoved(seen, at)));
+  await until(client, 'the first new leader', (seen) => led.some((at) => isMoved(seen, at)));
   const firstMs = performance.now() - beganMs;
-  await until(client, (seen) => led.every((at) => isMoved(seen, at)));
+  await until(client, 'the last new leader', (seen) => led.every((at) => isMoved(seen, at)));
   const lastMs = performance.now() - beganMs;
   await stopped;
-  await until(client, ({ brokers }) => !brokers.includes(ended));
+  await until(client, `the end of broker ${ended}'s session`, ({ brokers }) => !brokers.includes(ended));
   await cluster.restart(ended);
-  await until(client, ({ brokers, isWhole }) => brokers.includes(ended) && isWhole);
+  await until(client, 'complete ISRs', ({ brokers, isWhole }) => brokers.includes(ended) && isWhole);
   await elect(cluster);
   client.close();
   return [firstMs, lastMs];
@@ -120,10 +129,11 @@ export async function measure(cluster: ZkBenchCluster, event: Event): Promise<re
 async function elect(cluster: ZkBenchCluster): Promise<void> {
   const { controller } = await controllerOf(cluster);
   const client = await connect(cluster, controller);
-  while (!(await view(client)).isBalanced) {
+  const electPreferred = async (): Promise<boolean> => {
     await client.call('ElectLeaders', 1, { electionType: 0, topicPartitions: null, timeoutMs: 5_000 });
-    await sleep(200);
-  }
+    return (await view(client)).isBalanced;
+  };
+  await waitInRealTime('the preferred leaders', electPreferred, { timeoutMs, intervalMs: 200 });
   client.close();
 }
 
@@ -135,14 +145,23 @@ export async function countRequests(cluster: ZkBenchCluster, takeSent: TakeSent)
   const client = await connect(cluster, controller);
   await takeSent(roles);
   await cluster.stop(killed, 'kill');
-  await until(client, ({ leaders, brokers }) => !leaders.includes(killed) && !brokers.includes(killed));
+  await until(
+    client,
+    'new leaders',
+    ({ leaders, brokers }) => !leaders.includes(killed) && !brokers.includes(killed),
+  );
   let count = 0;
-  for (let last = -1; count === 0 || last !== count; await sleep(settledAfterMs)) {
-    last = count;
-    count += await takeSent(roles);
-  }
+  const hasSettled = async (): Promise<boolean> => {
+    const more = await takeSent(roles);
+    count += more;
+    return count > 0 && more === 0;
+  };
+  await waitInRealTime('the last request of the controller', hasSettled, {
+    timeoutMs,
+    intervalMs: settledAfterMs,
+  });
   await cluster.restart(killed);
-  await until(client, ({ brokers, isWhole }) => brokers.includes(killed) && isWhole);
+  await until(client, 'complete ISRs', ({ brokers, isWhole }) => brokers.includes(killed) && isWhole);
   client.close();
   return count;
 }
