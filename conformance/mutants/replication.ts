@@ -186,8 +186,8 @@ export const replicationMutants: readonly Mutant[] = [
     id: 'REP-016-a',
     requirement: 'REP-016',
     file: session,
-    from: 'if (asked?.followed !== followed || !followed.isAt(asked.position)) changed.push(followed);',
-    to: 'changed.push(followed);',
+    from: 'topics: [], forgottenTopicsData: [] };',
+    to: 'topics: byTopic([...this.#asked.values()], ({ position }) => position), forgottenTopicsData: [] };',
     killedBy: 'replication/session-of-a-follower',
   },
   {

@@ -79,7 +79,7 @@ export class FollowerSession {
     return { fields, isFull, usesTopicIds: this.#usesTopicIds };
   }
 
-  /** The request for the same partitions at the same positions as before. */
+  /** The request for the same partitions at the same positions as before. @requirement REP-016 */
   repeat(): SessionRequest {
     const fields = { sessionId: this.#id, sessionEpoch: this.#epoch, topics: [], forgottenTopicsData: [] };
     return { fields, isFull: false, usesTopicIds: this.#usesTopicIds };
