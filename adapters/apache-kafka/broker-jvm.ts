@@ -36,7 +36,7 @@ export interface JvmOptions {
   readonly release: string;
   /** For the logs of the JVMs. */
   readonly directory: string;
-  /** They come last, so they win over the adapter's own. */
+  /** They replace `shortLifeFlags`, and win over `quickStartFlags`. */
   readonly flags?: readonly string[];
   /** Whether a JVM runs several brokers, one after the other. */
   readonly reuse: boolean;
@@ -97,7 +97,8 @@ export class BrokerJvms {
     const { toolchain, release, directory, flags = [] } = this.#options;
     const name = `server-${++this.#spawned}`;
     mkdirSync(directory, { recursive: true });
-    const jvm = [...quickStartFlags(toolchain), ...flags, ...loggingFlags(directory, release, name)];
+    const own = flags.length > 0 ? flags : shortLifeFlags;
+    const jvm = [...quickStartFlags(toolchain), ...own, ...loggingFlags(directory, release, name)];
     const main = this.#isHost ? [hostClass] : ['kafka.Kafka', properties];
     const args = [...jvm, '-cp', toolchain.classPath, ...main];
     const process = new ManagedProcess(toolchain.java, args, { cwd: directory });
@@ -117,6 +118,17 @@ export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
   '-Xlog:cds=off',
   '-Xlog:cds+dynamic=off',
   ...(existsSync(classArchive) ? [`-XX:SharedArchiveFile=${classArchive}`] : []),
+];
+
+/** For a JVM that lives for a few cases: fewer collections, compilations and checks of classes save a quarter of a start. */
+export const shortLifeFlags: readonly string[] = [
+  '-Xms160m',
+  '-Xmn80m',
+  '-XX:MetaspaceSize=128m',
+  '-XX:CompileThresholdScaling=4',
+  '-XX:-UsePerfData',
+  '-XX:+UnlockDiagnosticVMOptions',
+  '-XX:-BytecodeVerificationRemote',
 ];
 
 /** Whether a process holds TCP sockets, or files below a directory. Where the system does not say, it may. */

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBootstrapCheckpoint } from '../../../adapters/apache-kafka/bootstrap-checkpoint.ts';
 import { freshId } from '../../../adapters/apache-kafka/broker.ts';
-import { quickStartFlags } from '../../../adapters/apache-kafka/broker-jvm.ts';
+import { quickStartFlags, shortLifeFlags } from '../../../adapters/apache-kafka/broker-jvm.ts';
 import { prepareClassArchive } from '../../../adapters/apache-kafka/class-archive.ts';
 import type { Config } from '../../../adapters/apache-kafka/cluster.ts';
 import { consoleLoggingFlags } from '../../../adapters/apache-kafka/logging.ts';
@@ -43,6 +43,6 @@ const settings = isZooKeeper ? zooKeeperSettings(KTCK_DATA_DIR!, Number(KTCK_POR
 if (KTCK_IS_NEW === 'true' && 'process.roles' in settings) await format(settings);
 const properties = join(home, 'server.properties');
 writeProperties(properties, settings);
-const flags = [...quickStartFlags(toolchain), ...consoleLoggingFlags(home, release)];
+const flags = [...quickStartFlags(toolchain), ...shortLifeFlags, ...consoleLoggingFlags(home, release)];
 const words = [...flags, '-cp', toolchain.classPath, isZooKeeper ? zooKeeperMain : 'kafka.Kafka', properties];
 writeFileSync(join(home, 'java-arguments'), words.map((word) => JSON.stringify(word)).join('\n'));
