@@ -66,6 +66,11 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   readonly down?: number;
   /** The case stops, kills or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
   readonly destructive?: boolean;
+  /**
+   * A destructive case that may run beside others with this flag, so that all share each restart or failover. It changes only its own topics,
+   * groups and files, and it does not matter how much time passes before a fault.
+   */
+  readonly sharesFaults?: boolean;
   run(context: CaseContext<Id>): Promise<void>;
 }
 

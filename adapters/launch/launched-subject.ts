@@ -37,13 +37,30 @@ export interface Launch {
   readonly addresses: readonly TcpAddress[];
 }
 
-/** Starts the first cluster. On free ports several clusters can run at the same time, unless each has several nodes. */
+/** Starts the first cluster. On free ports several clusters can run at the same time, unless they may share something. */
 export async function openLaunched(launch: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
-  const { name, address, options, addresses } = launch;
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
   });
+  return subjectOn(clusters, first, launch, adapterOptions);
+}
+
+/** Whether a second cluster can run beside the first. Several nodes must get all their ports, and their metadata store, from the runner. */
+function isIndependent({ options, addresses }: Launch, { members }: LaunchedCluster): boolean {
+  if (addresses.length > 0 || 'commands' in options) return false;
+  const hasOwnStore = !options.externalMetadata || options.services !== undefined;
+  return members.length === 1 || (hasOwnStore && (options.launch.ports ?? []).length > 0);
+}
+
+/** `first` is the first cluster of the run, which has shown what the command does. */
+function subjectOn(
+  clusters: Clusters,
+  first: LaunchedCluster,
+  launch: Launch,
+  adapterOptions: AdapterOptions,
+): Subject {
+  const { name, address, options } = launch;
   const access = new StatedAccess(adapterOptions.access);
   const sockets = operationsOn(
     () => clusters.current.brokers,
@@ -59,7 +76,6 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     await clusters.stop();
   };
   const counts = controllerCounts(options);
-  const isAlone = addresses.length > 0 || 'commands' in options || first.members.length > 1;
   const subject = subjectOf({
     name,
     version: 'unknown',
@@ -90,12 +106,9 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     },
     diagnostics: () => clusters.takeOutput(),
     stop,
-    ...(isAlone
-      ? {}
-      : {
-          openAnother: async () =>
-            await openLaunched(launch, { ...adapterOptions, progress: () => undefined }),
-        }),
+    ...(isIndependent(launch, first) && {
+      openAnother: async () => subjectOn(clusters.another(), first, launch, adapterOptions),
+    }),
   });
   return withCheckedFaults(subject, adapterOptions.timeoutScale);
 }
@@ -131,10 +144,15 @@ class Clusters {
   /** The cluster of `startFirst` serves the first cases. */
   #isUnused = false;
 
-  constructor(launch: Launch, adapterOptions: AdapterOptions) {
+  constructor(launch: Launch, adapterOptions: AdapterOptions, sizes = launch.options.sizes ?? [1]) {
     this.#launch = launch;
     this.#adapterOptions = adapterOptions;
-    this.#sizes = launch.options.sizes ?? [1];
+    this.#sizes = sizes;
+  }
+
+  /** Those of another subject, which starts none before it is asked to. */
+  another(): Clusters {
+    return new Clusters(this.#launch, this.#adapterOptions, this.#sizes);
   }
 
   get current(): LaunchedCluster {

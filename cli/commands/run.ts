@@ -122,7 +122,7 @@ export function runCommand(): Command {
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option(
       '--jobs <n>',
-      'number of cases that run at the same time (default: what this machine can take)',
+      'number of cases that work at the same time; 1 also overlaps no waits (default: what this machine can take)',
       positiveInteger,
     )
     .option('--seed <n>', 'random seed', integer)
@@ -134,9 +134,10 @@ export function runCommand(): Command {
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
     .option('--shard <i/n>', 'only one of n parts that take about the same time (see ktck merge)', shard)
     .addOption(
-      new Option('--budget <time>', 'end within this time, for example 60s; what checks most comes first')
-        .argParser(duration)
-        .conflicts('shard'),
+      new Option(
+        '--budget <time>',
+        'end within this time, for example 60s; what checks most comes first',
+      ).argParser(duration),
     )
     .option('--durations <report>', 'plan --shard and --budget by the durations of this report')
     .addOption(

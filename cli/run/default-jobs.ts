@@ -1,9 +1,11 @@
 /**
  * How many cases run at the same time unless `--jobs` says it: as many as the processors and the free memory allow, fewer on a busy machine.
+ * And whether the machine has room for more during the run.
  *
  * Units   bytes; shares are between 0 and 1.
  */
 import { availableParallelism, cpus, freemem } from 'node:os';
+import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Subject } from '../../conformance/driver/operations.ts';
 
@@ -14,6 +16,9 @@ const casesPerCore = 4;
 /** A broker that serves all cases alone must not be overloaded by them. */
 const mostOnOneCluster = 8;
 const sampleMs = 300;
+const roomSampleMs = 700;
+/** The rest is for the moments in which several cases stop waiting. */
+const mostBusyShare = 0.85;
 
 /** What a machine has to offer. */
 export interface Machine {
@@ -39,6 +44,28 @@ export async function defaultJobs({ clock, openAnother }: Subject): Promise<numb
   const idleShare = all > 0 ? (after.idle - before.idle) / all : 1;
   const jobs = jobsFor({ cores: availableParallelism(), idleShare, freeBytes: freemem() });
   return openAnother ? jobs : Math.min(jobs, mostOnOneCluster);
+}
+
+/** Returns a function that says whether processors, memory and this process could do more, by the time since it last measured. */
+export function watchRoom(): () => boolean {
+  const sample = () => ({
+    ...processorTimes(),
+    loop: performance.eventLoopUtilization(),
+    atMs: performance.now(),
+  });
+  let last = sample();
+  let hasRoom = false;
+  return () => {
+    if (performance.now() - last.atMs < roomSampleMs) return hasRoom;
+    const now = sample();
+    // In a container the processors of the whole machine are measured, of which only some are available.
+    const busyCores = cpus().length * (1 - (now.idle - last.idle) / (now.all - last.all));
+    const loopShare = performance.eventLoopUtilization(now.loop, last.loop).utilization;
+    hasRoom =
+      Math.max(busyCores / availableParallelism(), loopShare) < mostBusyShare && freemem() > 4 * brokerBytes;
+    last = now;
+    return hasRoom;
+  };
 }
 
 function processorTimes(): { idle: number; all: number } {

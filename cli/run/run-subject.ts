@@ -25,7 +25,7 @@ import { evidenceOf } from '../../conformance/runner/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/header.ts';
 import { endedInTime } from '../../conformance/runner/left-out.ts';
 import { firstOfEachAxis, selectCases } from '../../conformance/runner/plan.ts';
-import { mostRequirementsFirst, roundsOf } from '../../conformance/runner/rounds.ts';
+import { mostRequirementsFirst, roundsOf, valuesOf } from '../../conformance/runner/rounds.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
@@ -34,7 +34,7 @@ import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
-import { defaultJobs } from './default-jobs.ts';
+import { defaultJobs, watchRoom } from './default-jobs.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { RunReport, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
@@ -112,6 +112,9 @@ async function runOnBroker(
     request.briefly ? all.map((each) => firstOfEachAxis(each, release)) : all;
   const cases = shortened(selected, claims.release);
   const report = new RunReport(request);
+  const { tally } = request.progress;
+  for (const each of cases) tally.plan(each.id, valuesOf(each, claims.release), durations.of(each.id));
+  if (budget) tally.limit(budget);
   const jobs = request.jobs ?? (await defaultJobs(subject));
   const options: RunOptions = {
     subject,
@@ -120,6 +123,8 @@ async function runOnBroker(
     claims,
     allowCrash: request.allowCrash ?? false,
     jobs,
+    hasRoom: watchRoom(),
+    durations,
     seed,
     timeoutScale: request.timeoutScale ?? 1,
     failFast: request.failFast ?? false,
@@ -172,6 +177,7 @@ function listenerOf(
   const { progress, stop, evidence, keepEveryFrame = false } = request;
   return {
     opened: (session, rtt) => report.opened(brokerFacts(session, rtt), suite, claimsOf(request), plan),
+    expanded: (caseId, results) => progress.tally.plan(caseId, results),
     started: (definition, axis) => {
       stop.check();
       progress.started(caseName(definition.id, axis));

@@ -10,6 +10,7 @@ import { affectedText, type Senders, sendersIn } from '../reports/affected-clien
 import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import { caseName } from '../runner/case-result.ts';
+import { grouped } from '../runner/grouped.ts';
 import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
 import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
@@ -195,12 +196,6 @@ function failuresOf(
       const known = result.knownFault && { knownFault: result.knownFault.id };
       return { requirement, verdict, cases, action: withoutNames(action), affects, example, ...known };
     });
-}
-
-function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
 }
 
 /** The first violation of those that say the same most often. */

@@ -1,7 +1,7 @@
 /**
  * A run on a terminal: progress and failures while it runs, then the table of clients, a table by mechanism and the ranked findings.
  *
- * Shape   on a terminal one line is rewritten; elsewhere plain lines are printed, one every fifty cases. Everything goes to standard error.
+ * Shape   on a terminal one line is rewritten; elsewhere a line is printed every 15 seconds. Everything goes to standard error.
  */
 
 import { caseName } from '../runner/case-result.ts';
@@ -9,6 +9,7 @@ import { repeatCommand } from '../runner/command-line.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, ClientCell, Summary, Verdict } from '../runner/result.ts';
+import { Tally } from '../runner/tally.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { harmless, harmlessLines } from '../wire/harmless.ts';
 import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';
@@ -43,13 +44,17 @@ const colourOf = (verdict: Verdict): keyof typeof codes => {
   return verdict === 'warn' || verdict === 'inconclusive' ? 'yellow' : 'red';
 };
 
+const [liveLineMs, logLineMs] = [100, 15_000];
+const failures: readonly Verdict[] = ['fail', 'crash', 'timeout'];
+
 /** Shows a run while it happens. */
 export class Progress {
+  readonly tally = new Tally();
   readonly #screen: Screen;
   readonly #argv: readonly string[];
   readonly #beganMs = performance.now();
-  #judged = 0;
-  #failed = 0;
+  #shownAtMs = performance.now();
+  #timer: NodeJS.Timeout | undefined;
   #lineIsOpen = false;
   /** The last failure that was printed: another value of its axes that fails alike is one line. */
   #said = '';
@@ -66,16 +71,14 @@ export class Progress {
   }
 
   started(name: string): void {
-    if (!this.#screen.isTTY) return;
-    const seconds = ((performance.now() - this.#beganMs) / 1000).toFixed(0);
-    const counts = `${this.#judged} done${this.#failed > 0 ? `, ${this.#failed} failed` : ''}`;
-    this.#clear();
-    this.#screen.write(`${counts} · ${seconds} s · ${name}`.slice(0, this.#screen.columns - 1));
-    this.#lineIsOpen = true;
+    this.tally.started(name);
+    this.#timer ??= setInterval(() => this.#show(), 1_000).unref();
+    // A subject in this process leaves no time for timers.
+    this.#show();
   }
 
   judged(result: CaseResult): void {
-    this.#judged++;
+    this.tally.judged(result);
     const calm: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
     if (result.knownFault) {
       this.#clear();
@@ -84,17 +87,29 @@ export class Progress {
         `${paint(this.#screen, 'yellow', 'known fault')} ${name}: ${result.knownFault.id}\n`,
       );
     } else if (!calm.includes(result.verdict) && !isKnownFailure(result)) {
-      if (result.verdict !== 'warn') this.#failed++;
+      if (failures.includes(result.verdict)) this.tally.failed++;
       this.#clear();
       this.#screen.write(this.#failure(result));
-    } else if (!this.#screen.isTTY && this.#judged % 50 === 0) {
-      this.#screen.write(`${this.#judged} done, ${this.#failed} failed\n`);
     }
   }
 
   /** Ends the open line. */
   end(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
     this.#clear();
+  }
+
+  #show(): void {
+    const { isTTY, columns: width } = this.#screen;
+    const nowMs = performance.now();
+    const intervalMs = isTTY ? (this.#lineIsOpen ? liveLineMs : 0) : logLineMs;
+    if (nowMs - this.#shownAtMs < intervalMs) return;
+    this.#shownAtMs = nowMs;
+    const line = this.tally.line(nowMs - this.#beganMs);
+    this.#clear();
+    this.#screen.write(isTTY ? line.slice(0, width - 1) : `${line}\n`);
+    this.#lineIsOpen = isTTY;
   }
 
   #failure(result: CaseResult): string {

@@ -35,6 +35,7 @@ export class ClusterHost {
   #isSecured = false;
   #isUnused = false;
   #isClosed = false;
+  #hasStarted = false;
   #hasServed: boolean | undefined;
 
   constructor(subject: Subject, options: HostOptions) {
@@ -47,9 +48,9 @@ export class ClusterHost {
     return this.#session;
   }
 
-  /** Whether its cluster was started and no case has run on it. */
-  get isUnused(): boolean {
-    return this.#isUnused;
+  /** Whether it has ever started a cluster. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
   }
 
   /** Starts a fresh cluster and returns its round trip in milliseconds. */
@@ -86,6 +87,7 @@ export class ClusterHost {
         isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
       );
       this.#isUnused = true;
+      this.#hasStarted = true;
       return roundTripMs;
     } catch (error) {
       if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
@@ -110,6 +112,11 @@ export class ClusterHost {
     const isReady = this.#isUnused && isSame;
     this.#isUnused = false;
     return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
+  }
+
+  /** Undoes what cases have done to the nodes: by a new cluster, unless the subject reuses it. Returns the reason where that fails. */
+  async renew(): Promise<string | undefined> {
+    return await this.#attempt(this.#config, this.#brokers, this.#controllers);
   }
 
   /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */

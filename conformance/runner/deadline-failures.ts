@@ -4,6 +4,7 @@
  * Shape   each repetition that confirms a failure waits for the deadline again. So a case is confirmed once for all its axis values, and
  *         after five confirmed cases the subject's failures count at once.
  */
+import { grouped } from './grouped.ts';
 import type { CaseResult } from './result.ts';
 
 const mostConfirmed = 5;
@@ -20,6 +21,16 @@ export class DeadlineFailures {
       !this.#confirmed.has(caseId) &&
       this.#confirmed.size < mostConfirmed
     );
+  }
+
+  /** At most so many of the failures that need a repetition, each of another case. They can wait at the same time. */
+  nextRepetitions<Failure extends { readonly result: CaseResult }>(
+    failures: readonly Failure[],
+    most: number,
+  ): Failure[] {
+    const due = failures.filter(({ result }) => this.needsRepetition(result));
+    const ofEachCase = [...grouped(due, ({ result }) => result.caseId).values()].map(([first]) => first!);
+    return ofEachCase.slice(0, Math.min(most, mostConfirmed - this.#confirmed.size));
   }
 
   /** The result that counts: that of the repetition, unless it has decided nothing. */

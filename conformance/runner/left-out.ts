@@ -1,6 +1,6 @@
 /** A run with a time limit: what it left out. */
 import type { CaseFacts } from '../case.ts';
-import type { LeftOut, Verdict } from './result.ts';
+import type { CaseResult, LeftOut, Verdict } from './result.ts';
 import type { RunOutcome } from './run.ts';
 
 /** Why a run with a time limit ends; the reason of its abort signal. */
@@ -25,6 +25,10 @@ export function endedInTime(
   return { ...rest, leftOut };
 }
 
+/** The requirements of the cases that ran. */
+export const testedRequirements = (results: readonly CaseResult[]): Set<string> =>
+  new Set(results.filter(({ verdict }) => !without.includes(verdict)).flatMap(({ reqs }) => reqs));
+
 function leftOutOf(
   { results, partly = [] }: RunOutcome,
   selected: readonly CaseFacts[],
@@ -32,8 +36,7 @@ function leftOutOf(
 ): LeftOut {
   const ran = new Set(results.map(({ caseId }) => caseId));
   const missing = selected.filter(({ id }) => !ran.has(id));
-  const tested = results.filter(({ verdict }) => !without.includes(verdict));
-  const checked = new Set(tested.flatMap(({ reqs }) => reqs));
+  const checked = testedRequirements(results);
   const requirements = new Set<string>(missing.flatMap(({ checks }) => checks));
   return {
     reason: `--budget ${limitMs / 1000}s`,

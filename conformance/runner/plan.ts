@@ -15,6 +15,7 @@ import { appliesTo } from '../driver/releases.ts';
 import type { Session } from '../driver/session.ts';
 import { configOf } from './background-work.ts';
 import { brokersFor, lackOf } from './case-needs.ts';
+import { grouped } from './grouped.ts';
 import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
@@ -167,6 +168,8 @@ export interface Group {
   readonly cases: readonly CaseDefinition[];
   /** Whether the cases may run at the same time. */
   readonly shared: boolean;
+  /** Its cases are destructive, and meet at each fault (shared-faults.ts). */
+  readonly sharesFaults?: true;
 }
 
 type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
@@ -189,30 +192,42 @@ function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
 /** The processes that a cluster needs. */
 export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
 
+const takesAnyConfig: Offers = { capabilities: new Set(['config']) };
+
+/** The same for cases that need the same kind of cluster. */
+export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfig): string {
+  const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
+  const size = nodes + controllers > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
+  return `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
+}
+
 /**
- * Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster.
- * Cases with several nodes come after all others.
+ * Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster
+ * unless they share faults. Cases with several nodes come after all others.
  */
 export function groupCases(
   cases: readonly CaseDefinition[],
-  subject: Offers = { capabilities: new Set(['config']) },
+  subject = takesAnyConfig,
+  mayShareFaults = false,
 ): Group[] {
-  const shared = new Map<string, CaseDefinition[]>();
-  for (const definition of cases.filter((each) => !each.destructive && !each.mayCrash)) {
-    const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
-    const size =
-      sizeOf({ config, nodes, controllers }) > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
-    const key = `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
-    shared.set(key, [...(shared.get(key) ?? []), definition]);
-  }
-  const groups = [...shared]
-    .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
-    .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members, shared: true }));
+  const byCluster = (some: readonly CaseDefinition[]): Omit<Group, 'shared'>[] =>
+    [...grouped(some, (definition) => clusterKeyOf(definition, subject))]
+      .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
+      .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members }));
+  const isHarmless = ({ destructive, mayCrash }: CaseDefinition): boolean => !destructive && !mayCrash;
+  const meets = (each: CaseDefinition): boolean =>
+    mayShareFaults && each.sharesFaults === true && !isHarmless(each) && !each.mayCrash && !isSecured(each);
   const alone = cases
-    .filter((each) => each.destructive || each.mayCrash)
-    .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false))
-    .map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false }));
-  return [...groups, ...alone].sort((a, b) => sizeOf(a) - sizeOf(b));
+    .filter((each) => !isHarmless(each) && !meets(each))
+    .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false));
+  const groups: Group[] = [
+    ...byCluster(cases.filter(isHarmless)).map((group) => ({ ...group, shared: true })),
+    ...byCluster(cases.filter(meets)).map(
+      (group): Group => ({ ...group, shared: false, sharesFaults: true }),
+    ),
+    ...alone.map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false })),
+  ];
+  return groups.sort((a, b) => sizeOf(a) - sizeOf(b));
 }
 
 /** All combinations of the axis values, or the reason why there is none. */

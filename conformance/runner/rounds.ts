@@ -72,7 +72,7 @@ const needsStart = ({ config, destructive, mayCrash, nodes = 1, controllers = 0 
   Object.keys(config ?? {}).length > 0;
 
 /** How often the case runs on a broker with all versions. */
-const valuesOf = ({ axes = {} }: CaseDefinition, release: string): number =>
+export const valuesOf = ({ axes = {} }: CaseDefinition, release: string): number =>
   Object.values(axes).reduce((product, axis) => product * Math.max(1, lengthOf(axis, release)), 1);
 
 function lengthOf(axis: Axis, release: string): number {

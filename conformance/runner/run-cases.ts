@@ -4,12 +4,11 @@
  * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
  *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
  *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A failure that only a deadline decided
- *         runs again after the other cases.
+ *         runs again after the other cases, and one in a round with shared faults runs again alone.
  */
 import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import { tooManyTopics } from '../driver/operations.ts';
-import type { Permits } from '../driver/permits.ts';
 import { throttled } from '../driver/restrictions.ts';
 import { type Session, stoppedServing } from '../driver/session.ts';
 import { waitingMsOf } from './background-work.ts';
@@ -18,15 +17,23 @@ import type { ClusterHost } from './cluster-host.ts';
 import { DeadlineFailures } from './deadline-failures.ts';
 import { execute } from './execute.ts';
 import { Recorder } from './history/recorder.ts';
+import { Job, type Jobs } from './jobs.ts';
 import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
-import type { AxisValues } from './plan.ts';
+import { type AxisValues, isSecured } from './plan.ts';
 import { RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
+import { FaultRound, type Participant } from './shared-faults.ts';
 import { judgeExecution } from './unusable-answers.ts';
 
 const caseLimitMs = 180_000;
+/** How long cases wait at a shared fault for the others. */
+const barrierMs = 45_000;
+/** How often a case begins in one round. A preparation takes much less time than a failover. */
+const mostTries = 4;
+/** The cases that may be under way on one cluster for each job, because most of them only wait. */
+const casesPerJob = 8;
 
 /** One case with one combination of axis values. */
 export interface Planned {
@@ -41,6 +48,8 @@ interface Suspect extends Planned {
   readonly result: CaseResult;
   /** Whether it has an unanswered request of a kind that the subject had never answered. */
   readonly askedNewKind: boolean;
+  /** Whether it had passed on its job. */
+  readonly hasWaited: boolean;
 }
 
 /** Cases that run again, one at a time, after the others of their cluster. */
@@ -55,7 +64,7 @@ export interface RunParts {
   readonly options: RunOptions;
   readonly record: RunRecord;
   /** Limits the cases that run at the same time, over all clusters. */
-  readonly permits: Permits;
+  readonly jobs: Jobs;
   /** The prefix of all topic names of this run. */
   readonly prefix: string;
 }
@@ -65,6 +74,8 @@ export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
   readonly #deadlines = new DeadlineFailures();
+  /** How often each case has run with its axis values. */
+  readonly #attempts = new Map<string, number>();
   /** Those that no case has used yet. */
   readonly #existingTopics: string[];
 
@@ -73,7 +84,7 @@ export class CaseRunner {
     this.#existingTopics = [...new Set(parts.options.existingTopics)];
   }
 
-  /** Runs the cases on this host, at most `width` at a time. */
+  /** Runs the cases on this host, at most `width` at a time besides those that only wait. */
   async runAll(host: ClusterHost, planned: readonly Planned[], width: number): Promise<void> {
     const queue = [...planned];
     const { crowded, late }: Postponed = { crowded: [], late: [] };
@@ -81,32 +92,86 @@ export class CaseRunner {
     while (queue.length > 0 && why === undefined) {
       const suspects = await this.#runUntilGone(host, queue, width, { crowded, late });
       if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) break;
-      why = suspects.length > 0 ? await this.#afterCrash(host, suspects) : await host.replace();
+      why = suspects.length > 0 ? await this.#afterCrash(host, suspects, queue) : await host.replace();
     }
     why = await this.#repeatLate(host, late, why);
     if (why !== undefined) this.#leaveOut(host, [...queue, ...crowded], why);
     else if (crowded.length > 0) await this.runAll(host, crowded, 1);
   }
 
+  /** Runs destructive cases in rounds with shared faults. Those that do not pass there run again, each on a new cluster. */
+  async runWithSharedFaults(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
+    const { record } = this.#parts;
+    const queue = [...planned];
+    const doubtful: Planned[] = [];
+    let why: string | undefined;
+    while (queue.length > 0 && why === undefined && record.mayGoOn()) {
+      if (queue.length === 1) {
+        await this.runAll(host, queue.splice(0), 1);
+        break;
+      }
+      const round = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
+      const { dismissed, failed } = await this.#runRound(host, round, queue.splice(0, mostAtOnce));
+      queue.push(...dismissed);
+      doubtful.push(...failed);
+      if (queue.length > 0 && failed.length > 0) why = await host.replace();
+      else if (queue.length > 0 && !round.isRepaired) why = await host.renew();
+    }
+    for (const each of doubtful) {
+      if (!record.mayGoOn()) return;
+      why ??= await host.replace();
+      if (why === undefined) await this.runAll(host, [{ ...each, isAlone: true }], 1);
+      else queue.push(each);
+    }
+    if (why !== undefined) this.#leaveOut(host, queue, why);
+  }
+
+  /** Records the results that count, and returns the other cases. */
+  async #runRound(
+    host: ClusterHost,
+    round: FaultRound,
+    cases: readonly Planned[],
+  ): Promise<Record<'dismissed' | 'failed', Planned[]>> {
+    const [dismissed, failed]: [Planned[], Planned[]] = [[], []];
+    const participants = cases.map(() => round.join());
+    const run = async (planned: Planned, participant: Participant, tries = 1): Promise<void> => {
+      const { result } = await this.#runOnce(host, planned, participant);
+      const next = participant.mayRejoin && tries < mostTries ? round.join() : undefined;
+      round.leave(participant);
+      if (next) return await run(planned, next, tries + 1);
+      const isUnaffected = !participant.hasMetFault && isRefusal(result);
+      if (participant.isDismissed) dismissed.push(planned);
+      else if (result.verdict === 'pass' || isUnaffected) this.#parts.record.keep(result);
+      else failed.push(planned);
+    };
+    await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
+    return { dismissed, failed };
+  }
+
   /** Records the cases, after a repetition where there is a cluster for it. Takes and returns the reason why there is none. */
   async #repeatLate(host: ClusterHost, late: readonly Suspect[], gone?: string): Promise<string | undefined> {
-    const { record, permits, options } = this.#parts;
+    const { record, options } = this.#parts;
     let why = gone;
-    for (const first of late) {
-      const isDue = record.mayGoOn() && this.#deadlines.needsRepetition(first.result);
-      if (isDue && first.definition.destructive) why ??= await host.replace();
-      if (!isDue || why !== undefined) {
-        record.keep(first.result);
-        continue;
+    let open = late;
+    while (open.length > 0 && why === undefined && record.mayGoOn()) {
+      const due = this.#deadlines.nextRepetitions(open, isSerial(open[0]!) ? 1 : options.jobs);
+      if (due.length === 0) break;
+      if (due[0]!.definition.destructive) why = await host.replace();
+      if (why !== undefined) break;
+      const again = await this.#runTogether(host, due);
+      for (const [at, result] of again.entries()) {
+        const first = due[at]!.result;
+        if (result.verdict === 'pass')
+          options.listener.note(
+            `${caseName(result.caseId, result.axes)} missed a deadline, and passed when it ran again.`,
+          );
+        // Any of several cases may have ended the subject.
+        record.keep(this.#deadlines.decide(first, due.length > 1 && isGone(result) ? first : result));
       }
-      const { result } = await permits.use(async () => await this.#runOnce(host, first, 2));
-      if (result.verdict === 'pass')
-        options.listener.note(
-          `${caseName(result.caseId, result.axes)} missed a deadline, and passed when it ran again.`,
-        );
-      record.keep(this.#deadlines.decide(first.result, result));
-      if (isGone(result)) why = await host.replace();
+      open = open.filter((each) => !due.includes(each));
+      if (again.some(isGone)) why = await host.replace();
     }
+    for (const { result } of open) record.keep(result);
     return why;
   }
 
@@ -117,13 +182,13 @@ export class CaseRunner {
     width: number,
     { crowded, late }: Postponed,
   ): Promise<Suspect[]> {
-    const { record, permits } = this.#parts;
+    const { record, jobs } = this.#parts;
     const suspects: Suspect[] = [];
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
-    const runAndKeep = async (planned: Planned): Promise<Suspect> => {
-      const found = await this.#runOnce(host, planned, planned.isAlone ? 2 : 1);
+    const runAndKeep = async (planned: Planned, job: Job): Promise<Suspect> => {
+      const found = await this.#runOnce(host, planned, job);
       const mayRepeat = host.subject.clock === 'real' && !planned.isAlone;
       if (isGone(found.result)) suspects.push(found);
       else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
@@ -131,18 +196,14 @@ export class CaseRunner {
       else record.keep(found.result);
       return found;
     };
-    const worker = async (): Promise<void> => {
-      while (hasNext()) {
-        await permits.use(async () => {
-          if (!hasNext()) return; // It may have changed during the wait for the permit.
-          const found = await runAndKeep(queue.shift()!);
-          if (hasWaitedInVain(found.definition, found.result, host.session))
-            await Promise.all(this.#takeSiblings(found, queue).map(runAndKeep));
-          isSpoiled ||= found.definition.destructive === true && mayHaveEndedEarly(found.result);
-        });
-      }
+    const runNext = async (job: Job): Promise<void> => {
+      if (!hasNext()) return; // It may have changed during the wait for the job.
+      const found = await runAndKeep(queue.shift()!, job);
+      if (hasWaitedInVain(found.definition, found.result, host.session))
+        await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await runAndKeep(each, job)));
+      isSpoiled ||= found.definition.destructive === true && mayHaveEndedEarly(found.result);
     };
-    await Promise.all(Array.from({ length: Math.min(width, queue.length) }, worker));
+    await jobs.repeat(hasNext, width > 1 ? casesPerJob * width : 1, runNext);
     return suspects;
   }
 
@@ -167,12 +228,16 @@ export class CaseRunner {
   }
 
   /** Replaces the cluster and records the suspects; returns the reason if no new cluster could be started. */
-  async #afterCrash(host: ClusterHost, suspects: readonly Suspect[]): Promise<string | undefined> {
+  async #afterCrash(
+    host: ClusterHost,
+    suspects: readonly Suspect[],
+    queue: Planned[],
+  ): Promise<string | undefined> {
     const { record } = this.#parts;
     const refused = await host.replace();
     // An earlier case may have caused an outage, so even a single suspect runs again.
     const isUnclear = suspects.length > 1 || isOutage(suspects[0]!.result);
-    if (isUnclear && refused === undefined) return await this.#repeatAlone(host, suspects);
+    if (isUnclear && refused === undefined) return await this.#repeatAlone(host, suspects, queue);
     const blamed = mostLikely(suspects);
     record.keep(suspects.length === 1 ? blamed.result : explained(blamed, suspects, 'cannot run again'));
     if (refused === undefined) return undefined;
@@ -182,16 +247,28 @@ export class CaseRunner {
     return why;
   }
 
-  /** Runs each suspect again alone, so that only the case that ended the subject is reported as `crash` or `timeout`. */
-  async #repeatAlone(host: ClusterHost, suspects: readonly Suspect[]): Promise<string | undefined> {
-    const { record, permits } = this.#parts;
+  /**
+   * Runs each suspect again alone, so that only the case that ended the subject is reported as `crash` or `timeout`. Those that had only been
+   * waiting go back into the queue once the cause is found; if it is none of the others, they first run together.
+   */
+  async #repeatAlone(
+    host: ClusterHost,
+    suspects: readonly Suspect[],
+    queue: Planned[],
+  ): Promise<string | undefined> {
+    const { record } = this.#parts;
     const results = new Map<Suspect, CaseResult>();
+    const waiting = suspects.filter(({ hasWaited }) => hasWaited);
+    const alone = (some: readonly Suspect[]): Suspect[][] => some.map((suspect) => [suspect]);
+    const batches = [...alone(suspects.filter(({ hasWaited }) => !hasWaited)), waiting, ...alone(waiting)];
     let why: string | undefined;
-    for (const suspect of suspects) {
-      if (why !== undefined) break;
-      const { result } = await permits.use(async () => await this.#runOnce(host, suspect, 2));
-      results.set(suspect, result);
-      if (isGone(result)) why = await host.replace();
+    for (const batch of batches) {
+      const open = batch.filter((suspect) => !results.has(suspect));
+      if (why !== undefined || (open[0]?.hasWaited && [...results.values()].some(isGone))) break;
+      const again = await this.#runTogether(host, open);
+      for (const [at, result] of again.entries())
+        if (open.length === 1 || !isGone(result)) results.set(open[at]!, result);
+      if (again.some(isGone)) why = await host.replace();
     }
     if (![...results.values()].some(isGone)) {
       const blamed = mostLikely(suspects);
@@ -202,7 +279,7 @@ export class CaseRunner {
     }
     for (const result of results.values()) record.keep(result);
     const rest = suspects.filter((suspect) => !results.has(suspect));
-    if (why !== undefined) this.#leaveOut(host, rest, why);
+    queue.unshift(...rest);
     return why;
   }
 
@@ -218,22 +295,35 @@ export class CaseRunner {
     for (const { definition, axis } of planned) record.refuseAsGone(definition, axis, why);
   }
 
+  async #runTogether(host: ClusterHost, cases: readonly Planned[]): Promise<CaseResult[]> {
+    const { jobs } = this.#parts;
+    const found = cases.map((each) => jobs.use(async (job) => await this.#runOnce(host, each, job)));
+    return (await Promise.all(found)).map(({ result }) => result);
+  }
+
   async #runOnce(
     host: ClusterHost,
     { definition, axis }: Planned,
-    attempt: number,
+    place: Job | Participant,
     existingTopic?: Session['existingTopic'],
   ): Promise<Suspect> {
     const { options, record, prefix } = this.#parts;
     const { seed, timeoutScale, claims, listener } = options;
+    const name = caseName(definition.id, axis);
+    const attempt = (this.#attempts.get(name) ?? 0) + (existingTopic ? 0 : 1);
+    this.#attempts.set(name, attempt);
     listener.started(definition, axis);
     const startedAt = record.elapsedMs;
     const naming = {
-      // The topics of the first attempt may still exist.
+      // The topics of earlier attempts may still exist.
       prefix: attempt === 1 ? prefix : `${prefix}${attempt}-`,
       tidy: host.subject.keepsTopics ?? !host.subject.capabilities.has('lifecycle'),
     };
-    const recorder = new Recorder(existingTopic ? { ...host.session, existingTopic } : host.session, naming);
+    const subject = place instanceof Job ? place.watching(host.subject) : place.subject;
+    const recorder = new Recorder(
+      { ...host.session, subject, ...(existingTopic && { existingTopic }) },
+      naming,
+    );
     const executed = await execute({
       definition,
       axis,
@@ -242,9 +332,9 @@ export class CaseRunner {
       ...naming,
       limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
     });
-    for (const name of executed.leftovers) record.leftovers.add(name);
+    for (const topic of executed.leftovers) record.leftovers.add(topic);
     const instead = existingTopic ? undefined : this.#topicInPlaceOf(executed.trace.ending);
-    if (instead) return await this.#runOnce(host, { definition, axis }, attempt, instead);
+    if (instead) return await this.#runOnce(host, { definition, axis }, place, instead);
     const judgement = await judgeExecution(
       { definition, axis, claims, seed },
       executed,
@@ -259,7 +349,8 @@ export class CaseRunner {
       counters: executed.trace.counters,
       run: options,
     });
-    return { definition, axis, result, askedNewKind: this.#kinds.note(executed.frames) };
+    const askedNewKind = this.#kinds.note(executed.frames);
+    return { definition, axis, result, askedNewKind, hasWaited: place instanceof Job && place.wasPassedOn };
   }
 
   /** One of the user's topics, if the case ended because the subject did not create one. */
@@ -273,6 +364,12 @@ export class CaseRunner {
 
 const isCrowded = ({ verdict, reason = '' }: CaseResult): boolean =>
   verdict === 'untestable' && (reason.includes(tooManyTopics) || reason.startsWith(throttled));
+
+const isRefusal = (result: CaseResult): boolean =>
+  result.verdict === 'inapplicable' || (result.verdict === 'untestable' && !isCrowded(result));
+
+const isSerial = ({ definition }: Planned): boolean =>
+  definition.destructive === true || definition.mayCrash === true || isSecured(definition);
 
 const isGone = ({ verdict }: CaseResult): boolean => verdict === 'crash' || verdict === 'timeout';
 

@@ -6,6 +6,7 @@
 import type { CaseDefinition } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
 import type { Session } from '../driver/session.ts';
+import type { Durations } from './durations.ts';
 import type { Executed } from './execute.ts';
 import type { Recorder } from './history/recorder.ts';
 import type { AxisValues } from './plan.ts';
@@ -18,6 +19,8 @@ import type { Claims, Judgement } from './verdicts.ts';
 export interface RunListener {
   /** Called once, when the first cluster answers. */
   opened(session: Session, roundTripMs: number): void;
+  /** How many results the case will have, as soon as that is known. */
+  expanded?(caseId: string, results: number): void;
   started(definition: CaseDefinition, axis: AxisValues): void;
   judged(result: CaseResult): void;
   note(line: string): void;
@@ -40,6 +43,10 @@ export interface RunOptions {
   readonly claims: Claims;
   readonly allowCrash: boolean;
   readonly jobs: number;
+  /** Whether the machine can take more work at the moment; by default it cannot. */
+  readonly hasRoom?: () => boolean;
+  /** With several clusters at a time, the longest work starts first. */
+  readonly durations?: Durations;
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;

@@ -6,9 +6,11 @@
  */
 import type { CaseDefinition } from '../case.ts';
 import { digest } from '../driver/chance.ts';
-import { prefixOf, type Subject } from '../driver/operations.ts';
-import { Permits } from '../driver/permits.ts';
-import { ClusterHost } from './cluster-host.ts';
+import { prefixOf } from '../driver/operations.ts';
+import type { ClusterHost } from './cluster-host.ts';
+import { ClusterPool } from './cluster-pool.ts';
+import { recordedDurations } from './durations.ts';
+import { Jobs } from './jobs.ts';
 import {
   expandAxes,
   type Group,
@@ -41,16 +43,15 @@ interface PlannedGroup extends Group {
   readonly isBrief: boolean;
 }
 
+/** What a node adds to the time of a group, by its start and its stop. */
+const nodeMs = 2_000;
+
 export class Run {
   readonly #options: RunOptions;
   readonly #record: RunRecord;
-  readonly #permits: Permits;
   readonly #cases: CaseRunner;
   readonly #jobs: number;
-  readonly #hosts: ClusterHost[] = [];
-  /** One cluster of several brokers at a time: it has as many processes as all other clusters of the run. */
-  readonly #severalBrokers = new Permits(1);
-  #withSeveralBrokers = 0;
+  readonly #pool: ClusterPool;
   /** Cases of which a later round runs the other axis values. */
   readonly #partly = new Set<string>();
 
@@ -59,11 +60,12 @@ export class Run {
     this.#options = options;
     this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
     this.#record = new RunRecord(options);
-    this.#permits = new Permits(this.#jobs);
+    this.#pool = new ClusterPool(options, this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a simulated one only the seed counts.
     const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
-    this.#cases = new CaseRunner({ options, record: this.#record, permits: this.#permits, prefix });
+    const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
+    this.#cases = new CaseRunner({ options, record: this.#record, jobs, prefix });
   }
 
   async go(): Promise<RunOutcome> {
@@ -74,11 +76,12 @@ export class Run {
       if (refusal) refused.push([definition, refusal]);
       return refusal === undefined;
     });
+    for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
     try {
       const rounds = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       await this.#runGroups(
-        rounds.map(({ cases: some, isBrief }) =>
-          groupCases(some, subject).map((group) => ({ ...group, isBrief })),
+        rounds.flatMap(({ cases: some, isBrief }) =>
+          this.#groupsOf(some).map((group) => ({ ...group, isBrief })),
         ),
       );
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
@@ -92,14 +95,32 @@ export class Run {
         ...(this.#partly.size === 0 ? {} : { partly: [...this.#partly].sort() }),
       };
     } finally {
-      await this.#closeHosts();
+      await this.#pool.close();
     }
   }
 
-  async #runGroups(queue: PlannedGroup[][]): Promise<void> {
-    const first = this.#addHost(this.#options.subject);
-    const begin = queue[0]?.shift();
-    const groups = queue.flat().length + 1;
+  /** The cases with the default configuration come first, because their results say most. */
+  #groupsOf(cases: readonly CaseDefinition[]): Group[] {
+    const { subject } = this.#options;
+    const groups = groupCases(cases, subject, this.#jobs > 1);
+    if (this.#jobs === 1 || !subject.openAnother) return groups;
+    return [...groups.slice(0, 1), ...groups.slice(1).sort((a, b) => this.#timeOf(b) - this.#timeOf(a))];
+  }
+
+  #timeOf(group: Group): number {
+    const { durations = recordedDurations } = this.#options;
+    const times = group.cases.map(({ id }) => durations.of(id));
+    const sum = times.reduce((total, ms) => total + ms, 0);
+    return nodeMs * sizeOf(group) + Math.max(...times, sum / this.#widthOf(group));
+  }
+
+  #widthOf({ shared, secured }: Group): number {
+    return shared && !secured ? this.#jobs : 1;
+  }
+
+  async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
+    const { first } = this.#pool;
+    const [begin] = groups;
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
       begin?.config ?? {},
@@ -108,72 +129,37 @@ export class Run {
       begin?.secured,
     );
     this.#options.listener.opened(first.session, roundTripMs);
-    const worker = async (host: ClusterHost, next = this.#takeFrom(queue)): Promise<void> => {
-      for (let group = next; group && this.#record.mayGoOn(); group = this.#takeFrom(queue)) {
-        if (sizeOf(group) === 1) await this.#runGroup(host, group);
-        else await this.#runWithSeveral(host, group);
-      }
-      await host.stop();
-    };
-    const { openAnother } = this.#options.subject;
-    const others = openAnother ? Math.min(this.#jobs, groups) - 1 : 0;
-    const another = async (): Promise<void> => await worker(this.#addHost(await openAnother!()));
-    const working = Promise.all([
-      worker(first, begin),
-      ...Array.from({ length: Math.max(0, others) }, another),
-    ]);
-    await this.#orInterrupted(working);
+    // Some subjects have several brokers even if one is asked for.
+    const leastNodes = begin?.nodes === 1 ? first.session.nodes.length : 1;
+    const tasks = groups.map((group) => ({
+      nodes: Math.max(leastNodes, sizeOf(group)),
+      run: async (host: ClusterHost) => await this.#runGroup(host, group),
+    }));
+    await this.#orInterrupted(this.#pool.runAll(tasks, () => this.#record.mayGoOn()));
   }
 
-  /** The next group of the first round that has one. Groups with several brokers take longest, so that one of them is always running, beside the others. */
-  #takeFrom(queue: readonly PlannedGroup[][]): PlannedGroup | undefined {
-    const round = queue.find((groups) => groups.length > 0) ?? [];
-    const at = round.findIndex((group) => sizeOf(group) > 1 === (this.#withSeveralBrokers === 0));
-    return round.splice(Math.max(0, at), 1)[0];
-  }
-
-  #addHost(subject: Subject): ClusterHost {
-    const host = new ClusterHost(subject, this.#options);
-    this.#hosts.push(host);
-    return host;
-  }
-
-  /** Stops the cluster of the first subject, which the caller opened, and all other subjects. */
-  async #closeHosts(): Promise<void> {
-    for (const host of this.#hosts) host.close();
-    const [first, ...others] = this.#hosts;
-    await Promise.all([first?.stop(), ...others.map(async ({ subject }) => await subject.stop())]);
-  }
-
-  async #runWithSeveral(host: ClusterHost, group: PlannedGroup): Promise<void> {
-    this.#withSeveralBrokers += 1;
-    if (!host.isUnused) await host.stop();
-    await this.#severalBrokers.use(async () => {
-      if (!this.#record.mayGoOn()) return;
-      await this.#runGroup(host, group);
-      await host.stop();
-    });
-    this.#withSeveralBrokers -= 1;
-  }
-
-  async #runGroup(host: ClusterHost, { cases, isBrief, ...group }: PlannedGroup): Promise<void> {
+  /** Returns `false` if another host has to run the group. */
+  async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
+    const { cases, isBrief, config, nodes, controllers, secured } = group;
     const open = cases.filter(({ id }) => isBrief || !this.#isWhole(id));
-    if (open.length === 0) return;
+    if (open.length === 0) return true;
     const gone = this.#record.goneReason;
     if (gone !== undefined) {
       for (const definition of open) this.#record.refuseAsGone(definition, {}, gone);
-      return;
+      return true;
     }
-    const { config, nodes, controllers, secured } = group;
-    const why = await this.#permits.use(async () => await host.prepare(config, nodes, controllers, secured));
+    const why = await host.prepare(config, nodes, controllers, secured);
+    // The first cluster has started like this, so the subject may have a fixed port or folder.
+    if (why !== undefined && !host.hasStarted && Object.keys(config).length === 0) return false;
     if (why !== undefined) {
       for (const definition of open) this.#record.notStarted(definition, why);
-      return;
+      return true;
     }
     const planned = open.flatMap((definition) => this.#expand(host, definition, isBrief));
-    await this.#cases.runAll(host, planned, group.shared && !secured ? this.#jobs : 1);
-    if (isBrief || !this.#record.mayGoOn()) return;
-    for (const { id } of open) this.#partly.delete(id);
+    if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned);
+    else await this.#cases.runAll(host, planned, this.#widthOf(group));
+    if (!isBrief && this.#record.mayGoOn()) for (const { id } of open) this.#partly.delete(id);
+    return true;
   }
 
   /** Whether an earlier round ran the case with all its values. */
@@ -185,12 +171,14 @@ export class Run {
   #expand(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
+      this.#options.listener.expanded?.(definition.id, 0);
       this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
     const patterns = this.#options.select.map(parsePattern);
     const wanted =
       patterns.length === 0 ? values : values.filter((axis) => wantsAxis(patterns, definition.id, axis));
+    this.#options.listener.expanded?.(definition.id, wanted.length);
     if (isBrief && wanted.length > 1) this.#partly.add(definition.id);
     const open = isBrief ? wanted.slice(0, 1) : wanted;
     return open

@@ -3,14 +3,18 @@
  * Method  the suite with its recorded durations, and a few cases with durations made here.
  */
 import { expect, test } from 'vitest';
-import type { CaseFacts } from '../case.ts';
+import type { CaseDefinition, CaseFacts } from '../case.ts';
 import { durationsIn, durationsOf, recordedDurations } from './durations.ts';
+import { groupCases } from './plan.ts';
 import { casesOfShard, parseShard } from './shards.ts';
 import { loadSuite } from './suite.ts';
 
 const suite = await loadSuite();
-const sum = (cases: readonly CaseFacts[]): number =>
-  cases.reduce((total, { id }) => total + recordedDurations.of(id), 0);
+const sum = (cases: readonly CaseDefinition[]): number =>
+  groupCases(cases, undefined, true).reduce((total, group) => {
+    const times = group.cases.map(({ id }) => recordedDurations.of(id));
+    return total + (group.sharesFaults ? Math.max(...times) : times.reduce((a, b) => a + b));
+  }, 0);
 
 test.each([1, 3, 7])('%i shards are the whole suite', (count) => {
   const shards = Array.from({ length: count }, (_, i) =>
@@ -29,6 +33,17 @@ test('a long case is as much as several short ones; an unknown case has the medi
   const ids = (index: number): string[] =>
     casesOfShard(cases, { index, count: 2 }, durations).map(({ id }) => id);
   expect([ids(1), ids(2)]).toEqual([['b'], ['a', 'c', 'd', 'new']]);
+});
+
+test('cases that share faults on one kind of cluster are in one shard', () => {
+  const more = [{}, { nodes: 3 }, {}, { nodes: 3 }];
+  const cases = more.map((facts, at) => ({ id: `${at}`, sharesFaults: true, ...facts }));
+  const ids = (index: number): string[] =>
+    casesOfShard(cases, { index, count: 2 }, durationsIn({ 0: 9, 1: 3, 2: 8, 3: 2 })).map(({ id }) => id);
+  expect([ids(1), ids(2)]).toEqual([
+    ['0', '2'],
+    ['1', '3'],
+  ]);
 });
 
 test('a report has the durations of all axis values', () => {

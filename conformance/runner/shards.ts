@@ -1,12 +1,14 @@
 /**
  * Divides the selected cases among several runs: `--shard 2/3`.
  *
- * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards take about the same time. The
- *         same cases and durations give the same shards everywhere.
+ * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards take about the same time. Cases
+ *         that share faults count as one. The same cases and durations give the same shards everywhere.
  */
-import type { CaseFacts } from '../case.ts';
+import type { CaseDefinition, CaseFacts } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import type { Durations } from './durations.ts';
+import { grouped } from './grouped.ts';
+import { clusterKeyOf } from './plan.ts';
 
 /** `index` counts from 1. */
 export interface Shard {
@@ -32,16 +34,19 @@ export function casesOfShard<Case extends CaseFacts>(
 ): Case[] {
   const loads = Array.from({ length: count }, () => 0);
   const mine = new Set<string>();
-  const longestFirst = cases
-    .map(({ id }) => ({ id, ms: durations.of(id) }))
-    .sort((a, b) => b.ms - a.ms || (a.id < b.id ? -1 : 1));
-  for (const { id, ms } of longestFirst) {
+  const longestFirst = [...grouped(cases, unitOf)]
+    .map(([unit, members]) => ({ unit, ms: Math.max(...members.map(({ id }) => durations.of(id))) }))
+    .sort((a, b) => b.ms - a.ms || (a.unit < b.unit ? -1 : 1));
+  for (const { unit, ms } of longestFirst) {
     const least = loads.indexOf(Math.min(...loads));
     loads[least]! += ms;
-    if (least === index - 1) mine.add(id);
+    if (least === index - 1) mine.add(unit);
   }
-  return cases.filter(({ id }) => mine.has(id));
+  return cases.filter((definition) => mine.has(unitOf(definition)));
 }
+
+const unitOf = (facts: CaseFacts): string =>
+  'sharesFaults' in facts && facts.sharesFaults ? clusterKeyOf(facts as CaseDefinition) : facts.id;
 
 /** The same for all shards that belong together. */
 export const planDigest = (cases: readonly CaseFacts[], durations: Durations): string =>

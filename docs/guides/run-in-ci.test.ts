@@ -34,7 +34,7 @@ beforeAll(() => {
   put('tool/package.json', '{"name":"kafka-tck","version":"1.0.0","bin":{"ktck":"ktck.sh"}}');
   put(
     'tool/ktck.sh',
-    `#!/bin/sh\nexec "${process.execPath}" "${ktck}" "$@" --select produce/invalid-acks[version=9]\n`,
+    `#!/bin/sh\n[ "$1" = merge ] || set -- "$@" --select 'produce/invalid-acks[version=9]'\nexec "${process.execPath}" "${ktck}" "$@"\n`,
   );
   put('package.json', '{"name":"my-broker","version":"1.0.0","devDependencies":{"kafka-tck":"file:tool"}}');
   const subject = { schemaVersion: 1, name: 'my-broker', version: '1', kind: 'broker' };
@@ -66,4 +66,24 @@ test.each([
     expect(ran.status, `${line}\n${ran.stderr}`).toBe(0);
   }
   expect(readFileSync(join(folder, file), 'utf8')).toMatch(content);
+});
+
+test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }, async () => {
+  const { shard, merge } = snippet('run-in-ci.md', '.github/workflows/kafka-shards.yml').jobs;
+  const [port] = await freePorts(1);
+  const summary = join(folder, 'merged.md');
+  const env = { ...process.env, BROKER: `tcp:127.0.0.1:${port}`, GITHUB_STEP_SUMMARY: summary };
+  const perform = ({ steps }, more = {}): void => {
+    const line = steps.findLast(({ run }) => run).run;
+    const ran = spawnSync('bash', ['-e', '-c', line], {
+      cwd: folder,
+      encoding: 'utf8',
+      env: { ...env, ...more },
+    });
+    expect(ran.status, `${line}\n${ran.stderr}`).toBe(0);
+  };
+  expect(spawnSync('npm', ['ci'], { cwd: folder }).status).toBe(0);
+  for (const index of shard.strategy.matrix.shard) perform(shard, { SHARD: `${index}` });
+  perform(merge);
+  expect(readFileSync(summary, 'utf8')).toMatch(/^## kafka-tck/);
 });

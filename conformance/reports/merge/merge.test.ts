@@ -81,3 +81,17 @@ test('joins the shards in any order', () => {
     ['a/two', 1005],
   ]);
 });
+
+test('what the budget of a shard has left out is named, unless another shard has checked it', () => {
+  const [one, two] = [part('one', '1/2'), part('two', '2/2')];
+  const leftOut = {
+    reason: '--budget 60s',
+    cases: ['a/x'],
+    partly: [],
+    requirements: ['PRD-001', 'PRD-002'],
+  };
+  Object.assign(one.report.summary, { leftOut });
+  Object.assign(one.report.cases[0], { verdict: 'untestable', reqs: ['PRD-002'] });
+  Object.assign(two.report.cases[0], { verdict: 'pass', reqs: ['PRD-001'] });
+  expect(merged([one, two]).leftOut).toEqual({ ...leftOut, requirements: ['PRD-002'] });
+});

@@ -6,7 +6,8 @@
  */
 
 import { caseName } from '../../runner/case-result.ts';
-import type { CaseResult, ClientCell, Header, NotRun, Report } from '../../runner/result.ts';
+import { testedRequirements } from '../../runner/left-out.ts';
+import type { CaseResult, ClientCell, Header, LeftOut, NotRun, Report } from '../../runner/result.ts';
 import { parseShard, type Shard, shardText } from '../../runner/shards.ts';
 
 /** A report with the name under which the user knows it. */
@@ -21,6 +22,7 @@ export interface Merged {
   readonly results: readonly CaseResult[];
   readonly leftovers: readonly string[];
   readonly notRun?: NotRun;
+  readonly leftOut?: LeftOut;
   readonly stoppedEarly?: string;
   readonly clients?: readonly ClientCell[] | undefined;
 }
@@ -119,6 +121,7 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
     cases.map((result) => ({ ...result, startedAt: result.startedAt + starts[i]! - earliest })),
   );
   const notRun = reports.flatMap(({ summary }) => summary.notRun ?? []);
+  const leftOut = reports.flatMap(({ summary }) => summary.leftOut ?? []);
   const stopped = reports.flatMap(({ footer }) => footer.stoppedEarly ?? []);
   return {
     header: headerOf(reports, earliest),
@@ -126,6 +129,7 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
     leftovers: [...new Set(reports.flatMap(({ summary }) => summary.leftovers))].sort(),
     clients: reports.find(({ summary }) => summary.clients)?.summary.clients,
     ...(notRun.length === 0 ? {} : { notRun: joined(notRun) }),
+    ...(leftOut.length === 0 ? {} : { leftOut: leftOutOfAll(leftOut, results) }),
     ...(stopped[0] === undefined ? {} : { stoppedEarly: stopped[0] }),
   };
 }
@@ -136,6 +140,18 @@ const joined = (all: readonly NotRun[]): NotRun => ({
   cases: all.reduce((sum, { cases }) => sum + cases, 0),
   reason: [...new Set(all.map(({ reason }) => reason))].join('; '),
 });
+
+/** Another shard may have checked a requirement that one has left out. */
+function leftOutOfAll(all: readonly LeftOut[], results: readonly CaseResult[]): LeftOut {
+  const union = (of: (one: LeftOut) => readonly string[]): string[] => [...new Set(all.flatMap(of))].sort();
+  const checked = testedRequirements(results);
+  return {
+    reason: union(({ reason }) => [reason]).join('; '),
+    cases: union(({ cases }) => cases),
+    partly: union(({ partly }) => partly),
+    requirements: union(({ requirements }) => requirements).filter((id) => !checked.has(id)),
+  };
+}
 
 function headerOf(reports: readonly Report[], earliest: number): Header {
   const { invocation, ...header } = reports[0]!.header;

@@ -1,0 +1,117 @@
+/**
+ * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
+ *
+ * Shape   the clusters together have as many nodes as the run has jobs. While the machine has room, further ones start one by one.
+ * Units   real milliseconds.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Subject } from '../driver/operations.ts';
+import { ClusterHost } from './cluster-host.ts';
+import type { RunOptions } from './run-options.ts';
+
+/** With room on the machine. */
+const mostNodesPerJob = 3;
+/** Until the load of a new node shows. */
+const settleMs = 250;
+
+/** Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster beside the others. */
+export interface Task {
+  readonly nodes: number;
+  run(host: ClusterHost): Promise<boolean>;
+}
+
+export class ClusterPool {
+  readonly first: ClusterHost;
+  readonly #options: RunOptions;
+  readonly #jobs: number;
+  readonly #others = new Set<ClusterHost>();
+  readonly #idle: ClusterHost[];
+  readonly #running = new Set<Promise<void>>();
+  #openAnother: Subject['openAnother'];
+  #isClosed = false;
+  #nodes = 0;
+  #settledAtMs = 0;
+
+  constructor(options: RunOptions, jobs: number) {
+    this.#options = options;
+    this.#jobs = jobs;
+    this.first = new ClusterHost(options.subject, options);
+    this.#idle = [this.first];
+    this.#openAnother = jobs > 1 ? options.subject.openAnother : undefined;
+  }
+
+  /** Starts the tasks in their order, the first on the first host. */
+  async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
+    const queue = [...tasks];
+    const hasNext = (): boolean => queue.length > 0 && mayGoOn();
+    while (hasNext() || this.#running.size > 0) {
+      if (hasNext() && this.#admits(queue[0]!)) {
+        this.#start(queue.shift()!, queue);
+        continue;
+      }
+      if (!hasNext()) await this.#stopIdle();
+      const looksAgain = hasNext() && this.#openAnother !== undefined;
+      if (this.#running.size > 0)
+        await Promise.race([...this.#running, ...(looksAgain ? [sleep(settleMs)] : [])]);
+    }
+  }
+
+  /** Stops the cluster of the first subject, which the caller opened, and all other subjects. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const host of [this.first, ...this.#others]) host.close();
+    await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
+  }
+
+  #admits({ nodes }: Task): boolean {
+    if (this.#running.size === 0) return true;
+    if (this.#idle.length === 0 && this.#openAnother === undefined) return false;
+    const total = this.#nodes + nodes;
+    if (total <= this.#jobs) return true;
+    const isSettled = performance.now() >= this.#settledAtMs;
+    return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
+  }
+
+  /** A task that throws stays among the running ones, so that `runAll` throws too. */
+  #start(task: Task, queue: Task[]): void {
+    this.#nodes += task.nodes;
+    this.#settledAtMs = performance.now() + settleMs * task.nodes;
+    const running: Promise<void> = this.#run(task).then((isDone) => {
+      if (!isDone) queue.unshift(task);
+      this.#nodes -= task.nodes;
+      this.#running.delete(running);
+    });
+    running.catch(() => undefined);
+    this.#running.add(running);
+  }
+
+  async #run(task: Task): Promise<boolean> {
+    const host = this.#idle.pop() ?? (await this.#open());
+    if (await task.run(host)) {
+      await host.stop();
+      this.#idle.push(host);
+      return true;
+    }
+    this.#openAnother = undefined;
+    await this.#drop(host);
+    return false;
+  }
+
+  async #open(): Promise<ClusterHost> {
+    const host = new ClusterHost(await this.#openAnother!(), this.#options);
+    this.#others.add(host);
+    if (this.#isClosed) await this.close();
+    return host;
+  }
+
+  /** A subject that reuses its cluster would keep it running. The first host stays for a task that comes back. */
+  async #stopIdle(): Promise<void> {
+    const hosts = this.#idle.splice(0);
+    if (hosts.includes(this.first)) this.#idle.push(this.first);
+    await Promise.all(hosts.map(async (host) => await this.#drop(host)));
+  }
+
+  async #drop(host: ClusterHost): Promise<void> {
+    if (this.#others.delete(host)) await host.subject.stop();
+  }
+}

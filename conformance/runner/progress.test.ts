@@ -1,0 +1,39 @@
+/** Goal: a run says by time how far it is, and counts only failures as failed. Method: a fake clock. */
+import { afterEach, expect, test, vi } from 'vitest';
+import { Progress } from '../reports/terminal.ts';
+
+afterEach(() => void vi.useRealTimers());
+
+function shown(isTTY: boolean): string[] {
+  vi.useFakeTimers();
+  const written: string[] = [];
+  const progress = new Progress({ write: (text) => written.push(text), isTTY, colour: false, columns: 200 });
+  progress.tally.plan('a/quick', 2, 1_000);
+  progress.tally.plan('a/slow', 1, 3_000);
+  progress.started('a/slow');
+  for (const verdict of ['fail', 'inconclusive']) {
+    progress.started(`a/quick[as=${verdict}]`);
+    progress.judged({
+      caseId: 'a/quick',
+      axes: { as: verdict },
+      verdict,
+      checks: [],
+      repro: { command: '' },
+    });
+  }
+  vi.advanceTimersByTime(31_000);
+  progress.end();
+  vi.advanceTimersByTime(60_000);
+  return written.filter((text) => text.includes(' done'));
+}
+
+test('a log gets a line every 15 seconds, also while no case ends', () => {
+  expect(shown(false)).toEqual([
+    '2 of 3 done, 1 failed, 15 s, about 45 s left; running a/slow\n',
+    '2 of 3 done, 1 failed, 30 s, about 90 s left; running a/slow\n',
+  ]);
+});
+
+test('a terminal gets one line that is written again every second', () => {
+  expect(shown(true).at(-1)).toBe('2 of 3 done, 1 failed, 31 s, about 93 s left; running a/slow');
+});

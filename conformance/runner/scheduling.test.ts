@@ -1,0 +1,212 @@
+/**
+ * Goal    cases share faults, waits overlap, and several clusters run at once, without a change of any verdict.
+ * Method  a subject that notes its operations, and cases that can only end if they run at the same time.
+ */
+import { expect, test } from 'vitest';
+import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
+import type { Subject } from '../driver/operations.ts';
+import { crashingSubject } from '../self/crashing.ts';
+import { recheck } from './history/recheck.ts';
+import { Run } from './run.ts';
+import type { RunOptions } from './run-options.ts';
+
+const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+
+/** `gate` holds back each sleep. */
+function noting(log: string[], gate?: Promise<void>): Subject {
+  const inner = crashingSubject({ lifecycle: true });
+  const call: Subject['call'] = async (operation, args) => {
+    if (operation === 'time.advance') await gate;
+    if (operation === 'cluster.start') log.push('cluster');
+    if (operation !== 'node.stop' && operation !== 'node.start') return await inner.call(operation, args);
+    log.push(args.how ?? 'start');
+    return { ok: { bySignal: args.how === 'kill' } };
+  };
+  return { ...inner, call };
+}
+
+const make = (id: string, body: (context: CaseContext) => Promise<unknown>, more = {}): CaseDefinition =>
+  defineCase({
+    id: `metadata/${id}`,
+    why: 'for this test',
+    checks: ['META-001'],
+    run: async (context) =>
+      void context.expect('META-001', await body(context), 'the result').notEquals('wrong'),
+    ...more,
+  });
+
+async function verdictsOf(subject: Subject, cases: CaseDefinition[], more: Partial<RunOptions> = {}) {
+  const nothing = (): undefined => undefined;
+  const listener = {
+    opened: nothing,
+    started: nothing,
+    judged: nothing,
+    note: nothing,
+    keepEvidence: () => [],
+  };
+  const flags = { select: [], allowCrash: false, jobs: 2, seed: 1, timeoutScale: 1, failFast: false };
+  const options = { subject, cases, claims, ...flags, ...more, listener: { ...listener, ...more.listener } };
+  const { results } = await new Run(options).go();
+  return results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();
+}
+
+const sharing = { destructive: true, sharesFaults: true };
+const restarts = (id: string, hows: string[], outcome = (): string => 'right'): CaseDefinition =>
+  make(
+    id,
+    async ({ cluster }) => {
+      for (const how of hows) await cluster.restart(1, how);
+      return outcome();
+    },
+    sharing,
+  );
+
+test('cases that need the same restart share it', async () => {
+  const log: string[] = [];
+  const cases = [restarts('a', ['clean']), restarts('b', ['clean', 'kill']), restarts('c', ['clean'])];
+  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass', 'c pass']);
+  expect(log).toEqual(['cluster', 'clean', 'start', 'kill', 'start']);
+});
+
+test('with one job each case has its own cluster', async () => {
+  const log: string[] = [];
+  await verdictsOf(noting(log), [restarts('a', ['clean']), restarts('b', ['clean'])], { jobs: 1 });
+  expect(log).toEqual(['cluster', 'clean', 'start', 'cluster', 'clean', 'start']);
+});
+
+test('a case that needs another fault begins again after that of the others', async () => {
+  const log: string[] = [];
+  const killed = make(
+    'a',
+    async ({ cluster }) => {
+      log.push('prepare');
+      await cluster.restart(1, 'kill');
+      return 'right';
+    },
+    sharing,
+  );
+  const cases = [killed, restarts('b', ['clean']), restarts('c', ['clean'])];
+  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass', 'c pass']);
+  expect(log).toEqual(['cluster', 'prepare', 'clean', 'start', 'prepare', 'kill', 'start']);
+});
+
+test('a case that needs the fault at another node tries for that of the others', async () => {
+  const log: string[] = [];
+  const leaders = [2, 3, 1];
+  const drawn = async ({ cluster }: CaseContext): Promise<string> => {
+    await cluster.restart(leaders.shift()!, 'kill');
+    return 'right';
+  };
+  const cases = [restarts('a', ['kill']), make('b', drawn, sharing)];
+  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass']);
+  expect(log).toEqual(['cluster', 'kill', 'start']);
+});
+
+test('a failure in a shared round counts only if it is repeated alone', async () => {
+  const log: string[] = [];
+  const outcomes = ['wrong', 'right'];
+  const cases = [
+    restarts('once', ['kill'], () => outcomes.shift()!),
+    restarts('always', ['kill'], () => 'wrong'),
+    restarts('never', ['kill']),
+  ];
+  expect(await verdictsOf(noting(log), cases)).toEqual(['always fail', 'never pass', 'once pass']);
+  expect(log.join(' ')).toBe('cluster kill start cluster kill start cluster kill start');
+});
+
+test('a case that keeps the others waiting runs in a later round', async () => {
+  const log: string[] = [];
+  const slow = make(
+    'slow',
+    async ({ client, cluster }) => {
+      while (!log.includes('start')) {
+        await client.call('Metadata', 12, { topics: [] }, { timeoutMs: 1e9 });
+        await client.sleep(1);
+      }
+      await cluster.restart(1, 'clean');
+      return 'right';
+    },
+    sharing,
+  );
+  const verdicts = await verdictsOf(noting(log), [restarts('a', ['clean']), slow], { timeoutScale: 0.002 });
+  expect(verdicts).toEqual(['a pass', 'slow pass']);
+  expect(log).toEqual(['cluster', 'clean', 'start', 'clean', 'start']);
+});
+
+test('a case of a shared round can be judged again from its own record', async () => {
+  const histories: Uint8Array[] = [];
+  const results = [];
+  const listener = {
+    keepEvidence: ({ recorder }) => [{ kind: 'history', path: `${histories.push(recorder.history()) - 1}` }],
+    judged: (result) => results.push(result),
+  };
+  const cases = [restarts('a', ['kill']), restarts('b', ['kill'])];
+  await verdictsOf(noting([]), cases, { listener });
+  const header = { subject: { name: 'n', version: '1', address: 'a', claims }, invocation: { seed: 1 } };
+  const frames = new Map(histories.map((bytes, at) => [`${at}`, bytes]));
+  const definition = cases.find(({ id }) => id === results[1].caseId);
+  expect(await recheck({ result: results[1], header, frames }, definition, {})).toMatchObject({
+    verdict: 'pass',
+  });
+});
+
+/** Cases that end only when all of them have begun. */
+function meeting(count: number, more = {}): { cases: CaseDefinition[]; gate: Promise<void> } {
+  const { promise: gate, resolve } = Promise.withResolvers<void>();
+  let arrived = 0;
+  const body = async ({ client }: CaseContext): Promise<string> => {
+    if (++arrived === count) resolve();
+    await client.sleep(1);
+    return 'right';
+  };
+  return { gate, cases: Array.from({ length: count }, (_, at) => make(`${at}`, body, more)) };
+}
+
+test('cases that only wait hold no job', async () => {
+  const { cases, gate } = meeting(4);
+  const verdicts = await verdictsOf(noting([], gate), cases, { hasRoom: () => true });
+  expect(verdicts).toEqual(['0 pass', '1 pass', '2 pass', '3 pass']);
+});
+
+test('a case that ends the subject is found among cases that wait', async () => {
+  const { promise: gate, resolve } = Promise.withResolvers<void>();
+  const waits = async ({ client }: CaseContext) => {
+    await client.sleep(1);
+    await client.call('Metadata', 12, { topics: [] });
+    return 'right';
+  };
+  const ends = async ({ client }: CaseContext) => {
+    const connection = await client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+    await connection.receiveFrame();
+    resolve();
+    return await client.expectAlive();
+  };
+  const cases = [make('a', waits), make('b', waits), make('c', ends)];
+  const verdicts = await verdictsOf(noting([], gate), cases, { hasRoom: () => true });
+  expect(verdicts).toEqual(['a pass', 'b pass', 'c crash']);
+});
+
+test('more clusters than jobs run while the machine has room', async () => {
+  const { cases, gate } = meeting(3, { destructive: true });
+  const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
+  expect(await verdictsOf(open(), cases, { hasRoom: () => true })).toEqual(['0 pass', '1 pass', '2 pass']);
+});
+
+test('on a busy machine the clusters have as many nodes as there are jobs', async () => {
+  let opened = 0;
+  const open = (): Subject => {
+    opened++;
+    return { ...noting([]), openAnother: async () => open() };
+  };
+  const cases = ['a', 'b', 'c', 'd'].map((id) => make(id, async () => 'right', { destructive: true }));
+  await verdictsOf(open(), cases, { hasRoom: () => false });
+  expect(opened).toBe(2);
+});
+
+test('if a second cluster does not start, the first one runs its cases', async () => {
+  const refused = { error: { code: 'START_REFUSED', definite: true, message: 'the port is in use' } };
+  const subject = { ...noting([]), openAnother: async () => ({ ...noting([]), call: async () => refused }) };
+  const cases = ['a', 'b', 'c'].map((id) => make(id, async () => 'right', { destructive: true }));
+  expect(await verdictsOf(subject, cases)).toEqual(['a pass', 'b pass', 'c pass']);
+});
