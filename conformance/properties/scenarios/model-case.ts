@@ -26,6 +26,7 @@ function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' |
     ...(waitsFor === undefined ? {} : { waitsFor }),
     ...(needs === undefined ? {} : { needs }),
     ...(withFaults ? { needs: [...(needs ?? []), 'lifecycle', 'crash'], destructive: true } : {}),
+    ...(withFaults && faults!.optionalConfig && { optionalConfig: faults!.optionalConfig }),
   };
 }
 
@@ -54,11 +55,12 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
   const { client } = context;
-  const endMs = (await client.now()).monotonicMs + lastStepMs;
-  const isTimeUp = async (): Promise<boolean> =>
-    client.clock === 'real' && (await client.now()).monotonicMs > endMs;
+  const beganMs = (await client.now()).monotonicMs;
+  const isLaterThan = (ms: number) => async (): Promise<boolean> =>
+    client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
+  const isTimeUp = isLaterThan(model.limits?.lastStepMs ?? lastStepMs);
   const { held, failure: first } = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
-  const failure = first && (await shrunk(context, model, first, isTimeUp));
+  const failure = first && (await shrunk(context, model, first, isLaterThan(lastStepMs)));
   if (failure) context.keepScenario(scenarioOf(model, failure.steps));
   judge(context, { held, failure });
 }
@@ -96,7 +98,9 @@ async function shrunk(
   };
   // The first failure stands, whatever ends a later attempt.
   if (causeOf(first) !== undefined)
-    await shrinkSteps(model, first.steps, stillFails, mostAttempts).catch(() => undefined);
+    await shrinkSteps(model, first.steps, stillFails, model.limits?.attempts ?? mostAttempts).catch(
+      () => undefined,
+    );
   return shortest;
 }
 

@@ -29,6 +29,8 @@ export interface Stage extends CaseContext {
   ): Promise<void>;
   /** Each step waits for the work that it has begun, so that the answers of two subjects can be compared. */
   readonly avoidsRaces: boolean;
+  /** Whether the scenario has a step that disturbs a broker. */
+  readonly hasFaults: boolean;
   /** Settings for a topic with one replica, with which its acknowledged records survive the faults of the scenario (RCV-001). */
   readonly durable: Readonly<Record<string, string>>;
 }
@@ -52,7 +54,9 @@ export interface Model<State = unknown>
   readonly hasFreeAnswers?: boolean;
   readonly steps: StepKinds<State>;
   /** Steps that stop, kill or pause a broker, and the requirements that only they check. */
-  readonly faults?: { readonly checks: readonly RequirementId[]; readonly steps: StepKinds<State> };
+  readonly faults?: Pick<CaseDefinition, 'checks' | 'optionalConfig'> & { readonly steps: StepKinds<State> };
+  /** For a model with long steps: the attempts of shrinking, and the real time after which a drawn scenario is cut short. */
+  readonly limits?: { readonly attempts: number; readonly lastStepMs: number };
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */
   end(state: State): Promise<void>;

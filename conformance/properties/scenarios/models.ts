@@ -7,6 +7,7 @@ import { compaction } from '../models/compaction.ts';
 import { consumerGroups } from '../models/consumer-groups.ts';
 import { fetchSessions } from '../models/fetch-sessions.ts';
 import { idempotence } from '../models/idempotence.ts';
+import { mixed, mixedOnOneBroker } from '../models/mixed/mixed.ts';
 import { oneGroup } from '../models/one-group.ts';
 import { onePartition } from '../models/one-partition.ts';
 import { replicatedCoordinators } from '../models/replicated-coordinators.ts';
@@ -33,6 +34,8 @@ export const models: readonly Model[] = [
   replicatedCoordinators,
   tieredPartition,
   tieredReplicas,
+  mixed,
+  mixedOnOneBroker,
 ];
 
 /** Far more than a shortened scenario has. */

@@ -116,6 +116,7 @@ function stageOf(
     topicName: (suffix = 't') => topicName(`${play.attempt}-${suffix}`),
     version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),
     avoidsRaces: play.isCompared ?? false,
+    hasFaults: hasFaults(play.model, play.steps),
     durable: hasFaults(play.model, play.steps) ? { 'flush.messages': '1' } : {},
   };
 }

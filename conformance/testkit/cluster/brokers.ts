@@ -61,6 +61,15 @@ export class Brokers extends FailoverClient {
     await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill'));
   }
 
+  async stop(...nodes: readonly number[]): Promise<void> {
+    await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'clean'));
+  }
+
+  /** Cuts the brokers off from the other nodes. Only `ask` still reaches them. */
+  async isolate(...nodes: readonly number[]): Promise<void> {
+    await this.#lose(nodes, async (node) => await this.#cluster.isolate(node));
+  }
+
   async pause(...nodes: readonly number[]): Promise<void> {
     await this.#lose(nodes, async (node) => await this.#cluster.pause(node));
   }
@@ -73,6 +82,11 @@ export class Brokers extends FailoverClient {
 
   async resume(...nodes: readonly number[]): Promise<void> {
     await this.#regain(nodes, async (node) => await this.#cluster.resume(node));
+    this.#lastReturn = 'resume';
+  }
+
+  async rejoin(...nodes: readonly number[]): Promise<void> {
+    await this.#regain(nodes, async (node) => await this.#cluster.rejoin(node));
     this.#lastReturn = 'resume';
   }
 

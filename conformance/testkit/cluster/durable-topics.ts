@@ -17,7 +17,7 @@ export const topicApis = { Metadata: 4, CreateTopics: 1 };
 type Configs = Readonly<Record<string, string>>;
 
 /** A cluster that replicates in another way may not know these settings. */
-const durability: Configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+export const durability: Configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
 const timeoutMs = 5_000;
 
 export interface PartitionView {
@@ -107,12 +107,8 @@ export async function createDurableTopic(
   name: string,
   { partitions = 1, configs = {} as Configs } = {},
 ): Promise<View> {
-  const known: Record<string, string> = {};
   const shape = { name, partitions, replicationFactor: 3 };
-  for (const [key, value] of Object.entries(durability)) {
-    const errorCode = await errorOfCreation(brokers, { ...shape, configs: { [key]: value } }, true);
-    if (errorCode !== errorCodes.INVALID_CONFIG) known[key] = value;
-  }
+  const known = await acceptedConfigs(brokers, { ...shape, configs: durability });
   await createTopic(brokers, { ...shape, configs: { ...known, ...configs } });
   return await untilInSync(brokers, name);
 }
@@ -122,6 +118,16 @@ interface NewTopic {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs?: Configs;
+}
+
+/** Those settings of the topic that the cluster does not refuse. It creates no topic. */
+export async function acceptedConfigs(brokers: Brokers, topic: NewTopic): Promise<Configs> {
+  const accepted: Record<string, string> = {};
+  for (const [key, value] of Object.entries(topic.configs ?? {})) {
+    const errorCode = await errorOfCreation(brokers, { ...topic, configs: { [key]: value } }, true);
+    if (errorCode !== errorCodes.INVALID_CONFIG) accepted[key] = value;
+  }
+  return accepted;
 }
 
 const notCreated = (errorCode: number): string =>
@@ -177,7 +183,7 @@ export async function settingOf(
   return answer?.results[0]?.configs.find(({ name }) => name === key)?.value;
 }
 
-async function askController<Name extends Api>(
+export async function askController<Name extends Api>(
   brokers: Brokers,
   api: Name,
   version: number,

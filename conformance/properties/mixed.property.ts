@@ -1,0 +1,4 @@
+import { mixed } from './models/mixed/mixed.ts';
+import { drawnCase } from './scenarios/model-case.ts';
+
+export default drawnCase(mixed, 1);

@@ -1,0 +1,90 @@
+/** The consumer group of the mixed workload: one member that commits offsets for all partitions. Without JoinGroup it commits as no member. */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { errorCodeOf } from '../../../driver/response-errors.ts';
+import type { Coordinator } from '../../../testkit/cluster/coordinator.ts';
+import type { Partition } from '../../../testkit/cluster/partition-requests.ts';
+import { mustSucceed } from '../../../testkit/cluster/retries.ts';
+import { ClassicRequests } from '../../../testkit/groups/classic-requests.ts';
+import { offsetsOf } from '../../../testkit/groups/commits.ts';
+import type { Stage } from '../../scenarios/model.ts';
+import { nameOf } from './writers.ts';
+
+/** The longest that all known brokers accept. */
+const sessionTimeoutMs = 300_000;
+/** A consumer's assignment of version 0, without partitions and user data. */
+const assignment = Uint8Array.of(0, 0, 0, 0, 0, 0, 255, 255, 255, 255);
+
+export class Group {
+  readonly coordinator: Coordinator;
+  /** For each partition the last acknowledged offset, and those whose commit had to be repeated: the first request may come late. */
+  readonly offsets = new Map<Partition, { readonly last: bigint; readonly repeated: readonly bigint[] }>();
+  readonly #check: Stage['check'];
+  readonly #member: ClassicRequests;
+  #heardAtMs = Number.NEGATIVE_INFINITY;
+  #offset = 0n;
+
+  constructor(coordinator: Coordinator, check: Stage['check']) {
+    this.coordinator = coordinator;
+    this.#check = check;
+    this.#member = new ClassicRequests(coordinator.key, { sessionTimeoutMs, rebalanceTimeoutMs: 1_000 });
+  }
+
+  async commit(partition: Partition): Promise<void> {
+    const { coordinator } = this;
+    const { brokers } = coordinator;
+    await this.heartbeat();
+    const offset = ++this.#offset;
+    const version = brokers.client.version('OffsetCommit', 8);
+    const topics = offsetsOf(partition.topic, partition.index, offset);
+    const request = this.#member.commitRequest(version, partition.topic, offset, { topics });
+    const first = await coordinator.tryAsk(request);
+    const errorCode = errorCodeOf('OffsetCommit', first ?? (await coordinator.ask(request)));
+    mustSucceed('OffsetCommit', errorCode);
+    const repeated = [...(this.offsets.get(partition)?.repeated ?? []), ...(first ? [] : [offset])];
+    this.offsets.set(partition, { last: offset, repeated });
+  }
+
+  /** Joins if the member has no session that is certain to last. */
+  async heartbeat(): Promise<void> {
+    const { client } = this.coordinator.brokers;
+    if (!['JoinGroup', 'SyncGroup', 'Heartbeat'].every((api) => client.versions(api))) return;
+    const { monotonicMs } = await client.now();
+    if (monotonicMs - this.#heardAtMs > sessionTimeoutMs / 2) await this.#join();
+    else {
+      const request = this.#member.heartbeatRequest(client.version('Heartbeat', 4));
+      const { errorCode } = await this.coordinator.ask(request);
+      this.#check('GUA-032', 'the error of a heartbeat in a stable group', nameOf(errorCode), 'NONE');
+    }
+    this.#heardAtMs = monotonicMs;
+  }
+
+  /** Starts again after an error, because a fault can interrupt the rebalance. */
+  async #join(): Promise<void> {
+    const { coordinator } = this;
+    const { brokers } = coordinator;
+    const member = this.#member;
+    const attempt = async (): Promise<number> => {
+      const joined = await coordinator.ask(member.joinRequest(brokers.client.version('JoinGroup', 7)));
+      member.id = joined.errorCode === errorCodes.UNKNOWN_MEMBER_ID ? '' : joined.memberId || member.id;
+      if (joined.errorCode !== errorCodes.NONE) return joined.errorCode;
+      member.generation = joined.generationId;
+      const assignments = [{ memberId: member.id, assignment }];
+      const version = brokers.client.version('SyncGroup', 5);
+      const request = member.syncRequest(version, joined.protocolName, { assignments });
+      return (await coordinator.ask(request)).errorCode;
+    };
+    await brokers.waitFor(coordinator.awaited('a stable group'), attempt, (code) => code === errorCodes.NONE);
+  }
+}
+
+/** The committed offset, if the coordinator answers without an error. */
+export async function committedOffset(
+  coordinator: Coordinator,
+  { topic, index }: Partition,
+): Promise<bigint | undefined> {
+  const version = coordinator.brokers.client.version('OffsetFetch', 7);
+  const body = { groupId: coordinator.key, topics: [{ name: topic, partitionIndexes: [index] }] };
+  const response = await coordinator.tryAsk(['OffsetFetch', version, body]);
+  if (response === undefined || errorCodeOf('OffsetFetch', response) !== errorCodes.NONE) return undefined;
+  return response.topics?.[0]?.partitions[0]?.committedOffset;
+}

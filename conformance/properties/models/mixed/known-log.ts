@@ -1,0 +1,133 @@
+/**
+ * What the clients of the mixed workload know about one partition: the batches that they have sent, and the offsets that they were told.
+ *
+ * Shape   each record has a value of its own. Only idempotent producers send a batch again, so no value may be stored twice.
+ */
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { batchesOf, type FetchedRow, type Partition } from '../../../testkit/cluster/partition-requests.ts';
+import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
+import { type Content, contents } from '../../../testkit/records/batches.ts';
+import { isCommitted } from '../../../testkit/records/read-committed.ts';
+import type { Stage } from '../../scenarios/model.ts';
+
+/** What removes records from the partition. */
+export type Cleanup = 'nothing' | 'delete-records' | 'compaction' | 'retention';
+
+export interface Transaction {
+  /** It is `unknown` from the first EndTxn with a commit until its answer. */
+  outcome: 'open' | 'committed' | 'aborted' | 'unknown';
+  /** For each of its partitions the end of the known records when it was added. */
+  readonly addedAt: Map<KnownLog, bigint>;
+}
+
+export interface SentBatch {
+  readonly records: readonly { readonly key: string; readonly value: string; readonly timestamp: bigint }[];
+  readonly bytes: Uint8Array;
+  readonly acks: number;
+  readonly producer?: ProducerId & { readonly baseSequence: number; readonly transactionalId?: string };
+  readonly transaction?: Transaction;
+  isAcknowledged?: boolean;
+  /** Its base offset, if an acknowledgement has named one. */
+  offset?: bigint;
+}
+
+/** A record that must stay at its offset. Without a requirement, that of the last fault keeps it. */
+interface Promised {
+  readonly value: string;
+  readonly requirement: RequirementId | undefined;
+}
+
+export class KnownLog {
+  readonly partition: Partition;
+  readonly cleanup: Cleanup;
+  /** By the values of its records. */
+  readonly sent = new Map<string, SentBatch>();
+  readonly promised = new Map<bigint, Promised>();
+  /** The offset after the last promised record. */
+  end = 0n;
+  /** The log start offset is between these two. Retention can move it beyond the second. */
+  startAtLeast = 0n;
+  startAtMost = 0n;
+  /** The requirement that keeps acknowledged records after the last fault. */
+  keptBy: RequirementId = 'PRD-009';
+  readonly #check: Stage['check'];
+
+  constructor(partition: Partition, cleanup: Cleanup, check: Stage['check']) {
+    this.partition = partition;
+    this.cleanup = cleanup;
+    this.#check = check;
+  }
+
+  /** For messages. The name of the topic differs in each run. */
+  get name(): string {
+    return `partition ${this.partition.index} of the topic *-${this.partition.topic.split('-').at(-1)}`;
+  }
+
+  /** Notes a Produce response without an error. A duplicate may be acknowledged without its offset. */
+  acknowledge(batch: SentBatch, baseOffset: bigint, requirement?: RequirementId): void {
+    if (batch.acks !== -1) return;
+    batch.isAcknowledged = true;
+    if (baseOffset < 0n) return;
+    if (batch.offset !== undefined) {
+      const rule = requirement ?? this.promised.get(batch.offset)?.requirement ?? this.retriedBy;
+      this.#check(rule, `the offset of a batch that is sent again to ${this.name}`, baseOffset, batch.offset);
+    }
+    batch.offset = baseOffset;
+    for (const [at, { value }] of batch.records.entries())
+      this.#promise(baseOffset + BigInt(at), value, requirement);
+  }
+
+  /** The requirement by which a batch that is sent again is stored once. */
+  get retriedBy(): RequirementId {
+    if (this.keptBy === 'PRD-009') return 'IDM-001';
+    return this.keptBy === 'RCV-001' || this.keptBy === 'LOG-012' ? 'IDM-007' : 'GUA-020';
+  }
+
+  /** Notes the records of a Fetch response, and returns those that a consumer with this isolation level hands on. */
+  observe(row: FetchedRow | undefined, isolationLevel: number, requirement?: RequirementId): Content[] {
+    const batches = batchesOf(row);
+    const all = contents(batches.filter(({ control }) => !control));
+    for (const { offset, value } of all) this.#read(offset, value ?? '', requirement);
+    if (isolationLevel === 0) return all;
+    const visible = contents(batches.filter(isCommitted(row?.abortedTransactions ?? [])));
+    for (const [outcome, rule] of [
+      ['open', 'MARK-003'],
+      ['aborted', 'MARK-007'],
+    ] as const) {
+      const shown = visible.filter(({ value }) => this.outcomeOf(value) === outcome);
+      const what = `the offsets of ${outcome} transactions that read_committed shows in ${this.name}`;
+      this.#check(
+        rule,
+        what,
+        shown.map(({ offset }) => offset),
+        [],
+      );
+    }
+    return visible;
+  }
+
+  /** A record outside of a transaction counts as committed. */
+  outcomeOf(value: string | null): Transaction['outcome'] {
+    return this.sent.get(value ?? '')?.transaction?.outcome ?? 'committed';
+  }
+
+  #read(offset: bigint, value: string, requirement: RequirementId | undefined): void {
+    const earlier = this.promised.get(offset);
+    if (earlier?.value === value) return;
+    const what = `the record at offset ${offset} of ${this.name}`;
+    if (earlier) this.#check(requirement ?? earlier.requirement ?? this.keptBy, what, value, earlier.value);
+    const batch = this.sent.get(value);
+    if (batch === undefined) this.#check('FET-015', what, value, 'a record that was sent to this partition');
+    else if (batch.acks === -1) this.#promise(offset, value, requirement ?? 'GUA-015');
+  }
+
+  #promise(offset: bigint, value: string, requirement: RequirementId | undefined): void {
+    const earlier = this.promised.get(offset);
+    if (earlier === undefined) this.promised.set(offset, { value, requirement });
+    else if (earlier.value !== value) {
+      const what = `the record that is acknowledged at offset ${offset} of ${this.name}`;
+      this.#check(requirement ?? earlier.requirement ?? this.keptBy, what, value, earlier.value);
+    }
+    if (offset >= this.end) this.end = offset + 1n;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * One workload with all features at once, and an audit after each fault: bugs live where two features meet.
+ *
+ * Shape   `mixed` has three replicas, `mixed-on-one-broker` one. Both hold for any way to replicate.
+ */
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { Brokers } from '../../../testkit/cluster/brokers.ts';
+import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
+import { type Model, type Stage, stepKind } from '../../scenarios/model.ts';
+import {
+  auditWithEachStopped,
+  brokerFaults,
+  clusterFaults,
+  repair,
+  replaceReplicas,
+  type State,
+} from './faults.ts';
+import { Replicas } from './replicas.ts';
+import { Workload, workloadSteps } from './workload.ts';
+
+const checks: readonly RequirementId[] = [
+  'PRD-009',
+  'PRD-007',
+  'FET-001',
+  'FET-010',
+  'FET-015',
+  'FET-016',
+  'FET-021',
+  'LOF-001',
+  'LOF-003',
+  'LOF-004',
+  'LOF-005',
+  'LOF-008',
+  'LOF-017',
+  'IDX-008',
+  'OLE-001',
+  'OLE-003',
+  'IDM-001',
+  'MARK-003',
+  'MARK-007',
+  'MARK-008',
+  'MARK-021',
+  'MARK-023',
+  'TXN-002',
+  'TXN-005',
+  'TXN-012',
+  'TXN-042',
+  'DRC-001',
+  'DRC-004',
+  'RET-002',
+  'RET-005',
+  'CMP-001',
+  'CMP-002',
+  'CMP-009',
+  'GOF-001',
+  'GUA-003',
+  'GUA-015',
+  'GUA-019',
+  'GUA-021',
+  'GUA-032',
+  'GUA-036',
+];
+
+async function begin(stage: Stage, replicationFactor: number): Promise<State> {
+  const configs = replicationFactor === 1 ? stage.durable : {};
+  const workload = await Workload.open({ ...stage, brokers: new Brokers(stage), replicationFactor, configs });
+  return { stage, workload, replicas: new Replicas(workload), repairs: [] };
+}
+
+/** The open transactions are committed in between, so that nothing stays hidden behind them. */
+async function end(state: State): Promise<void> {
+  const { workload, replicas } = state;
+  await workload.auditLogs();
+  for (const writer of workload.transactional) await writer.end(true);
+  await replicas.audit();
+}
+
+const common = {
+  apis: partitionApis,
+  since: '2.7',
+  hasFreeAnswers: true,
+  limits: { attempts: 12, lastStepMs: 40_000 },
+  restore: repair,
+};
+
+/** Cleanings and deletions should happen within a scenario. */
+const optionalConfig = {
+  'log.cleaner.backoff.ms': '100',
+  'log.retention.check.interval.ms': '500',
+  'log.initial.task.delay.ms': '200',
+};
+
+export const mixed: Model<State> = {
+  ...common,
+  name: 'mixed',
+  why: 'Whichever replica leads, and after any fault, it answers as follows from all that clients have written, deleted and committed.',
+  checks: [...checks, 'GUA-014', 'GUA-020', 'GUA-030', 'GUA-034', 'GUA-035', 'GUA-037'],
+  nodes: 3,
+  steps: {
+    ...workloadSteps,
+    'move-leaders': stepKind(2, {}, async ({ replicas }: State) => await replicas.moveLeaders()),
+    'replace-replicas': replaceReplicas,
+  },
+  faults: {
+    checks: ['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-022', 'ISR-020'],
+    steps: clusterFaults,
+    optionalConfig,
+  },
+  begin: async (stage) => await begin(stage, 3),
+  async end(state) {
+    await end(state);
+    if (state.stage.hasFaults && !state.replicas.movesLeaders) await auditWithEachStopped(state);
+  },
+};
+
+export const mixedOnOneBroker: Model<State> = {
+  ...common,
+  name: 'mixed-on-one-broker',
+  why: 'After any restart a broker answers as follows from all that clients have written, deleted and committed.',
+  checks,
+  steps: { ...workloadSteps, audit: stepKind(1, {}, async ({ replicas }: State) => await replicas.audit()) },
+  faults: { checks: ['RCV-001', 'LOG-012', 'IDM-007', 'MARK-019'], steps: brokerFaults, optionalConfig },
+  begin: async (stage) => await begin(stage, stage.client.replicationFactor),
+  end,
+};

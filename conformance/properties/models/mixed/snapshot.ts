@@ -1,0 +1,106 @@
+/** Reads a whole partition from its leader. */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { fetchBody, listOffsetsBody } from '../../../driver/data-requests.ts';
+import { batchesOf, type FetchedRow, succeeded } from '../../../testkit/cluster/partition-requests.ts';
+import type { Content } from '../../../testkit/records/batches.ts';
+import { lastOffset, type ParsedBatch } from '../../../wire/batch.ts';
+import type { ResponseOf } from '../../../wire/messages.ts';
+import type { KnownLog } from './known-log.ts';
+
+export const earliest = -2n;
+export const latest = -1n;
+
+export interface Snapshot {
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  /** The log start offset, the last stable offset and the high watermark. */
+  readonly start: bigint;
+  readonly stable: bigint;
+  readonly end: bigint;
+  readonly batches: readonly ParsedBatch[];
+  /** From the log start offset on, without markers. */
+  readonly records: readonly Content[];
+}
+
+export interface FetchOptions {
+  readonly isolationLevel?: number;
+  readonly partitionMaxBytes?: number;
+  readonly currentLeaderEpoch?: number;
+  readonly maxWaitMs?: number;
+}
+
+export function fetchRequest({ partition }: KnownLog, offset: bigint, options: FetchOptions = {}) {
+  const version = partition.brokers.client.version('Fetch', 12);
+  const place = { topic: partition.topic, id: '', partition: partition.index, offset };
+  return ['Fetch', version, fetchBody(version, { ...place, maxWaitMs: 0, ...options })] as const;
+}
+
+export const fetchedRow = (response: unknown): FetchedRow | undefined =>
+  (response as ResponseOf<'Fetch'> | undefined)?.responses[0]?.partitions[0];
+
+export const fetchAt = async (
+  log: KnownLog,
+  node: number,
+  offset: bigint,
+  options: FetchOptions = {},
+): Promise<FetchedRow | undefined> =>
+  fetchedRow(await log.partition.brokers.ask(node, ...fetchRequest(log, offset, options)));
+
+export async function listOffset(
+  { partition }: KnownLog,
+  node: number,
+  timestamp: bigint,
+  isolationLevel = 0,
+) {
+  const { brokers, topic, index } = partition;
+  const version = brokers.client.version('ListOffsets', 7);
+  const body = listOffsetsBody(version, { topic, partition: index, timestamp, isolationLevel });
+  return (await brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
+}
+
+/** `stoppedBy` is the error of a Fetch, or NONE for a response without a further batch. */
+export interface Reading {
+  readonly first: FetchedRow | undefined;
+  readonly batches: ParsedBatch[];
+  readonly records: Content[];
+  readonly stoppedAt?: bigint;
+  readonly stoppedBy?: number | undefined;
+}
+
+/** Reads as a consumer does, up to the high watermark or last stable offset of the first response. */
+export async function readFrom(
+  log: KnownLog,
+  node: number,
+  start: bigint,
+  isolationLevel: number,
+): Promise<Reading> {
+  let row = await fetchAt(log, node, start, { isolationLevel });
+  const reading: Reading = { first: row, batches: [], records: [] };
+  const end = (isolationLevel === 0 ? row?.highWatermark : row?.lastStableOffset) ?? 0n;
+  for (let next = start; ; row = await fetchAt(log, node, next, { isolationLevel })) {
+    const from = next;
+    const batches = batchesOf(row).filter((one) => lastOffset(one) >= from && one.baseOffset < end);
+    const records = log.observe(row, isolationLevel);
+    reading.batches.push(...batches);
+    reading.records.push(...records.filter(({ offset }) => offset >= from && offset < end));
+    if (batches.length > 0) next = lastOffset(batches.at(-1)!) + 1n;
+    if (row?.errorCode === errorCodes.NONE && next >= end) return reading;
+    if (batches.length === 0) return { ...reading, stoppedAt: next, stoppedBy: row?.errorCode };
+  }
+}
+
+/** Returns why there is none, if the partition has no leader that serves all of it. */
+export async function snapshotOf(log: KnownLog): Promise<Snapshot | string> {
+  const { partition } = log;
+  const view = await partition.atLeader(async (node) => await partition.led(node));
+  if (view === undefined) return 'Metadata names no leader';
+  const { leader, leaderEpoch, replicas } = view;
+  const start = succeeded(await listOffset(log, leader, earliest))?.offset;
+  if (start === undefined) return `broker ${leader} returns no earliest offset`;
+  const { first, batches, records, stoppedAt, stoppedBy } = await readFrom(log, leader, start, 0);
+  if (stoppedAt !== undefined)
+    return `broker ${leader} returns no batch at offset ${stoppedAt}, with error ${stoppedBy ?? 'none'}`;
+  const { highWatermark: end, lastStableOffset: stable = end } = first!;
+  return { leader, leaderEpoch, replicas, start, stable, end, batches, records };
+}

@@ -1,0 +1,337 @@
+/**
+ * The clients of the mixed workload, their steps and the audit of all their partitions. The models `mixed…` and `ktck soak` share it.
+ *
+ * Shape   three topics have a partition 0. Each step survives any fault, and does nothing if the subject does not advertise its APIs.
+ */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { isRetriable } from '../../../driver/retriable-errors.ts';
+import type { Brokers } from '../../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
+import {
+  acceptedConfigs,
+  createTopic,
+  durability,
+  untilInSync,
+} from '../../../testkit/cluster/durable-topics.ts';
+import { Partition, succeeded } from '../../../testkit/cluster/partition-requests.ts';
+import { producerIdFrom } from '../../../testkit/producers/producer-ids.ts';
+import { between, oneOf } from '../../scenarios/fields.ts';
+import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { auditLog, type Judge } from './audit.ts';
+import { committedOffset, Group } from './group.ts';
+import { type Cleanup, KnownLog } from './known-log.ts';
+import { earliest, fetchAt, fetchedRow, fetchRequest, latest, listOffset } from './snapshot.ts';
+import { nameOf, TransactionalWriter, Writer } from './writers.ts';
+
+type Configs = Readonly<Record<string, string>>;
+
+export interface WorkloadParts extends Judge, Pick<Stage, 'topicName'> {
+  readonly brokers: Brokers;
+  readonly replicationFactor: number;
+  readonly configs?: Configs;
+}
+
+/** A subject gets those of the settings that it accepts. */
+const wantedConfigs = {
+  'segment.bytes': '1024',
+  'internal.segment.bytes': '1024', // KIP-1030
+  'index.interval.bytes': '200',
+  'message.timestamp.type': 'CreateTime',
+  'message.timestamp.after.max.ms': '86400000',
+  'retention.ms': '-1',
+};
+const topics: readonly { suffix: string; cleanups: readonly Cleanup[]; configs: Configs }[] = [
+  {
+    suffix: 'plain',
+    cleanups: ['nothing', 'delete-records'],
+    configs: { 'cleanup.policy': 'delete', 'retention.bytes': '-1' },
+  },
+  {
+    suffix: 'compacted',
+    cleanups: ['compaction'],
+    configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' },
+  },
+  {
+    suffix: 'limited',
+    cleanups: ['retention'],
+    configs: { 'cleanup.policy': 'delete', 'retention.bytes': '2048' },
+  },
+];
+
+const groupApis = ['FindCoordinator', 'OffsetCommit', 'OffsetFetch'];
+const transactionApis = ['FindCoordinator', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'];
+/** A waiting Fetch that is answered only after this time was not woken. */
+const longWaitMs = 30_000;
+
+export class Workload {
+  readonly parts: WorkloadParts;
+  readonly brokers: Brokers;
+  readonly logs: KnownLog[] = [];
+  readonly plain: Writer;
+  readonly idempotent: Writer[] = [];
+  readonly transactional: TransactionalWriter[] = [];
+  readonly group: Group | undefined;
+  #audits = 0;
+
+  private constructor(parts: WorkloadParts) {
+    const { brokers, check, topicName } = parts;
+    this.parts = parts;
+    this.brokers = brokers;
+    this.plain = new Writer(brokers, check);
+    if (this.offers(...transactionApis))
+      for (const id of ['a', 'b'])
+        this.transactional.push(new TransactionalWriter(brokers, check, `${topicName()}-${id}`));
+    if (this.offers(...groupApis))
+      this.group = new Group(new Coordinator(brokers, 'group', topicName()), check);
+  }
+
+  static async open(parts: WorkloadParts): Promise<Workload> {
+    const { brokers, check, topicName, replicationFactor } = parts;
+    const workload = new Workload(parts);
+    const common = { ...(replicationFactor > 2 && durability), ...wantedConfigs, ...parts.configs };
+    const shared = await acceptedConfigs(brokers, {
+      name: topicName(),
+      partitions: 1,
+      replicationFactor,
+      configs: common,
+    });
+    for (const { suffix, cleanups, configs: own } of topics) {
+      const topic = { name: topicName(suffix), partitions: cleanups.length, replicationFactor };
+      const configs = { ...shared, ...(await acceptedConfigs(brokers, { ...topic, configs: own })) };
+      await createTopic(brokers, { ...topic, configs });
+      for (const [index, cleanup] of cleanups.entries())
+        workload.logs.push(new KnownLog(new Partition(brokers, topic.name, index), cleanup, check));
+    }
+    await workload.untilInSync();
+    if (workload.offers('InitProducerId'))
+      for (const node of [brokers.running[0]!, brokers.running.at(-1)!])
+        workload.idempotent.push(new Writer(brokers, check, await producerIdFrom(brokers, node)));
+    return workload;
+  }
+
+  get topics(): string[] {
+    return [...new Set(this.logs.map(({ partition }) => partition.topic))];
+  }
+
+  offers(...apis: readonly string[]): boolean {
+    return apis.every((api) => this.brokers.client.versions(api));
+  }
+
+  async untilInSync(): Promise<void> {
+    for (const topic of this.topics) await untilInSync(this.brokers, topic);
+  }
+
+  /** Retention may remove the state of a producer at any time, so that a retry would be stored twice. */
+  writerFor(log: KnownLog, which: number): Writer {
+    return (log.cleanup === 'retention' ? undefined : this.idempotent[which]) ?? this.plain;
+  }
+
+  /** About one segment. */
+  async fill(log: KnownLog, batches = 8): Promise<void> {
+    for (let at = 0; at < batches; at++) await this.writerFor(log, at % 3).write(log, 1 + (at % 4));
+  }
+
+  /** Deletes this share of the records below the last stable offset, so that a new replica still learns of each open transaction. */
+  async deleteRecords(percent: number): Promise<void> {
+    const log = this.logs.find(({ cleanup }) => cleanup === 'delete-records')!;
+    const { brokers } = this;
+    const { partition } = log;
+    if (!this.offers('DeleteRecords')) return;
+    for (const writer of this.idempotent) await writer.settle(log);
+    const { leader } = await partition.untilLed();
+    const stable = succeeded(await listOffset(log, leader, latest, 1))?.offset ?? 0n;
+    const limit = [stable, log.end, this.#stableFrom(log) ?? stable].reduce(lower);
+    const offset = log.startAtMost + ((limit - log.startAtMost) * BigInt(percent)) / 100n;
+    if (offset <= log.startAtMost) return;
+    log.startAtMost = offset;
+    const partitions = [{ partitionIndex: partition.index, offset }];
+    const body = { topics: [{ name: partition.topic, partitions }], timeoutMs: 5_000 };
+    const response = await brokers.ask(
+      leader,
+      'DeleteRecords',
+      brokers.client.version('DeleteRecords', 2),
+      body,
+    );
+    const row = response?.topics[0]?.partitions[0];
+    if (row === undefined || isRetriable(row.errorCode)) return;
+    this.parts.advise(
+      'DRC-004',
+      'the error of DeleteRecords below the high watermark',
+      nameOf(row.errorCode),
+      'NONE',
+    );
+    if (row.errorCode === errorCodes.NONE) log.startAtLeast = offset;
+  }
+
+  /** A consumer waits at the end of the partition while `work` appends to it. Returns whether it was answered in half of its time. */
+  async readDuring(
+    log: KnownLog,
+    isolationLevel: number,
+    work: () => Promise<void>,
+    wakes: boolean,
+  ): Promise<boolean> {
+    const { leader } = await log.partition.untilLed();
+    const offset = succeeded(await listOffset(log, leader, latest, isolationLevel))?.offset;
+    const connection = offset === undefined ? undefined : await this.brokers.connect(leader);
+    await connection?.send(
+      ...fetchRequest(log, offset!, { isolationLevel, maxWaitMs: wakes ? longWaitMs : 20 }),
+    );
+    await work();
+    const reply = await connection?.receive(longWaitMs / 2);
+    await connection?.close();
+    if (reply?.kind === 'answer') log.observe(fetchedRow(reply.body), isolationLevel);
+    if (reply?.kind !== 'timeout') return true;
+    // The time decides only if the same broker has records for a new request.
+    return log.observe(await fetchAt(log, leader, offset!, { isolationLevel }), 0).length === 0;
+  }
+
+  /** Checks each partition at its leader. Then the producers repeat their last batches, and go on. */
+  async auditLogs(): Promise<void> {
+    const turn = this.#audits++;
+    for (const log of this.logs) {
+      for (const writer of this.idempotent) await writer.settle(log);
+      await auditLog(this.parts, log, this.#stableFrom(log), turn);
+      for (const writer of this.idempotent) await writer.retry(log, 1);
+      // Every third leader epoch has no records.
+      if (turn % 3 !== 2) await this.writerFor(log, turn % 2).write(log, 2);
+    }
+  }
+
+  async auditGroups(): Promise<void> {
+    const { group } = this;
+    if (group === undefined) return;
+    const { keptBy, partition: first } = this.logs[0]!;
+    const reaches = async (coordinator: Coordinator, partition: Partition, allowed: readonly bigint[]) => {
+      const isAllowed = (offset: bigint | undefined): boolean => allowed.some((each) => each === offset);
+      const found = await this.parts.eventually(
+        async () => await committedOffset(coordinator, partition),
+        isAllowed,
+      );
+      return [found, isAllowed(found) ? found : allowed[0]] as const;
+    };
+    if (group.offsets.size > 0) await group.heartbeat();
+    const isReplicated = keptBy.startsWith('GUA');
+    for (const [partition, { last, repeated }] of group.offsets) {
+      const [found, expected] = await reaches(group.coordinator, partition, [last, ...repeated]);
+      this.parts.check(isReplicated ? 'GUA-030' : 'GOF-001', 'the committed offset', found, expected);
+    }
+    for (const writer of this.transactional) {
+      const [found, expected] = await reaches(writer.group, first, writer.offsets);
+      this.parts.check(
+        isReplicated ? 'GUA-037' : 'TXN-012',
+        'the offset of the committed transactions',
+        found,
+        expected,
+      );
+    }
+  }
+
+  /** The records before the first open transaction must become stable. */
+  #stableFrom(log: KnownLog): bigint | undefined {
+    const starts = this.transactional.flatMap(({ open }) => open?.addedAt.get(log) ?? []);
+    return starts.length > 0 ? starts.reduce(lower) : undefined;
+  }
+}
+
+const lower = (one: bigint, other: bigint): bigint => (one < other ? one : other);
+
+export const logField = between(0, 3);
+/** The last log takes no transactions and no acks=1. */
+const lastingLog = between(0, 2);
+const producer = between(0, 1);
+const size = between(1, 4);
+
+type State = { readonly workload: Workload };
+
+const transact = stepKind(
+  10,
+  { producer, logs: oneOf([0], [0, 2], [2, 0], [1], [0, 1, 2], [2]), size, withOffset: oneOf(false, true) },
+  async ({ workload }: State, step) => {
+    const writer = workload.transactional[step.producer];
+    for (const at of step.logs) await writer?.write(workload.logs[at]!, step.size);
+    if (step.withOffset && workload.group && workload.offers('AddOffsetsToTxn', 'TxnOffsetCommit'))
+      await writer?.commitOffset(workload.logs[0]!.partition.topic);
+  },
+);
+
+const endTransaction = stepKind(
+  7,
+  { producer, how: oneOf('commit', 'abort', 'abort', 'commit', 'fence') },
+  async ({ workload }: State, { producer, how }) => {
+    const writer = workload.transactional[producer];
+    await (how === 'fence' ? writer?.fence() : writer?.end(how === 'commit'));
+  },
+);
+
+/** The reader must not get a record of any of them. */
+const quickAborts = stepKind(
+  1,
+  { log: lastingLog, count: between(1, 6) },
+  async ({ workload }: State, step) => {
+    const log = workload.logs[step.log]!;
+    const [writer] = workload.transactional;
+    if (writer === undefined) return;
+    for (const each of workload.transactional) await each.end(true);
+    const abort = async (): Promise<void> => {
+      await writer.write(log, 1);
+      await writer.end(false);
+    };
+    for (let count = 0; count < step.count; count++) {
+      const isWoken = await workload.readDuring(log, 1, abort, true);
+      workload.parts.advise('MARK-023', 'whether a marker ends the wait of a Fetch', isWoken, true);
+    }
+  },
+);
+
+const waitingRead = stepKind(2, { log: logField, producer }, async ({ workload }: State, step) => {
+  const log = workload.logs[step.log]!;
+  const write = async (): Promise<void> => await workload.writerFor(log, step.producer).write(log, 1);
+  const isWoken = await workload.readDuring(log, 0, write, true);
+  workload.parts.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true);
+});
+
+/** At any broker, from a place in thousandths of the known records. */
+const read = stepKind(
+  4,
+  { log: logField, broker: between(0, 2), place: between(0, 999), isolationLevel: between(0, 1) },
+  async ({ workload }: State, { broker, place, isolationLevel, ...step }) => {
+    const log = workload.logs[step.log]!;
+    const { running } = workload.brokers;
+    const node = running[broker % running.length];
+    if (node === undefined) return;
+    const start = succeeded(await listOffset(log, node, earliest))?.offset ?? log.startAtMost;
+    const offset = start + ((log.end - start) * BigInt(place)) / 1000n;
+    log.observe(await fetchAt(log, node, offset, { isolationLevel }), isolationLevel);
+  },
+);
+
+export const workloadSteps: StepKinds<State> = {
+  write: stepKind(8, { log: logField, producer: between(0, 2), size }, async ({ workload }: State, step) => {
+    const log = workload.logs[step.log]!;
+    await workload.writerFor(log, step.producer).write(log, step.size);
+  }),
+  'write-with-acks-1': stepKind(2, { log: lastingLog, size }, async ({ workload }: State, step) => {
+    await workload.plain.write(workload.logs[step.log]!, step.size, 1);
+  }),
+  fill: stepKind(5, { log: logField }, async ({ workload }: State, step) => {
+    await workload.fill(workload.logs[step.log]!);
+  }),
+  retry: stepKind(
+    4,
+    { log: lastingLog, producer, back: between(1, 5) },
+    async ({ workload }: State, step) => {
+      await workload.idempotent[step.producer]?.retry(workload.logs[step.log]!, step.back);
+    },
+  ),
+  transact,
+  'end-transaction': endTransaction,
+  'quick-aborts': quickAborts,
+  'waiting-read': waitingRead,
+  read,
+  'delete-records': stepKind(2, { percent: oneOf(50, 20, 80, 100) }, async ({ workload }: State, step) => {
+    await workload.deleteRecords(step.percent);
+  }),
+  commit: stepKind(4, { log: logField }, async ({ workload }: State, step) => {
+    await workload.group?.commit(workload.logs[step.log]!.partition);
+  }),
+};
