@@ -29,6 +29,7 @@ test(
     );
     expect(found.status, found.output).toBe(1);
     expect(found.output).toContain('Round 1, seed 11');
+    expect(found.output).toMatch(/baseline update .* --baseline ktck.baseline.yaml\n$/);
     const [, path] = /Saved (\S+\.json)/.exec(found.output);
     expect(stepsIn(path).length).toBeLessThan(3);
     const replayed = ktck(`run ${mutant} --cases ${path} --select own/*`);

@@ -26,8 +26,9 @@ interface FuzzFlags extends SubjectFlags {
 
 const examples = `
 A round is ktck run --select 'properties/*' with one seed: random requests, whose answers are compared with a model. If ktck has started
-the subject, brokers are also killed and paused in the middle of them. The first round always runs to its end. The first failure ends the
-command; its steps are shrunk, and saved in the folder scenarios of the report for ktck run --cases FILE.
+the subject, brokers are also killed and paused in the middle of them. The first round always runs to its end. The first case that fails
+ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
+report for ktck run --cases FILE.
 
 Examples:
   ktck fuzz --subject ktck.subject.yaml --time 10m

@@ -8,6 +8,7 @@
 
 import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
+import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import type { Shard } from '../../conformance/runner/shards.ts';
@@ -30,6 +31,7 @@ export interface Fuzzed {
   readonly wasCutOff: boolean;
 }
 
+const failed = 1;
 const undecided = 2;
 /** The exit code of a known failure that did not occur, which says nothing about one seed. */
 const knownFailureGone = 3;
@@ -89,6 +91,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
     if (round === 1) screen.write(notPlayedText(results));
     if (judged !== 0 && judged !== knownFailureGone) {
       screen.write(endingText({ ...outcome, summary: { ...outcome.summary, exitCode: judged } }, screen));
+      if (judged === failed) screen.write(baselineAdvice(outcome.folder, request.known?.path));
       return { exitCode: judged, wasCutOff };
     }
     if (results.every(isNotPlayed) && round === 1) {
@@ -99,6 +102,12 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
     screen.write(`\n${passed} passed in ${round} ${round === 1 ? 'round' : 'rounds'}; exit 0\n`);
     return { exitCode: 0, wasCutOff };
   }
+}
+
+function baselineAdvice(folder: string, file: string | undefined): string {
+  const update = `ktck baseline update ${quoted(folder)}${file === undefined ? '' : ` --baseline ${quoted(file)}`}`;
+  const then = file === undefined ? ', and add --baseline ktck.baseline.yaml' : '';
+  return `To search on past these failures, accept them with ${asTyped(update)}${then}\n`;
 }
 
 const isNotPlayed = ({ verdict }: CaseResult): boolean =>

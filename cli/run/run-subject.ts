@@ -185,9 +185,9 @@ function listenerOf(
     judged: report.judged,
     note: (line) => progress.note(line),
     keepEvidence: (judged) => {
-      const { scenario } = judged.executed;
+      const { scenarios = [] } = judged.executed;
       // A case fails if the run is ended under it.
-      if (scenario && !stop.signal.aborted)
+      for (const scenario of stop.signal.aborted ? [] : scenarios)
         progress.note(
           `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
         );

@@ -49,8 +49,8 @@ export interface Executed {
   readonly frames: readonly TranscriptFrame[];
   readonly transcript: Transcript;
   readonly leftovers: readonly string[];
-  /** The steps that make the case fail. */
-  readonly scenario?: { readonly model: string };
+  /** For each failure the steps that lead to it. */
+  readonly scenarios?: readonly { readonly model: string }[];
 }
 
 /** Runs the case once. Never throws. */
@@ -68,7 +68,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const positions: number[] = [];
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
-  const kept: Pick<Executed, 'scenario'> = {};
+  const scenarios: { readonly model: string }[] = [];
   const record = (observation: Observation): void => {
     observations.push(observation);
     positions.push(transcript.position);
@@ -86,7 +86,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     topicName: names.next,
     random: chanceOf(execution.seed, `${definition.id}${JSON.stringify(axis)}`),
     offers: (capability) => subject.capabilities.has(capability),
-    keepScenario: (scenario) => void Object.assign(kept, { scenario }),
+    keepScenario: (scenario) => void scenarios.push(scenario),
     untestable: (reason) => untestable('declined', reason),
   };
   const probed = { session: watched, caseSubject, restrictions: client.restrictions };
@@ -111,7 +111,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     frames: transcript.frames,
     transcript,
     leftovers,
-    ...kept,
+    scenarios,
   };
 }
 

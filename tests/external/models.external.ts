@@ -51,8 +51,8 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 async function failureOf(id: string, definition: CaseDefinition, seed: number) {
   const subject = await openMutant(mutants.find((each) => each.id === id)!, `builtin:mutant/${id}`, seed);
   let scenario: Scenario | undefined;
-  const keepEvidence = ({ executed }: { executed: { scenario?: unknown } }): never[] => {
-    scenario ??= executed.scenario as Scenario | undefined;
+  const keepEvidence = ({ executed }: { executed: { scenarios?: readonly unknown[] } }): never[] => {
+    scenario ??= executed.scenarios?.[0] as Scenario | undefined;
     return [];
   };
   const { results } = await simRun(subject, [definition], { keepEvidence }, { seed, failFast: true });

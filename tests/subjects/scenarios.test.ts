@@ -2,7 +2,7 @@
  * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has checked.
  * Method  the real models for drawing; a model without requests for the rest. tests/external/models.external.ts runs them on mutants.
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -43,7 +43,18 @@ function requirementsIn(file) {
   return [...imported, ...[...source.matchAll(/'([A-Z]+-\d{3})'/g)].map(([, id]) => id)];
 }
 
-test.each(models)(
+const isMixed = ({ name }) => name.startsWith('mixed');
+
+test('the mixed models declare every requirement that a rare step may check', () => {
+  const folder = new URL('../../conformance/properties/models/mixed/', import.meta.url);
+  const source = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), 'utf8'));
+  // The runner takes the requirement of a wait without its declaration.
+  const checked = [...source.join().matchAll(/(?<!promised\()'([A-Z]+-\d{3})'/g)].map(([, id]) => id);
+  const declared = models.filter(isMixed).flatMap(({ checks, faults }) => [...checks, ...faults.checks]);
+  expect(new Set(checked)).toEqual(new Set(declared));
+});
+
+test.each(models.filter((model) => !isMixed(model)))(
   '$name declares every requirement that a rare step may check',
   ({ name, checks, faults }) => {
     expect(new Set(requirementsIn(`${name}.ts`))).toEqual(new Set([...checks, ...(faults?.checks ?? [])]));
@@ -64,7 +75,7 @@ const modelWith = (steps) => ({
 async function played(definition) {
   const scenarios = [];
   const keepEvidence = ({ executed }) => {
-    scenarios.push(executed.scenario);
+    scenarios.push(...executed.scenarios);
     return [];
   };
   const { results } = await simRun(await openSimulated(allProfiles), [definition], { keepEvidence });
@@ -73,6 +84,7 @@ async function played(definition) {
     verdict,
     checks: checks.map((check) => `${check.req} ${check.verdict}`),
     steps: scenarios[0]?.steps,
+    saved: scenarios.map(({ steps }) => steps),
   };
 }
 
@@ -105,16 +117,29 @@ test('shrinking makes no more attempts than its budget', async () => {
 const checking = modelWith({
   holds: stepKind(1, {}, async (stage) => stage.check('PRD-007', 'it', 1, 1)),
   fails: stepKind(1, {}, async (stage) => stage.check('PRD-009', 'it', 1, 2)),
+  refuses: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'the error code', 90, 47)),
+  accepts: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'the error code', 0, 47)),
   warns: stepKind(1, {}, async (stage) => stage.advise('PRD-029', 'it', 1, 2)),
 });
 
 test.each([
   ['holds', 'pass', ['PRD-007 pass']],
   ['warns holds', 'warn', ['PRD-007 pass', 'PRD-029 warn']],
-  ['warns fails holds', 'fail', ['PRD-009 fail']],
+  ['warns fails holds', 'fail', ['PRD-009 fail', 'PRD-029 warn']],
+  ['refuses refuses holds', 'fail', ['PRD-007 pass', 'PRD-009 fail']],
+  ['accepts holds', 'fail', ['PRD-009 fail']],
 ])('the steps "%s" give %s, and no verdict for what they do not check', async (kinds, verdict, checks) => {
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
   expect(await played(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
+});
+
+test('a drawn scenario goes on past a failure, and reports and saves each failure once', async () => {
+  const failing = (requirement) => stepKind(3, {}, async (stage) => stage.check(requirement, 'it', 1, 2));
+  const model = modelWith({ one: failing('PRD-007'), other: failing('PRD-009') });
+  const { checks, saved } = await played(drawnCase(model, 1));
+  expect(checks).toEqual(['PRD-007 fail', 'PRD-009 fail']);
+  expect(saved).toHaveLength(2);
+  expect(saved).toEqual(expect.arrayContaining([[{ do: 'one' }], [{ do: 'other' }]]));
 });
 
 test('the consumers of one group give no verdict where each wait is long', async () => {

@@ -45,13 +45,13 @@ export async function answersOf(session: Session, prefix: string, play: Play): P
     // The runner notes the place of each expectation in the transcript: these mark where the steps begin.
     async run(context) {
       const beforeStep = (): void => void context.expect(checks[0]!, 0).equals(0);
-      const { failure } = await playSteps(context, {
+      const { failures } = await playSteps(context, {
         ...play,
         isImpatient: true,
         isCompared: true,
         beforeStep,
       });
-      if (failure?.error instanceof CaseEnded) throw failure.error;
+      for (const { error } of failures) if (error instanceof CaseEnded) throw error;
     },
   };
   const executed = await execute({ definition, axis: {}, session, seed: 1, prefix, tidy: true, limitMs });

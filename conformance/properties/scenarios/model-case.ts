@@ -1,16 +1,17 @@
 /**
  * Makes cases of models: with drawn steps, with drawn steps and faults, and with the steps of a saved scenario.
  *
- * Shape   a drawn scenario that fails is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
+ * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
  * Units   milliseconds of the subject's clock.
  */
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { drawSteps, shrinkSteps } from './draw.ts';
 import { hasFaults, type Model, type Step, scenarioOf, stepsText } from './model.ts';
-import { type Failure, type Played, playSteps, Violation } from './play-steps.ts';
+import { causeOf, type Failure, type Play, type Played, playSteps, Violation } from './play-steps.ts';
 
 const mostAttempts = 150;
+const mostNewStarts = 5;
 /** On a real clock no step begins later than this after the case began, because the case must end within its limit. */
 const lastStepMs = 100_000;
 
@@ -52,63 +53,87 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   run: async (context) => judge(context, await playSteps(context, { model, steps, attempt: 0 })),
 });
 
+/** The plays of one case. Each has new topics. */
+interface Plays {
+  readonly context: CaseContext;
+  readonly model: Model;
+  attempt: number;
+}
+
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
   const { client } = context;
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
-  const isTimeUp = isLaterThan(model.limits?.lastStepMs ?? lastStepMs);
-  const { held, failure: first } = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
-  const failure = first && (await shrunk(context, model, first, isLaterThan(lastStepMs)));
-  if (failure) context.keepScenario(scenarioOf(model, failure.steps));
-  judge(context, { held, failure });
+  const plays = { context, model, attempt: 0 };
+  const played = await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
+  const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / played.failures.length);
+  const failures: Failure[] = [];
+  for (const first of played.failures) {
+    const failure = await shrunk(plays, first, budget, isLaterThan(lastStepMs));
+    context.keepScenario(scenarioOf(model, failure.steps));
+    failures.push(failure);
+  }
+  judge(context, { ...played, failures });
 }
 
-/** Failures with the same cause count as the same. One that has ended a broker has none, because no attempt can follow it. */
-function causeOf({ error }: Failure): string | undefined {
-  if (error instanceof Violation) return error.requirement;
-  return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
+/** A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is played on new topics. */
+async function playPastFailures(
+  plays: Plays,
+  steps: readonly Step[],
+  isTimeUp: () => Promise<boolean>,
+): Promise<Played> {
+  const { context, model } = plays;
+  let last: Played | undefined = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
+  const held = [...last.held];
+  const failures = [...last.failures];
+  while (last && last.rest.length > 0 && plays.attempt < mostNewStarts && !(await isTimeUp())) {
+    const play: Play = { model, steps: last.rest, attempt: ++plays.attempt, isTimeUp };
+    // The first failure stands, and it may be the cause of whatever else ends a later play.
+    last = await playSteps(context, play).catch(() => undefined);
+    held.push(...(last?.held ?? []));
+    for (const failure of last?.failures ?? [])
+      if (failure.error instanceof Violation && !failures.some((each) => causeOf(each) === causeOf(failure)))
+        failures.push(failure);
+  }
+  return { held, failures, rest: [] };
 }
 
 async function shrunk(
-  context: CaseContext,
-  model: Model,
+  plays: Plays,
   first: Failure,
+  budget: number,
   isTimeUp: () => Promise<boolean>,
 ): Promise<Failure> {
+  const { context, model } = plays;
   const beforeStep = async (): Promise<void> => {
     if (await isTimeUp())
       throw new CaseEnded({ kind: 'inconclusive', reason: 'the time for shrinking is over' });
   };
   let shortest = first;
-  let attempt = 0;
   const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
     await beforeStep();
-    const { failure } = await playSteps(context, {
-      model,
-      steps,
-      attempt: ++attempt,
-      isImpatient: true,
-      beforeStep,
-    });
-    if (failure === undefined || causeOf(failure) !== causeOf(first)) return false;
-    shortest = failure;
-    return true;
+    const play = { model, steps, attempt: ++plays.attempt, isImpatient: true, beforeStep };
+    const same = (await playSteps(context, play)).failures.find((each) => causeOf(each) === causeOf(first));
+    shortest = same ?? shortest;
+    return same !== undefined;
   };
   // The first failure stands, whatever ends a later attempt.
   if (causeOf(first) !== undefined)
-    await shrinkSteps(model, first.steps, stillFails, model.limits?.attempts ?? mostAttempts).catch(
-      () => undefined,
-    );
+    await shrinkSteps(model, first.steps, stillFails, budget).catch(() => undefined);
   return shortest;
 }
 
-function judge({ expect }: CaseContext, { held, failure }: Played): void {
-  // The runner counts an unexpected ending against the first requirement of the model.
-  if (failure?.error instanceof CaseEnded) throw failure.error;
-  for (const requirement of held) expect(requirement, 'as the model', 'the answer').equals('as the model');
-  if (failure === undefined) return;
-  const { requirement, message, actual, expected } = failure.error;
-  expect(requirement, actual, `${message} after ${stepsText(failure.steps)}`).equals(expected);
+function judge({ expect }: CaseContext, { held, failures }: Played): void {
+  const ending = failures.find(({ error }) => error instanceof CaseEnded)?.error;
+  // The runner counts an unexpected ending against the first requirement of the model that has no check.
+  for (const requirement of ending ? [] : held)
+    expect(requirement, 'as the model', 'the answer').equals('as the model');
+  for (const { error, steps } of failures)
+    if (error instanceof Violation)
+      expect(error.requirement, error.actual, `${error.message} after ${stepsText(steps)}`).equals(
+        error.expected,
+      );
+  if (ending) throw ending;
 }

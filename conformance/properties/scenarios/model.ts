@@ -12,9 +12,9 @@ type Check = (requirement: RequirementId, what: string, actual: unknown, expecte
 
 /** The context of one play. A model uses `check` in place of `expect`, and its steps in place of `random`. */
 export interface Stage extends CaseContext {
-  /** Ends the scenario if the two differ. */
+  /** Ends the play if the two differ, unless `what` begins with "the error code" and both refuse the request. */
   readonly check: Check;
-  /** For a SHOULD: the scenario goes on, so that a warning hides no failure. */
+  /** For a SHOULD, or an answer that does not change the state: the play goes on, so that it hides no other failure. */
   readonly advise: Check;
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;

@@ -6,9 +6,11 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { endAfterTimeout, promised } from '../../../driver/waits.ts';
 import type { Stage } from '../../scenarios/model.ts';
 import { derivedAnswers } from './derived-answers.ts';
 import type { KnownLog } from './known-log.ts';
+import { undisturbed } from './rules.ts';
 import { type Snapshot, snapshotOf } from './snapshot.ts';
 
 export type Judge = Pick<Stage, 'check' | 'advise' | 'eventually'>;
@@ -24,7 +26,10 @@ export async function auditLog(
     typeof found !== 'string' && found.end >= log.end && found.stable >= (stableFrom ?? found.end);
   const snapshot = await judge.eventually(async () => await snapshotOf(log), hasCaughtUp);
   if (typeof snapshot === 'string')
-    return judge.check(log.keptBy, `the state of ${log.name}`, snapshot, 'readable');
+    endAfterTimeout(
+      promised(log.rules.keepsAcknowledged, `the records of ${log.name}`),
+      `because ${snapshot}`,
+    );
   checkStart(judge, log, snapshot);
   checkRecords(judge, log, snapshot);
   checkTransactions(judge, log, snapshot, stableFrom);
@@ -54,7 +59,8 @@ function checkStart({ check }: Judge, log: KnownLog, { start }: Snapshot): void 
   // Retention by size leaves at least the last segment.
   const atMost = log.cleanup === 'retention' && log.end > 0n ? log.end : log.startAtMost;
   const allowed = start < log.startAtLeast ? log.startAtLeast : start > atMost ? atMost : start;
-  const rule = log.keptBy === 'PRD-009' || start < allowed ? startRules[log.cleanup] : log.keptBy;
+  const rule =
+    log.rules === undisturbed || start < allowed ? startRules[log.cleanup] : log.rules.keepsAcknowledged;
   check(rule, `the log start offset of ${log.name}`, start, allowed);
 }
 
@@ -66,7 +72,7 @@ function checkRecords({ check }: Judge, log: KnownLog, { start, batches, records
   const offsets = new Map(records.map(({ value, offset }) => [value, offset]));
   const repeated = records.filter(({ value, offset }) => offsets.get(value) !== offset);
   check(
-    log.retriedBy,
+    log.rules.knowsRetry,
     `the records that ${log.name} has twice`,
     repeated.map(({ value }) => value),
     [],
@@ -79,8 +85,8 @@ function checkRecords({ check }: Judge, log: KnownLog, { start, batches, records
   check(rule, `the records of ${log.name} with another key or timestamp than was sent`, changed, []);
 
   const mayBeRemoved = removable(log, records);
-  const lost = new Map<RequirementId, bigint[]>([[log.keptBy, []]]);
-  for (const [offset, { value, requirement = log.keptBy }] of log.promised) {
+  const lost = new Map<RequirementId, bigint[]>([[log.rules.keepsAcknowledged, []]]);
+  for (const [offset, { value, requirement = log.rules.keepsAcknowledged }] of log.promised) {
     const isKept = offset < start || offsets.get(value) === offset || mayBeRemoved(offset, value);
     const isCleaned = log.cleanup === 'compaction' && offset < (records.at(-1)?.offset ?? 0n);
     const keptBy = isCleaned ? 'CMP-001' : requirement;
@@ -112,10 +118,7 @@ function checkTransactions(
 ): void {
   const what = `the last stable offset of ${log.name}`;
   const atMost = records.find(({ value }) => log.outcomeOf(value) === 'open')?.offset ?? end;
-  const hadFault = log.keptBy !== 'PRD-009';
-  const isSingle = log.retriedBy === 'IDM-007';
-  const staysOpenBy = !hadFault ? 'MARK-003' : isSingle ? 'MARK-019' : 'GUA-035';
-  check(staysOpenBy, what, stable, stable > atMost ? atMost : stable);
+  check(log.rules.keepsOpen, what, stable, stable > atMost ? atMost : stable);
   const atLeast = stableFrom ?? end;
-  check(hadFault && !isSingle ? 'GUA-034' : 'TXN-005', what, stable, stable < atLeast ? atLeast : stable);
+  check(log.rules.endsTransaction, what, stable, stable < atLeast ? atLeast : stable);
 }

@@ -217,5 +217,9 @@ async function followers({ log, leader, replicas, batches, sample }: Asked): Pro
   const offset = sample(batches.slice(-12), 1)[0]?.baseOffset;
   if (offset === undefined) return;
   for (const node of log.partition.brokers.others(leader).filter((each) => replicas.includes(each)))
-    log.observe(succeeded(await fetchAt(log, node, offset, { isolationLevel: 1 })), 1, 'GUA-019');
+    log.observe(
+      succeeded(await fetchAt(log, node, offset, { isolationLevel: 1 })),
+      1,
+      log.rules.agreesWithLeader,
+    );
 }

@@ -17,6 +17,7 @@ import { delayField } from '../../scenarios/interruptions.ts';
 import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Replicas } from './replicas.ts';
+import { afterLoss, afterMove, afterRestart, undisturbed } from './rules.ts';
 import { fetchAt, fetchedRow, fetchRequest, latest, listOffset } from './snapshot.ts';
 import { logField, type Workload } from './workload.ts';
 import { noteProduced, produceRequest } from './writers.ts';
@@ -59,15 +60,6 @@ async function restartControllers(
   } finally {
     await Promise.all(cluster.controllers.map(async (node) => await cluster.start(node)));
   }
-}
-
-function keepBy({ logs }: Workload, requirement: RequirementId): void {
-  for (const log of logs) log.keptBy = requirement;
-}
-
-/** A killed broker may not have stored its log start offset (DRC-002), and may lead before another one has told it. */
-function forgetLogStarts({ logs }: Workload): void {
-  for (const log of logs) log.startAtLeast = 0n;
 }
 
 const preparation = {
@@ -137,14 +129,14 @@ async function goOn({ stage, workload }: State, withCoordinators: boolean): Prom
   const { logs, transactional, group } = workload;
   if (withCoordinators) {
     for (const [at, writer] of transactional.entries()) await writer.end(at === 1);
-    await group?.commit(logs[0]!.partition);
+    await group?.commit(logs[0]!);
   }
   const compacted = logs.find(({ cleanup }) => cleanup === 'compaction')!;
   const missedFrom = compacted.end;
   for (const log of logs) await workload.fill(log, log === compacted ? 20 : 10);
   await workload.deleteRecords(80);
   const { leader } = await compacted.partition.untilLed();
-  await workload.brokers.within(stage.client.clock === 'real' ? 1_000 : 20_000, async () => {
+  await workload.brokers.within(stage.client.clock === 'real' ? 1_000 : 3_000, async () => {
     const offsets = compacted
       .observe(await fetchAt(compacted, leader, missedFrom), 0)
       .map(({ offset }) => offset);
@@ -159,7 +151,7 @@ async function recover(state: State, node: number, collect?: () => Promise<void>
   await collect?.();
   for (const log of workload.logs) {
     const offset = log.end > log.startAtMost + 12n ? log.end - 12n : log.startAtMost;
-    log.observe(await fetchAt(log, node, offset), 0, 'GUA-019');
+    log.observe(await fetchAt(log, node, offset), 0, log.rules.agreesWithLeader);
   }
   await workload.untilInSync();
   // A follower learns the log start offset from a response of its leader, which this record brings about.
@@ -188,7 +180,7 @@ async function loseOne(
   const wipes = wanted === 'wipe' && stage.offers('wipe') && failsOver;
   const how = wanted === 'stop' || (wanted === 'pause' && stage.offers('pause')) ? wanted : 'kill';
   const pending = await pendingRequests(state, leader, how === 'pause' ? 'GUA-017' : undefined);
-  keepBy(workload, wipes ? 'GUA-012' : 'GUA-014');
+  workload.rules = afterLoss(wipes ? 'GUA-012' : 'GUA-014');
   const fault = async (): Promise<void> => {
     if (how === 'pause') await lose(state, how, leader);
     await pending.send();
@@ -235,7 +227,7 @@ const stallFollower = stepKind(1, { ...preparation, follower: between(0, 1) }, a
   const log = workload.logs[step.log]!;
   const { partition } = log;
   const follower = (await partition.untilLed()).replicas.filter((node) => node !== leader)[step.follower]!;
-  keepBy(workload, 'GUA-014');
+  workload.rules = afterLoss();
   await lose(state, 'pause', follower);
   if ((await writeUnreplicated(workload, [log], leader)).length > 0) {
     const hasLeft = async () => (await partition.led(leader))?.isr.includes(follower) === false || undefined;
@@ -256,7 +248,7 @@ async function diverge(
   if (!(how === 'pause' ? stage.offers('pause') : stage.offers('links') || stage.offers('isolate'))) return;
   const leader = await prepare(state, step);
   const logs = await logsLedBy(workload, leader);
-  keepBy(workload, 'GUA-014');
+  workload.rules = afterLoss();
   await (how === 'pause' ? lose(state, how, ...brokers.others(leader)) : lose(state, how, leader));
   if (how === 'pause') await stage.client.sleep(followerFetchMs);
   await writeUnreplicated(workload, logs, leader, 'GUA-016');
@@ -307,7 +299,7 @@ async function loseAll(
   const { stage, workload } = state;
   const { brokers } = workload;
   const leader = await prepare(state, step);
-  keepBy(workload, step.lagging ? 'GUA-018' : 'GUA-014');
+  workload.rules = afterLoss(step.lagging ? 'GUA-018' : 'GUA-014');
   state.repairs.push(
     async () => await brokers.start(...stage.cluster.nodes.filter((node) => !brokers.running.includes(node))),
   );
@@ -322,7 +314,7 @@ async function loseAll(
   const isClean = how === 'stop' && stage.cluster.controllers.length > 0;
   await brokers[isClean ? 'stop' : 'kill'](...brokers.running);
   await restartControllers(state, isClean ? 'clean' : 'kill', async () => undefined);
-  if (!isClean) forgetLogStarts(workload);
+  if (!isClean) workload.forgetLogStarts();
   await recover(state, leader, pending.collect);
 }
 
@@ -335,11 +327,11 @@ async function restart(
   const { stage, workload } = state;
   const leader = await prepare(state, step);
   const pending = await pendingRequests(state, leader);
-  keepBy(workload, how === 'kill' ? 'RCV-001' : 'LOG-012');
+  workload.rules = afterRestart(how === 'kill' ? 'RCV-001' : 'LOG-012');
   await pending.send();
   await stage.client.sleep(step.delayMs);
   await lose(state, how, leader);
-  if (how === 'kill') forgetLogStarts(workload);
+  if (how === 'kill') workload.forgetLogStarts();
   await repair(state);
   await pending.collect();
   await state.replicas.audit();
@@ -351,10 +343,11 @@ export async function auditWithEachStopped(state: State): Promise<void> {
   for (const node of stage.cluster.nodes) {
     await workload.untilInSync();
     if ((await logsLedBy(workload, node)).length === 0) continue;
+    workload.rules = afterLoss();
     await lose(state, 'kill', node);
     await workload.auditLogs();
     await repair(state);
-    forgetLogStarts(workload);
+    workload.forgetLogStarts();
   }
 }
 
@@ -410,7 +403,7 @@ export const replaceReplicas = stepKind(1, { broker: between(0, 2) }, async (sta
     ([log, all]) => [log, all.filter((id) => id !== node).slice(0, 2)] as const,
   );
   if (!(await replicas.reassign(new Map(without)))) return;
-  keepBy(workload, 'GUA-014');
+  if (workload.rules === undisturbed) workload.rules = afterMove;
   await brokers.waitFor(promised('RAS-003', 'the removal of a replica'), async () => await hasReplicas(2));
   await goOn(state, true);
   await replicas.reassign(before);

@@ -7,6 +7,8 @@ import { mustSucceed } from '../../../testkit/cluster/retries.ts';
 import { ClassicRequests } from '../../../testkit/groups/classic-requests.ts';
 import { offsetsOf } from '../../../testkit/groups/commits.ts';
 import type { Stage } from '../../scenarios/model.ts';
+import type { KnownLog } from './known-log.ts';
+import type { Rules } from './rules.ts';
 import { nameOf } from './writers.ts';
 
 /** The longest that all known brokers accept. */
@@ -29,10 +31,10 @@ export class Group {
     this.#member = new ClassicRequests(coordinator.key, { sessionTimeoutMs, rebalanceTimeoutMs: 1_000 });
   }
 
-  async commit(partition: Partition): Promise<void> {
+  async commit({ partition, rules }: KnownLog): Promise<void> {
     const { coordinator } = this;
     const { brokers } = coordinator;
-    await this.heartbeat();
+    await this.heartbeat(rules);
     const offset = ++this.#offset;
     const version = brokers.client.version('OffsetCommit', 8);
     const topics = offsetsOf(partition.topic, partition.index, offset);
@@ -45,7 +47,7 @@ export class Group {
   }
 
   /** Joins if the member has no session that is certain to last. */
-  async heartbeat(): Promise<void> {
+  async heartbeat(rules: Rules): Promise<void> {
     const { client } = this.coordinator.brokers;
     if (!['JoinGroup', 'SyncGroup', 'Heartbeat'].every((api) => client.versions(api))) return;
     const { monotonicMs } = await client.now();
@@ -53,7 +55,7 @@ export class Group {
     else {
       const request = this.#member.heartbeatRequest(client.version('Heartbeat', 4));
       const { errorCode } = await this.coordinator.ask(request);
-      this.#check('GUA-032', 'the error of a heartbeat in a stable group', nameOf(errorCode), 'NONE');
+      this.#check(rules.keepsMember, 'the error of a heartbeat in a stable group', nameOf(errorCode), 'NONE');
     }
     this.#heardAtMs = monotonicMs;
   }

@@ -9,6 +9,7 @@ import type { ProducerId } from '../../../testkit/producers/idempotent-producer.
 import { type Content, contents } from '../../../testkit/records/batches.ts';
 import { isCommitted } from '../../../testkit/records/read-committed.ts';
 import type { Stage } from '../../scenarios/model.ts';
+import { type Rules, undisturbed } from './rules.ts';
 
 /** What removes records from the partition. */
 export type Cleanup = 'nothing' | 'delete-records' | 'compaction' | 'retention';
@@ -48,8 +49,8 @@ export class KnownLog {
   /** The log start offset is between these two. Retention can move it beyond the second. */
   startAtLeast = 0n;
   startAtMost = 0n;
-  /** The requirement that keeps acknowledged records after the last fault. */
-  keptBy: RequirementId = 'PRD-009';
+  /** The requirements that apply after the last fault. */
+  rules: Rules = undisturbed;
   readonly #check: Stage['check'];
 
   constructor(partition: Partition, cleanup: Cleanup, check: Stage['check']) {
@@ -69,18 +70,12 @@ export class KnownLog {
     batch.isAcknowledged = true;
     if (baseOffset < 0n) return;
     if (batch.offset !== undefined) {
-      const rule = requirement ?? this.promised.get(batch.offset)?.requirement ?? this.retriedBy;
+      const rule = requirement ?? this.promised.get(batch.offset)?.requirement ?? this.rules.knowsRetry;
       this.#check(rule, `the offset of a batch that is sent again to ${this.name}`, baseOffset, batch.offset);
     }
     batch.offset = baseOffset;
     for (const [at, { value }] of batch.records.entries())
       this.#promise(baseOffset + BigInt(at), value, requirement);
-  }
-
-  /** The requirement by which a batch that is sent again is stored once. */
-  get retriedBy(): RequirementId {
-    if (this.keptBy === 'PRD-009') return 'IDM-001';
-    return this.keptBy === 'RCV-001' || this.keptBy === 'LOG-012' ? 'IDM-007' : 'GUA-020';
   }
 
   /** Notes the records of a Fetch response, and returns those that a consumer with this isolation level hands on. */
@@ -115,10 +110,16 @@ export class KnownLog {
     const earlier = this.promised.get(offset);
     if (earlier?.value === value) return;
     const what = `the record at offset ${offset} of ${this.name}`;
-    if (earlier) this.#check(requirement ?? earlier.requirement ?? this.keptBy, what, value, earlier.value);
+    if (earlier)
+      this.#check(
+        requirement ?? earlier.requirement ?? this.rules.keepsAcknowledged,
+        what,
+        value,
+        earlier.value,
+      );
     const batch = this.sent.get(value);
     if (batch === undefined) this.#check('FET-015', what, value, 'a record that was sent to this partition');
-    else if (batch.acks === -1) this.#promise(offset, value, requirement ?? 'GUA-015');
+    else if (batch.acks === -1) this.#promise(offset, value, requirement ?? this.rules.keepsRead);
   }
 
   #promise(offset: bigint, value: string, requirement: RequirementId | undefined): void {
@@ -126,7 +127,12 @@ export class KnownLog {
     if (earlier === undefined) this.promised.set(offset, { value, requirement });
     else if (earlier.value !== value) {
       const what = `the record that is acknowledged at offset ${offset} of ${this.name}`;
-      this.#check(requirement ?? earlier.requirement ?? this.keptBy, what, value, earlier.value);
+      this.#check(
+        requirement ?? earlier.requirement ?? this.rules.keepsAcknowledged,
+        what,
+        value,
+        earlier.value,
+      );
     }
     if (offset >= this.end) this.end = offset + 1n;
   }

@@ -16,49 +16,23 @@ import {
   type State,
 } from './faults.ts';
 import { Replicas } from './replicas.ts';
+import { afterLoss, afterMove, afterRestart, type Rules, undisturbed } from './rules.ts';
 import { Workload, workloadSteps } from './workload.ts';
 
+const idsOf = (...all: readonly Rules[]): RequirementId[] => [
+  ...new Set(all.flatMap((rules) => Object.values(rules))),
+];
+
+/** The requirements of these rules that the others do not have. */
+const added = (rules: Rules, ...others: readonly Rules[]): RequirementId[] =>
+  idsOf(rules).filter((id) => !idsOf(...others).includes(id));
+
 const checks: readonly RequirementId[] = [
-  'PRD-009',
-  'PRD-007',
-  'FET-001',
-  'FET-010',
-  'FET-015',
-  'FET-016',
-  'FET-021',
-  'LOF-001',
-  'LOF-003',
-  'LOF-004',
-  'LOF-005',
-  'LOF-008',
-  'LOF-017',
-  'IDX-008',
-  'OLE-001',
-  'OLE-003',
-  'IDM-001',
-  'MARK-003',
-  'MARK-007',
-  'MARK-008',
-  'MARK-021',
-  'MARK-023',
-  'TXN-002',
-  'TXN-005',
-  'TXN-012',
-  'TXN-042',
-  'DRC-001',
-  'DRC-004',
-  'RET-002',
-  'RET-005',
-  'CMP-001',
-  'CMP-002',
-  'CMP-009',
-  'GOF-001',
-  'GUA-003',
-  'GUA-015',
-  'GUA-019',
-  'GUA-021',
-  'GUA-032',
-  'GUA-036',
+  ...idsOf(undisturbed),
+  ...(['PRD-007', 'FET-001', 'FET-010', 'FET-016', 'FET-021', 'OLE-001', 'OLE-003'] as const),
+  ...(['LOF-001', 'LOF-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'IDX-008'] as const),
+  ...(['MARK-007', 'MARK-008', 'MARK-021', 'MARK-023', 'TXN-002', 'TXN-042'] as const),
+  ...(['DRC-001', 'DRC-004', 'RET-002', 'RET-005', 'CMP-001', 'CMP-002', 'CMP-009'] as const),
 ];
 
 async function begin(stage: Stage, replicationFactor: number): Promise<State> {
@@ -85,7 +59,7 @@ const common = {
 
 /** Cleanings and deletions should happen within a scenario. */
 const optionalConfig = {
-  'log.cleaner.backoff.ms': '100',
+  'log.cleaner.backoff.ms': '500',
   'log.retention.check.interval.ms': '500',
   'log.initial.task.delay.ms': '200',
 };
@@ -94,7 +68,7 @@ export const mixed: Model<State> = {
   ...common,
   name: 'mixed',
   why: 'Whichever replica leads, and after any fault, it answers as follows from all that clients have written, deleted and committed.',
-  checks: [...checks, 'GUA-014', 'GUA-020', 'GUA-030', 'GUA-034', 'GUA-035', 'GUA-037'],
+  checks: [...checks, ...added(afterMove, undisturbed)],
   nodes: 3,
   steps: {
     ...workloadSteps,
@@ -102,7 +76,15 @@ export const mixed: Model<State> = {
     'replace-replicas': replaceReplicas,
   },
   faults: {
-    checks: ['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-022', 'ISR-020'],
+    checks: [
+      ...added(afterLoss(), afterMove),
+      'GUA-012',
+      'GUA-016',
+      'GUA-017',
+      'GUA-018',
+      'GUA-022',
+      'ISR-020',
+    ],
     steps: clusterFaults,
     optionalConfig,
   },
@@ -119,7 +101,11 @@ export const mixedOnOneBroker: Model<State> = {
   why: 'After any restart a broker answers as follows from all that clients have written, deleted and committed.',
   checks,
   steps: { ...workloadSteps, audit: stepKind(1, {}, async ({ replicas }: State) => await replicas.audit()) },
-  faults: { checks: ['RCV-001', 'LOG-012', 'IDM-007', 'MARK-019'], steps: brokerFaults, optionalConfig },
+  faults: {
+    checks: [...added(afterRestart('RCV-001'), undisturbed), 'LOG-012'],
+    steps: brokerFaults,
+    optionalConfig,
+  },
   begin: async (stage) => await begin(stage, stage.client.replicationFactor),
   end,
 };

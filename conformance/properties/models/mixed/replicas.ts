@@ -2,6 +2,7 @@
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { askController } from '../../../testkit/cluster/durable-topics.ts';
 import type { KnownLog } from './known-log.ts';
+import { afterMove, undisturbed } from './rules.ts';
 import type { Workload } from './workload.ts';
 
 /** A cluster may elect whom it likes, so a move is given up after this time. */
@@ -44,6 +45,7 @@ export class Replicas {
     }
     this.movesLeaders &&= wanted.size > 0 && (await this.reassign(wanted));
     if (!this.movesLeaders) return;
+    if (this.#workload.rules === undisturbed) this.#workload.rules = afterMove;
     const topicPartitions = topics.map((topic) => ({
       topic,
       partitions: logs

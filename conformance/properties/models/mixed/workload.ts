@@ -20,6 +20,7 @@ import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { auditLog, type Judge } from './audit.ts';
 import { committedOffset, Group } from './group.ts';
 import { type Cleanup, KnownLog } from './known-log.ts';
+import type { Rules } from './rules.ts';
 import { earliest, fetchAt, fetchedRow, fetchRequest, latest, listOffset } from './snapshot.ts';
 import { nameOf, TransactionalWriter, Writer } from './writers.ts';
 
@@ -113,6 +114,19 @@ export class Workload {
     return [...new Set(this.logs.map(({ partition }) => partition.topic))];
   }
 
+  get rules(): Rules {
+    return this.logs[0]!.rules;
+  }
+
+  set rules(rules: Rules) {
+    for (const log of this.logs) log.rules = rules;
+  }
+
+  /** A killed broker may not have stored its log start offset (DRC-002), and may lead before another one has told it. */
+  forgetLogStarts(): void {
+    for (const log of this.logs) log.startAtLeast = 0n;
+  }
+
   offers(...apis: readonly string[]): boolean {
     return apis.every((api) => this.brokers.client.versions(api));
   }
@@ -164,18 +178,11 @@ export class Workload {
   }
 
   /** A consumer waits at the end of the partition while `work` appends to it. Returns whether it was answered in half of its time. */
-  async readDuring(
-    log: KnownLog,
-    isolationLevel: number,
-    work: () => Promise<void>,
-    wakes: boolean,
-  ): Promise<boolean> {
+  async readDuring(log: KnownLog, isolationLevel: number, work: () => Promise<void>): Promise<boolean> {
     const { leader } = await log.partition.untilLed();
     const offset = succeeded(await listOffset(log, leader, latest, isolationLevel))?.offset;
     const connection = offset === undefined ? undefined : await this.brokers.connect(leader);
-    await connection?.send(
-      ...fetchRequest(log, offset!, { isolationLevel, maxWaitMs: wakes ? longWaitMs : 20 }),
-    );
+    await connection?.send(...fetchRequest(log, offset!, { isolationLevel, maxWaitMs: longWaitMs }));
     await work();
     const reply = await connection?.receive(longWaitMs / 2);
     await connection?.close();
@@ -200,7 +207,7 @@ export class Workload {
   async auditGroups(): Promise<void> {
     const { group } = this;
     if (group === undefined) return;
-    const { keptBy, partition: first } = this.logs[0]!;
+    const { rules, partition: first } = this.logs[0]!;
     const reaches = async (coordinator: Coordinator, partition: Partition, allowed: readonly bigint[]) => {
       const isAllowed = (offset: bigint | undefined): boolean => allowed.some((each) => each === offset);
       const found = await this.parts.eventually(
@@ -209,16 +216,15 @@ export class Workload {
       );
       return [found, isAllowed(found) ? found : allowed[0]] as const;
     };
-    if (group.offsets.size > 0) await group.heartbeat();
-    const isReplicated = keptBy.startsWith('GUA');
+    if (group.offsets.size > 0) await group.heartbeat(rules);
     for (const [partition, { last, repeated }] of group.offsets) {
       const [found, expected] = await reaches(group.coordinator, partition, [last, ...repeated]);
-      this.parts.check(isReplicated ? 'GUA-030' : 'GOF-001', 'the committed offset', found, expected);
+      this.parts.check(rules.keepsOffset, 'the committed offset', found, expected);
     }
     for (const writer of this.transactional) {
       const [found, expected] = await reaches(writer.group, first, writer.offsets);
       this.parts.check(
-        isReplicated ? 'GUA-037' : 'TXN-012',
+        rules.keepsTransactionalOffset,
         'the offset of the committed transactions',
         found,
         expected,
@@ -277,7 +283,7 @@ const quickAborts = stepKind(
       await writer.end(false);
     };
     for (let count = 0; count < step.count; count++) {
-      const isWoken = await workload.readDuring(log, 1, abort, true);
+      const isWoken = await workload.readDuring(log, 1, abort);
       workload.parts.advise('MARK-023', 'whether a marker ends the wait of a Fetch', isWoken, true);
     }
   },
@@ -286,7 +292,7 @@ const quickAborts = stepKind(
 const waitingRead = stepKind(2, { log: logField, producer }, async ({ workload }: State, step) => {
   const log = workload.logs[step.log]!;
   const write = async (): Promise<void> => await workload.writerFor(log, step.producer).write(log, 1);
-  const isWoken = await workload.readDuring(log, 0, write, true);
+  const isWoken = await workload.readDuring(log, 0, write);
   workload.parts.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true);
 });
 
@@ -332,6 +338,6 @@ export const workloadSteps: StepKinds<State> = {
     await workload.deleteRecords(step.percent);
   }),
   commit: stepKind(4, { log: logField }, async ({ workload }: State, step) => {
-    await workload.group?.commit(workload.logs[step.log]!.partition);
+    await workload.group?.commit(workload.logs[step.log]!);
   }),
 };

@@ -21,6 +21,7 @@ import type { Api, Request, ResponseOf } from '../../../wire/messages.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { Stage } from '../../scenarios/model.ts';
 import type { KnownLog, SentBatch, Transaction } from './known-log.ts';
+import { undisturbed } from './rules.ts';
 
 /** Timestamps are later than those of markers, which would otherwise be the answer to most lookups by time. */
 const aheadMs = 600_000n;
@@ -73,16 +74,16 @@ export class Writer {
   /** Writes until the leader acknowledges. Without idempotence each attempt has new records. */
   async write(log: KnownLog, size: number, acks = -1): Promise<void> {
     if (this.identity === undefined)
-      return await this.#deliver(log, async () => await this.next(log, size, acks), 'GUA-003');
+      return await this.#deliver(log, async () => await this.next(log, size, acks), log.rules.acceptsBatch);
     await this.settle(log);
     const next = await this.next(log, size);
-    await this.#deliver(log, async () => next, 'GUA-021');
+    await this.#deliver(log, async () => next, log.rules.continuesSequence);
   }
 
   /** Repeats the last batch if it is not acknowledged. */
   async settle(log: KnownLog): Promise<void> {
     const last = this.batches.get(log)?.at(-1);
-    if (last && !last.isAcknowledged) await this.#deliver(log, async () => last, log.retriedBy);
+    if (last && !last.isAcknowledged) await this.#deliver(log, async () => last, log.rules.knowsRetry);
   }
 
   /** Sends one of the last five batches again. A broker need not know a batch whose records are deleted. */
@@ -92,8 +93,8 @@ export class Writer {
     const earlier = own.at(-back) ?? own[0];
     if (earlier?.offset === undefined || earlier.offset < log.startAtMost) return;
     const mayBeForgotten =
-      earlier !== own.at(-1) && (log.keptBy !== 'PRD-009' || log.cleanup === 'compaction');
-    await this.#deliver(log, async () => earlier, log.retriedBy, mayBeForgotten);
+      earlier !== own.at(-1) && (log.rules !== undisturbed || log.cleanup === 'compaction');
+    await this.#deliver(log, async () => earlier, log.rules.knowsRetry, mayBeForgotten);
   }
 
   /** Called for an error that no client retries. */
@@ -188,7 +189,7 @@ export class TransactionalWriter extends Writer {
     const { errorCode, producerId, producerEpoch } = await this.#ask(coordinator, request);
     this.check('TXN-002', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
     const isNew = before?.producerId !== producerId || producerEpoch > before.producerEpoch;
-    this.check('GUA-036', 'whether InitProducerId returns a new epoch', isNew, true);
+    this.check('TXN-002', 'whether InitProducerId returns a new epoch', isNew, true);
     this.#producer.take({ producerId, producerEpoch });
     this.identity = { producerId, producerEpoch, transactionalId: coordinator.key };
     this.batches.clear();

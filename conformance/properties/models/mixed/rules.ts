@@ -1,0 +1,64 @@
+/** The same check of the mixed workload belongs to another requirement after a restart, and after an election. */
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+
+type Guarantee =
+  | 'keepsAcknowledged'
+  | 'keepsRead'
+  | 'agreesWithLeader'
+  | 'acceptsBatch'
+  | 'continuesSequence'
+  | 'knowsRetry'
+  | 'keepsOpen'
+  | 'endsTransaction'
+  | 'keepsOffset'
+  | 'keepsTransactionalOffset'
+  | 'keepsMember';
+
+export type Rules = Readonly<Record<Guarantee, RequirementId>>;
+
+export const undisturbed: Rules = {
+  keepsAcknowledged: 'PRD-009',
+  keepsRead: 'FET-015',
+  agreesWithLeader: 'FET-015',
+  acceptsBatch: 'PRD-009',
+  continuesSequence: 'IDM-017',
+  knowsRetry: 'IDM-001',
+  keepsOpen: 'MARK-003',
+  endsTransaction: 'TXN-005',
+  keepsOffset: 'GOF-004',
+  keepsTransactionalOffset: 'TXN-012',
+  keepsMember: 'GRP-029',
+};
+
+/** For partitions with one replica. */
+export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({
+  ...undisturbed,
+  keepsAcknowledged,
+  continuesSequence: 'IDM-007',
+  knowsRetry: 'IDM-007',
+  keepsOpen: 'MARK-019',
+  endsTransaction: 'TXN-011',
+  keepsOffset: 'GOF-001',
+  keepsTransactionalOffset: 'GOF-015',
+  keepsMember: 'GRP-017',
+});
+
+/** No broker was lost. */
+export const afterMove: Rules = {
+  ...undisturbed,
+  keepsRead: 'GUA-015',
+  agreesWithLeader: 'GUA-019',
+  acceptsBatch: 'GUA-003',
+  continuesSequence: 'GUA-021',
+  knowsRetry: 'GUA-020',
+};
+
+export const afterLoss = (keepsAcknowledged: RequirementId = 'GUA-014'): Rules => ({
+  ...afterMove,
+  keepsAcknowledged,
+  keepsOpen: 'GUA-035',
+  endsTransaction: 'GUA-034',
+  keepsOffset: 'GUA-030',
+  keepsTransactionalOffset: 'GUA-037',
+  keepsMember: 'GUA-032',
+});
