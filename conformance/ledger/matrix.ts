@@ -1,8 +1,14 @@
-/** The matrix of committed verdicts: products and requirements, chapter by chapter. `npm run update` writes the page; it runs no cases. */
+/**
+ * The matrix of committed verdicts: an overview of chapters against products, and a table of requirements for each chapter. `npm run update`
+ * writes the page; it runs no cases.
+ *
+ * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left out is never counted as checked.
+ */
 import { knownFaults } from '../runner/known-faults.ts';
-import type { Ledger } from './model.ts';
-import { knownFaultText, productName, productPath, stateTable } from './product-page.ts';
-import { type Page, requirementLink } from './render.ts';
+import { type Claims, isEnforced } from '../runner/verdicts.ts';
+import type { Chapter, Ledger, Product } from './model.ts';
+import { anchorOf, clientFeatureTable, knownFaultText, productName, productPath } from './product-page.ts';
+import { cell, flowed, type Page, requirementLink } from './render.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
@@ -13,47 +19,153 @@ const symbol: Readonly<Record<string, string>> = {
   excluded: '·',
   'not-selected': '·',
 };
+const NOT_RUN = 'not run';
+/** The marks of requirements that were checked, the worst first. */
+const verdictMarks = ['✗', 'K', '!', '✓'];
 
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
+
+export const legend = `✓ met · ✗ a MUST is violated · K a [known fault](../verdicts.md#known-faults-of-apache-kafka) of the release · ! a SHOULD is violated ·
+○ not testable on this product · \`·\` does not apply, or has no case for brokers · *${NOT_RUN}*: the run left it out, or is older than its case`;
 
 /** The title of these chapters was their slug. Links to its anchor stay valid. */
 const formerAnchors: readonly string[] = ['controller', 'markers', 'legacy', 'groups'];
 
+export const anchorsOf = ({ slug, title }: Chapter): string[] => [
+  anchorOf(title),
+  ...formerAnchors.filter((each) => each === slug),
+];
+
+export const brokerChapters = ({ chapters }: Ledger): Chapter[] =>
+  chapters.filter(({ slug }) => slug !== 'clients');
+
+function markOf(ledger: Ledger, { verdicts }: Product, id: string): string {
+  const state = verdicts.requirements[id] ?? 'not-selected';
+  if (state !== 'not-selected') return symbolOf(state);
+  const requirement = ledger.requirements.get(id);
+  const applies = requirement !== undefined && isEnforced(requirement, verdicts.claims as Claims);
+  return applies && ledger.cases.some(({ checks }) => checks.includes(id)) ? NOT_RUN : '·';
+}
+
+/** The marks of a product in some chapters. */
+function tally(ledger: Ledger, product: Product, chapters: readonly Chapter[]) {
+  const marks = chapters.flatMap(({ splices }) => splices.map(({ id }) => markOf(ledger, product, id)));
+  const count = (...wanted: string[]): number => marks.filter((mark) => wanted.includes(mark)).length;
+  return { count, worst: verdictMarks.find((mark) => marks.includes(mark)), checked: count(...verdictMarks) };
+}
+
+/** Has a version only if the matrix has several of this product. */
+function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Product): string {
+  const name = subject.name.replace(/^(Apache|kafka-tck) |'s| broker$/g, '');
+  const hasSiblings = products.filter(({ verdicts }) => verdicts.subject.name === subject.name).length > 1;
+  return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
+}
+
+const ageOf = ({ verdicts: { date, commit = 'unknown' } }: Product): string => date ?? `\`${commit}\``;
+const row = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
+
+function tableHead(ledger: Ledger, first: string): string[] {
+  const { products } = ledger;
+  return [
+    row([first, ...products.map((product) => `[${shortName(ledger, product)}](${productPath(product)})`)]),
+    `|---|${':-:|'.repeat(products.length)}`,
+    row(['measured', ...products.map(ageOf)]),
+  ];
+}
+
+/** The address of the requirements of a chapter, for one product or for all. */
+type Address = (chapter: Chapter, product?: Product) => string;
+
+function overviewCell(ledger: Ledger, product: Product, chapter: Chapter, address: Address): string {
+  const { count, worst, checked } = tally(ledger, product, [chapter]);
+  const link = (text: string): string => `[${text}](${address(chapter, product)})`;
+  const notRun = count(NOT_RUN);
+  if (worst === undefined) return link(notRun > 0 ? NOT_RUN : count('○') > 0 ? '○' : '·');
+  return link(`${worst} ${count('✓')}/${checked}${notRun > 0 ? ` <small>${notRun} ${NOT_RUN}</small>` : ''}`);
+}
+
+function runTable(ledger: Ledger): string {
+  const rows = ledger.products.map((product) => {
+    const { count, checked } = tally(ledger, product, brokerChapters(ledger));
+    const { date = '', commit = 'unknown' } = product.verdicts;
+    const name = `[${productName(product.verdicts)}](${productPath(product)})`;
+    const others = ['✗', 'K', '!', '○', NOT_RUN].map((mark) => count(mark) || '');
+    return row([name, `${date} \`${commit}\``.trim(), `${count('✓')} of ${checked}`, ...others]);
+  });
+  const heads = [
+    'met of checked',
+    'MUST violated',
+    'known faults',
+    'SHOULD violated',
+    'not testable',
+    NOT_RUN,
+  ];
+  return [row(['product', 'measured', ...heads]), `|---|---|${'--:|'.repeat(heads.length)}`, ...rows].join(
+    '\n',
+  );
+}
+
+function clientTables({ products }: Ledger): string[] {
+  const tables = products.flatMap(({ verdicts }) =>
+    verdicts.clients
+      ? [
+          `<details><summary>${flowed(productName(verdicts))}</summary>\n\n${clientFeatureTable(verdicts.clients)}\n\n</details>`,
+        ]
+      : [],
+  );
+  const lead =
+    'The runner replays the requests of known clients against each product; see [Read a report](../guides/read-a-report.md).';
+  return tables.length === 0 ? [] : ['## What works for which client', lead, ...tables];
+}
+
+/** All but the tables of requirements. */
+export function matrixOverview(ledger: Ledger, address: Address): string {
+  const rows = brokerChapters(ledger).map((chapter) =>
+    row([
+      `[${cell(chapter.title)}](${address(chapter)})`,
+      ...ledger.products.map((product) => overviewCell(ledger, product, chapter, address)),
+    ]),
+  );
+  return [
+    '# Matrix',
+    'Requirements **met of those checked**, by chapter and product. A cell opens its requirements. [Client libraries](clients.md) have their own matrix.',
+    legend,
+    [...tableHead(ledger, 'chapter'), ...rows].join('\n'),
+    '## Runs',
+    'Each column is one run, at the commit of this project that is given here. Compare two products only where both were checked.',
+    runTable(ledger),
+    ...clientTables(ledger),
+    '## Known faults of Apache Kafka',
+    ...knownFaults.map((fault) => knownFaultText(ledger, fault)),
+  ].join('\n\n');
+}
+
+/** A violation links to its evidence on the page of the product. */
+export function requirementTable(ledger: Ledger, { splices }: Chapter): string {
+  const verdict = (product: Product, id: string): string => {
+    const mark = markOf(ledger, product, id);
+    const hasEvidence =
+      mark !== '✓' &&
+      verdictMarks.includes(mark) &&
+      product.verdicts.failures.some(({ requirement }) => requirement === id);
+    return hasEvidence ? `[${mark}](${productPath(product)}#${id})` : mark;
+  };
+  const rows = splices.map(({ id }) => {
+    const title = `${requirementLink(ledger, id)} ${cell(flowed(ledger.requirements.get(id)?.title ?? ''))}`;
+    return row([title, ...ledger.products.map((product) => verdict(product, id))]);
+  });
+  return [...tableHead(ledger, 'requirement'), ...rows].join('\n');
+}
+
 /** `docs/generated/matrix.md`. */
 export function matrixPage(ledger: Ledger): Page {
-  const subjects = ledger.products.map(
-    (product) => `[${productName(product.verdicts)}](${productPath(product)})`,
-  );
-  const parts = [
-    '# Matrix',
-    '',
-    'Each product has a page that says what works and what does not, and which commit was measured. The numbers are requirements. [Client libraries](clients.md) have a matrix of their own.',
-    '',
-    stateTable(
-      'product',
-      new Map(
-        ledger.products.map(({ verdicts }, at) => [subjects[at]!, Object.values(verdicts.requirements)]),
-      ),
-    ),
-    '',
-    '✓ all cases passed · ✗ a case failed · K a [known fault](../verdicts.md#known-faults-of-apache-kafka) of the release · ! a SHOULD is violated · ○ not testable · `·` does not apply · empty: was not run.',
-    '',
-    ...knownFaults.flatMap((fault) => [knownFaultText(ledger, fault), '']),
-  ];
-  for (const chapter of ledger.chapters.filter(({ slug }) => slug !== 'clients')) {
-    parts.push(
-      `## ${chapter.title}`,
-      '',
-      ...(formerAnchors.includes(chapter.slug) ? [`<a id="${chapter.slug}"></a>`, ''] : []),
-      `| requirement | ${subjects.join(' | ')} |`,
-      `|---|${subjects.map(() => ':-:').join('|')}|`,
-    );
-    for (const { id } of chapter.splices) {
-      const title = ledger.requirements.get(id)?.title.replaceAll('|', '\\|') ?? '';
-      const cells = ledger.products.map(({ verdicts }) => symbolOf(verdicts.requirements[id]));
-      parts.push(`| ${requirementLink(ledger, id)} ${title} | ${cells.join(' | ')} |`);
-    }
-    parts.push('');
-  }
-  return { path: 'docs/generated/matrix.md', text: parts.join('\n') };
+  const tables = brokerChapters(ledger).flatMap((chapter) => [
+    `## ${chapter.title}`,
+    ...anchorsOf(chapter)
+      .slice(1)
+      .map((anchor) => `<a id="${anchor}"></a>`),
+    requirementTable(ledger, chapter),
+  ]);
+  const overview = matrixOverview(ledger, ({ title }) => `#${anchorOf(title)}`);
+  return { path: 'docs/generated/matrix.md', text: `${[overview, ...tables].join('\n\n')}\n` };
 }

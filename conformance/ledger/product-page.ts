@@ -3,16 +3,17 @@
  *
  * Shape   failures with the same remedy have one cause and stand together, each cause with the bytes of one example.
  */
+import { clientTable, clientTableTitle } from '../reports/client-table.ts';
 import { quoted } from '../runner/command-line.ts';
 import { evidenceLines, faultTitle, knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
-import type { KnownFault } from '../runner/result.ts';
+import type { ClientCell, KnownFault } from '../runner/result.ts';
 import type { Ledger, Product } from './model.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
 
 /** As Markdown names a heading. */
-const anchorOf = (title: string): string =>
+export const anchorOf = (title: string): string =>
   title
     .toLowerCase()
     .replaceAll(/[^\w -]/g, '')
@@ -57,7 +58,10 @@ export function productPages(ledger: Ledger): Page[] {
     text: `${[
       introduction(product),
       measuredText(ledger, product),
-      clientTable(product),
+      usageTable(product),
+      ...(product.verdicts.clients
+        ? [`## ${clientTableTitle}`, clientFeatureTable(product.verdicts.clients)]
+        : []),
       failureList(ledger, product),
       versionTable(product),
       chapterTable(ledger, product),
@@ -81,7 +85,7 @@ ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The num
 function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
   const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
   const known = inForce.filter(([id]) => id in verdicts.requirements).length;
-  return `Measured at commit ${verdicts.commit}. That run names ${known} of the ${inForce.length} requirements for brokers that are in force today.`;
+  return `Measured at commit ${verdicts.commit}. That run covers ${known} of the ${inForce.length} current requirements for brokers.`;
 }
 
 /** A row for each name that has a requirement with a verdict. */
@@ -99,7 +103,18 @@ export function stateTable(title: string, rows: ReadonlyMap<string, readonly str
   return [head, `|---|${'--:|'.repeat(columns.length)}`, ...lines].join('\n');
 }
 
-function clientTable({ verdicts }: Product): string {
+/** The table of clients of a report, with its notes. */
+export function clientFeatureTable(cells: readonly ClientCell[]): string {
+  const { heads, rows, notes } = clientTable(cells);
+  return [
+    `| ${heads.join(' | ')} |`,
+    `|${'---|'.repeat(heads.length)}`,
+    ...rows.map((row) => `| ${[row.client, ...row.cells.map(({ text }) => text)].join(' | ')} |`),
+    ...notes.map((note, at) => `${at === 0 ? '\n' : ''}${at + 1}. ${flowed(note)}`),
+  ].join('\n');
+}
+
+function usageTable({ verdicts }: Product): string {
   const states = Object.entries(verdicts.requirements);
   const rows = clientGroups.map((who): [string, string[]] => [
     who,
@@ -111,13 +126,22 @@ function clientTable({ verdicts }: Product): string {
 function failureList(ledger: Ledger, { verdicts }: Product): string {
   const { failures } = verdicts;
   if (failures.length === 0) return '## What does not work\nNo requirement is violated.';
+  // The matrix links to the first cause that violates a requirement.
+  const anchored = new Set<string>();
+  const anchors = (cause: readonly CommittedFailure[]): string =>
+    cause
+      .map(({ requirement: id }) => (anchored.has(id) || !anchored.add(id) ? '' : `<a id="${id}"></a>`))
+      .join('');
   const parts = clientGroups.flatMap((who) => {
     const affecting = failures.filter(({ requirement }) => neededBy(requirement) === who);
     const causes = new Map<string, CommittedFailure[]>();
     for (const failure of affecting)
       causes.set(keyOf(failure), [...(causes.get(keyOf(failure)) ?? []), failure]);
     if (causes.size === 0) return [];
-    return [`### Used by ${who}`, ...[...causes.values()].map((cause) => causeText(ledger, cause))];
+    return [
+      `### Used by ${who}`,
+      ...[...causes.values()].map((cause) => anchors(cause) + causeText(ledger, cause)),
+    ];
   });
   return ['## What does not work', ...parts].join('\n\n');
 }
@@ -141,7 +165,7 @@ function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
   if (fault) return `${knownFaultText(ledger, fault, toRoot)}${exampleText(example)}`;
   const kinds: Readonly<Record<string, string>> = {
     crash: 'Crash. ',
-    timeout: 'No answer. ',
+    timeout: 'Timeout. ',
     warn: 'SHOULD. ',
   };
   const titles = cause.map(({ requirement }) => {
@@ -166,7 +190,7 @@ ${example.frames.join('\n') || 'The broker sent nothing.'}
 
 function versionTable({ verdicts: { apis } }: Product): string {
   const head = '## API versions';
-  if (apis === undefined) return `${head}\nWere not compared in the last run.`;
+  if (apis === undefined) return `${head}\nThe last run did not compare them.`;
   const rows = Object.entries(apis).map(
     ([api, { advertised = 'none', notServed = '', onlyServed = '' }]: [string, ApiFacts]) =>
       `| ${api} | ${advertised} | ${notServed} | ${onlyServed} |`,

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { requirements } from '../../spec/requirements/index.ts';
+import { matrixPage } from './matrix.ts';
+import { productPages } from './product-page.ts';
+
+const ids = ['PRD-001', 'PRD-002', 'PRD-007'];
+const product = (name, states, more = {}) => ({
+  file: name,
+  verdicts: {
+    subject: { name, version: '1', address: name },
+    claims: { profiles: ['protocol'], release: '4.3.1' },
+    commit: '0123abcd',
+    requirements: states,
+    failures: [],
+    ...more,
+  },
+});
+const ledger = {
+  requirements: new Map(ids.map((id) => [id, requirements[id]])),
+  chapters: [{ slug: 'produce', title: 'Produce', path: 'p.md', splices: ids.map((id) => ({ id })) }],
+  cases: [{ checks: ['PRD-001', 'PRD-002'] }],
+  products: [
+    product('old', { 'PRD-001': 'covered-pass' }),
+    product('skipped', { 'PRD-001': 'not-selected' }),
+    product(
+      'new',
+      { 'PRD-001': 'covered-pass', 'PRD-002': 'covered-fail' },
+      {
+        date: '2026-12-26',
+        failures: [{ requirement: 'PRD-002', verdict: 'fail', cases: [] }],
+        clients: [{ client: 'kcat', feature: 'connect', state: 'breaks', cause: 'no <broker>' }],
+      },
+    ),
+  ],
+};
+const { text } = matrixPage(ledger);
+
+test('a requirement that a run left out is shown as not run, and does not count as checked', () => {
+  expect(text).toContain(
+    '| [✓ 1/1 <small>1 not run</small>](#produce) | [not run](#produce) | [✗ 1/2](#produce) |',
+  );
+  expect(text).toContain('| measured | `0123abcd` | `0123abcd` | 2026-12-26 |');
+});
+
+test('a violation links to its evidence, and a requirement without a case is not called not run', () => {
+  expect(text).toContain('| not run | not run | [✗](products/new.md#PRD-002) |');
+  expect(productPages(ledger)[2].text).toContain('<a id="PRD-002"></a>');
+  expect(text).toMatch(/PRD-007.* \| · \| · \| · \|/);
+});
+
+test('a product has its table of clients if its run played them', () => {
+  expect(text.match(/<summary>.*?</g)).toEqual(['<summary>new 1<']);
+  expect(text).toContain('| kcat | breaks (1) |\n\n1. no \\<broker>');
+});
