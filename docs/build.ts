@@ -17,7 +17,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { stringify } from 'yaml';
 import { collectLedger } from '../conformance/ledger/collect.ts';
 import type { Ledger } from '../conformance/ledger/model.ts';
@@ -25,11 +25,19 @@ import { flagsOf, refuse } from '../tools/flags.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
 import { formerPages } from './builder/former-pages.ts';
-import { descriptionOf, withHead } from './builder/head.ts';
-import { listingUrl, picturesIn, type Resolver, resolvePlaceholders, rewriteLinks } from './builder/links.ts';
+import { completed } from './builder/head.ts';
+import {
+  listingUrl,
+  picturesIn,
+  type Resolver,
+  resolvePlaceholders,
+  rewriteLinks,
+  withChapterTitles,
+} from './builder/links.ts';
 import { folderPage, listingPage } from './builder/listing.ts';
 import { landingPath, sitePages } from './builder/pages.ts';
 import { requirementPageForSite } from './builder/requirement-page.ts';
+import { searchNames } from './builder/search-names.ts';
 import { serveSite } from './builder/serve.ts';
 import type { SitePage } from './builder/site-page.ts';
 import { spliced } from './builder/splice.ts';
@@ -71,10 +79,11 @@ function stagePages(ledger: Ledger, pages: readonly SitePage[]): string[] {
     ids: new Set(ledger.requirements.keys()),
   };
   const below = new Set(pages.flatMap((page) => page.children));
+  const titles = new Map(ledger.chapters.map(({ path, title }) => [basename(path), title]));
   rmSync(stage, { recursive: true, force: true });
   for (const page of pages) {
     const told = requirementPageForSite(page.path, spliced(ledger, page.path, page.text));
-    const text = rewriteLinks(told, page.path, clone);
+    const text = rewriteLinks(withChapterTitles(told, titles), page.path, clone);
     const children = page.children.map((path) => relative(dirname(page.path), path));
     const front = {
       title: page.title,
@@ -117,11 +126,11 @@ function finishPages(
 ): number {
   const listed = new Set<string>();
   const resolve = resolver(places, listed);
-  const descriptions = new Map(pages.map(({ slug, text }) => [`${slug}.html`, descriptionOf(text)]));
+  const byUrl = new Map(pages.map((page) => [`${page.slug}.html`, page]));
   for (const url of globSync('**/*.html', { cwd: out })) {
     const at = join(out, url);
     const html = readFileSync(at, 'utf8');
-    writeFileSync(at, withHead(resolvePlaceholders(html, url, resolve), url, descriptions.get(url)));
+    writeFileSync(at, completed(resolvePlaceholders(html, url, resolve), url, byUrl.get(url)));
   }
   const ids = new Set(ledger.requirements.keys());
   for (const path of listed) {
@@ -148,7 +157,10 @@ const places = await documentCode({
   hasCode: !asked['without-code'],
 });
 const listings = finishPages(ledger, pages, places);
-await writeScripts(out, ledger, pages);
+const declarations = [...places].flatMap(([path, own]) =>
+  own.map(({ name, url }) => ({ url, title: name, names: [name], summary: path })),
+);
+await writeScripts(out, ledger, [...searchNames(pages), ...declarations]);
 await writeSearchIndex(out, pages);
 for (const [url, html] of formerPages()) put(join(out, url), html);
 const dead = crawlSite(out);

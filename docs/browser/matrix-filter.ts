@@ -1,42 +1,35 @@
-/** Filters the tables of the matrix: by product, by chapter, and to the rows in which the chosen products differ. */
+/** Filters the requirements of a chapter: by product, and to the rows in which the chosen products differ. */
 import { render } from 'preact';
 import { h } from '../../conformance/reports/html/element.ts';
 
-/** Marks that are a verdict; the others say that there is none. */
+/** Only these marks are compared; the others say that there is no verdict. */
 const verdicts = ['✓', '✗', 'K', '!'];
 
 export function addMatrixFilter(matrix: HTMLElement): void {
-  const tables = [...matrix.querySelectorAll('table')];
-  const headings = [...matrix.querySelectorAll('h2')];
-  const products = [...tables[0]!.rows[0]!.cells].slice(1).map((cell) => cell.textContent);
+  const table = matrix.querySelector('table')!;
+  const heads = [...table.rows[0]!.cells].slice(1);
+  const linked = heads.find((head) => `#${head.querySelector('[id]')?.id}` === location.hash);
   const form = document.createElement('form');
   const status = document.createElement('p');
 
   const apply = (): void => {
     const chosen = new FormData(form);
-    const columns = new Set(chosen.getAll('product').map(Number));
-    const counts = tables.map((table, at) => {
-      const isChosen = ['', String(at)].includes(String(chosen.get('chapter')));
-      const shown = isChosen ? filterRows(table, columns, chosen.has('differences')) : 0;
-      table.hidden = shown === 0;
-      headings[at]!.hidden = shown === 0;
-      return shown;
-    });
-    status.textContent = `${counts.reduce((sum, count) => sum + count)} requirements`;
+    const shown = filterRows(table, new Set(chosen.getAll('product').map(Number)), chosen.has('differences'));
+    status.textContent = `Requirements shown: ${shown}`;
+  };
+  const showAll = (): void => {
+    for (const each of form.querySelectorAll<HTMLInputElement>('[name=product]')) each.checked = true;
+    apply();
   };
 
   const box = (name: string, value: number, label: string, checked: boolean) =>
     h('label', {}, [h('input', { type: 'checkbox', name, value, checked }), ` ${label}`]);
-  const options = headings.map((heading, value) => h('option', { value }, heading.textContent));
   render(
     [
       h('fieldset', {}, [
         h('legend', {}, 'Products'),
-        products.map((name, at) => box('product', at + 1, name, true)),
-      ]),
-      h('label', {}, [
-        'Chapter ',
-        h('select', { name: 'chapter' }, [h('option', { value: '' }, 'all'), options]),
+        heads.map((head) => box('product', head.cellIndex, head.textContent, (linked ?? head) === head)),
+        h('button', { type: 'button', onClick: showAll }, 'Show all'),
       ]),
       box('differences', 1, 'only where the verdicts differ', false),
     ],
@@ -49,14 +42,14 @@ export function addMatrixFilter(matrix: HTMLElement): void {
   apply();
 }
 
-/** Returns how many rows are left. */
+/** Returns how many requirements are left. The first row of the body has the age of each column. */
 function filterRows(table: HTMLTableElement, columns: ReadonlySet<number>, onlyDifferences: boolean): number {
   for (const row of table.rows) {
     const cells = [...row.cells].slice(1);
     for (const cell of cells) cell.hidden = !columns.has(cell.cellIndex);
     const marks = cells.filter((cell) => !cell.hidden && verdicts.includes(cell.textContent));
     row.hidden =
-      onlyDifferences && row.rowIndex > 0 && new Set(marks.map((cell) => cell.textContent)).size < 2;
+      onlyDifferences && row.rowIndex > 1 && new Set(marks.map((cell) => cell.textContent)).size < 2;
   }
-  return [...table.tBodies[0]!.rows].filter((row) => !row.hidden).length;
+  return [...table.rows].slice(2).filter((row) => !row.hidden).length;
 }

@@ -6,12 +6,13 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { h } from '../../conformance/reports/html/element.ts';
-import { type NamedPage, pagesNamed } from '../builder/page-names.ts';
-import { siteUrl } from './addresses.ts';
+import { correctedName, type NamedPage, pagesNamed } from '../builder/page-names.ts';
+import { loadAsset, siteUrl } from './addresses.ts';
 
 interface Hit {
   readonly url: string;
   readonly title: string;
+  readonly summary?: string | undefined;
   /** HTML from Pagefind, which escapes the text of the pages. */
   readonly excerpt?: string;
 }
@@ -29,8 +30,7 @@ interface Found {
 }
 
 const MOST_HITS = 10;
-
-const names = (): readonly NamedPage[] => (window as { ktckPageNames?: NamedPage[] }).ktckPageNames ?? [];
+const MOST_NAMED = 5;
 
 async function hitsInText(query: string): Promise<Hit[]> {
   const pagefind = (await import(siteUrl('pagefind/pagefind.js'))) as Pagefind;
@@ -44,16 +44,23 @@ async function hitsInText(query: string): Promise<Hit[]> {
 }
 
 async function find(query: string): Promise<Found> {
-  const named: readonly Hit[] = pagesNamed(query, names());
-  if (location.protocol === 'file:')
-    return {
-      query,
-      hits: named,
-      note: 'From the disk only names and ids are found. For all text run: npm run docs -- --serve',
-    };
-  const others = (await hitsInText(query)).filter(({ url }) => !named.some((hit) => hit.url === url));
+  const pages = await loadAsset<NamedPage[]>('', 'names');
+  const isOnDisk = location.protocol === 'file:';
+  const inText = isOnDisk ? [] : await hitsInText(query);
+  const exact = pagesNamed(query, pages);
+  const occurs = inText.some(({ excerpt = '' }) =>
+    excerpt.replace(/<.*?>/g, '').toLowerCase().includes(query.toLowerCase()),
+  );
+  const corrected = exact.length > 0 || occurs ? undefined : correctedName(query, pages);
+  const named = (corrected ? pagesNamed(corrected, pages) : exact).slice(0, MOST_NAMED);
+  const others = inText.filter(({ url }) => !named.some((hit) => hit.url === url));
   const hits = [...named, ...others].slice(0, MOST_HITS);
-  return { query, hits, note: hits.length === 0 ? 'Nothing was found.' : '' };
+  if (isOnDisk) return { query, hits, note: 'Full-text search needs a server: npm run docs -- --serve' };
+  return {
+    query,
+    hits,
+    note: corrected ? `Did you mean ${corrected}?` : hits.length === 0 ? 'No results.' : '',
+  };
 }
 
 export function Search(): VNode {
@@ -84,7 +91,7 @@ export function Search(): VNode {
   return h('form', { role: 'search', onSubmit, onKeyDown, onFocusOut }, [
     h('input', {
       type: 'search',
-      placeholder: 'Search, or an id',
+      placeholder: 'Search settings, errors, terms, ids',
       'aria-label': 'Search the documentation',
       onInput,
     }),
@@ -95,9 +102,10 @@ export function Search(): VNode {
 const hitList = ({ query, hits, note }: Found): VNode =>
   h('div', { class: 'hits', 'data-query': query, tabIndex: -1 }, [
     h('p', { role: 'status' }, note),
-    hits.map(({ url, title, excerpt }) =>
+    hits.map(({ url, title, summary, excerpt }) =>
       h('a', { href: siteUrl(url) }, [
         h('b', {}, title),
+        summary && h('span', {}, summary),
         excerpt && h('span', { dangerouslySetInnerHTML: { __html: excerpt } }),
       ]),
     ),

@@ -1,5 +1,6 @@
-/** The script of every page: the search, the filter of the matrix, and scenarios. */
+/** The script of every page: the search, the filter of the matrix, the versions of an API, and scenarios. */
 import { h, render } from 'preact';
+import { addVersionChooser } from './api-version.ts';
 import { addMatrixFilter } from './matrix-filter.ts';
 import { Search } from './search.ts';
 import { Player } from './simulator/player.ts';
@@ -10,21 +11,45 @@ if (toolbar) {
   place.className = 'site-search';
   toolbar.querySelector('.title')!.after(place);
   render(h(Search, {}), place);
-  toolbar.querySelector('#tsd-search-trigger')?.setAttribute('aria-label', 'Search the code');
-  toolbar.querySelector('#tsd-search-trigger')?.setAttribute('title', 'Search the code');
+  // These keys would open the search of TypeDoc.
+  const focusSearch = (event: KeyboardEvent): void => {
+    const isShortcut = event.key === '/' || (event.key === 'k' && (event.ctrlKey || event.metaKey));
+    if (!isShortcut || event.target instanceof HTMLInputElement) return;
+    event.preventDefault();
+    event.stopPropagation();
+    place.querySelector('input')!.focus();
+  };
+  addEventListener('keydown', focusSearch, { capture: true });
 }
 
 for (const place of document.querySelectorAll<HTMLElement>('[data-scenario]')) {
   place.replaceChildren();
-  render(h(Player, { fixed: place.dataset.scenario || undefined }), place);
+  render(
+    h(Player, { fixed: place.dataset.scenario || undefined, isPreview: 'preview' in place.dataset }),
+    place,
+  );
 }
 
-const matrix = document.querySelector<HTMLElement>('.matrix');
+const matrix = document.querySelector<HTMLElement>('.matrix[data-filter]');
 if (matrix) addMatrixFilter(matrix);
+
+const chooser = document.querySelector<HTMLElement>('.version-chooser');
+if (chooser) addVersionChooser(chooser);
+
+// A link from the matrix to a violation also opens its example.
+const violation = document.getElementById(location.hash.slice(1))?.parentElement;
+const next = violation?.nextElementSibling;
+const example = next instanceof HTMLUListElement ? next.nextElementSibling : next;
+if (location.pathname.includes('/products/') && example instanceof HTMLDetailsElement) example.open = true;
 
 // What scrolls sideways must be reachable by keyboard.
 const resized = new ResizeObserver((entries) => {
-  for (const { target } of entries)
-    if (target.scrollWidth > target.clientWidth) target.setAttribute('tabindex', '0');
+  for (const { target } of entries) {
+    const fits = target.scrollWidth <= target.clientWidth;
+    if (!fits) target.setAttribute('tabindex', '0');
+    // In the next frame, because it changes the size that is being observed.
+    if (target.matches('.matrix')) requestAnimationFrame(() => target.classList.toggle('fits', fits));
+  }
 });
-for (const each of document.querySelectorAll('.tsd-typography :is(pre, table)')) resized.observe(each);
+for (const each of document.querySelectorAll('.tsd-typography :is(pre, table, .matrix)'))
+  resized.observe(each);

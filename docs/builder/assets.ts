@@ -3,7 +3,7 @@
  *
  * Errors  throws if a bundle or the index cannot be made.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import * as pagefind from 'pagefind';
@@ -15,18 +15,16 @@ import type { SitePage } from './site-page.ts';
 
 const browser = join(import.meta.dirname, '../browser');
 
-export async function writeScripts(out: string, ledger: Ledger, pages: readonly SitePage[]): Promise<void> {
-  const named = pages.flatMap(({ slug, title, names }): NamedPage[] =>
-    names ? [{ url: `${slug}.html`, title, names }] : [],
-  );
+export async function writeScripts(out: string, ledger: Ledger, names: readonly NamedPage[]): Promise<void> {
   await build({
     entryPoints: { site: join(browser, 'site.ts'), player: join(browser, 'simulator/player.css') },
-    banner: { js: `window.ktckPageNames=${JSON.stringify(named)};` },
     outdir: join(out, 'assets'),
     bundle: true,
     minify: true,
     target: 'es2023',
   });
+  writeFileSync(join(out, 'assets/names.js'), `window['ktck names']=${JSON.stringify(names)};`);
+  rmSync(join(out, 'assets/search.js'), { force: true });
   const mutants = ledger.mutants.filter(({ id }) => scenarios.some(({ rule }) => rule?.mutant === id));
   mkdirSync(join(out, 'assets/simulator'), { recursive: true });
   for (const mutant of [undefined, ...mutants]) {
@@ -43,7 +41,7 @@ const isSearched = ({ slug, group }: SitePage): boolean =>
 export async function writeSearchIndex(out: string, pages: readonly SitePage[]): Promise<void> {
   const { index, errors } = await pagefind.createIndex({
     rootSelector: '.tsd-typography',
-    excludeSelectors: ['.neighbours', '[data-scenario]', '.requirement details'],
+    excludeSelectors: ['.neighbours', '[data-scenario]', '.requirement details', '.tag'],
     forceLanguage: 'en',
   });
   if (index === undefined) throw new Error(`Pagefind did not start: ${errors.join('; ')}`);

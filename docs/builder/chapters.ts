@@ -22,6 +22,7 @@ export function chapterPages(ledger: Ledger): SitePage[] {
       path,
       slug: chapterSlug(path),
       group: part,
+      part: `Specification: ${part}`,
       title,
       names: [title, slug, ...otherNames],
       text: `${withScenarios(ledger.source(path)!, slug)}\n<nav class="neighbours" aria-label="Chapters">\n\n${neighbours}\n\n</nav>\n`,
@@ -37,6 +38,6 @@ function withScenarios(text: string, chapter: string): string {
   const at = text.lastIndexOf('\n## ', firstRule === -1 ? text.length : firstRule) + 1;
   const players = own.map(({ id }) => `<div data-scenario="${id}">The scenario needs JavaScript.</div>`);
   const lead =
-    'This is the reference broker, running in the page. [What the parts show](../../docs/simulator.md#what-you-see).';
+    'This is the reference broker, running in the page. [How to read the picture](../../docs/simulator.md#what-you-see).';
   return `${text.slice(0, at)}## Try it\n${lead}\n\n${players.join('\n\n')}\n\n${text.slice(at)}`;
 }

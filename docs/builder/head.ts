@@ -1,8 +1,16 @@
-/** Completes the head of a finished page: its description, and the script and style that all pages share. */
+/** Completes a page that TypeDoc has written: its description, its breadcrumb, and the script and style that all pages share. */
 import { dirname, relative } from 'node:path';
 import { escaped } from './listing.ts';
+import type { SitePage } from './site-page.ts';
 
 const LONGEST_DESCRIPTION = 300;
+
+export const plainText = (markdown: string): string =>
+  markdown
+    .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
+    .replace(/<[^>]+>|[`*>]/g, '')
+    .replace(/\s+/g, ' ')
+    .trim();
 
 /** The first sentence of the first paragraph, without markup. */
 export function descriptionOf(markdown: string): string | undefined {
@@ -11,15 +19,31 @@ export function descriptionOf(markdown: string): string | undefined {
     .split(/\n\s*\n/)
     .map((block) => block.trim())
     .find((block) => /^(\w|<p class="lead">|> )/.test(block));
-  const text = paragraph
-    ?.replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-    .replace(/<[^>]+>|[`*>]/g, '')
-    .replace(/\s+/g, ' ')
-    .trim();
-  return text?.split(/(?<=\.) (?=[A-Z])/)[0]?.slice(0, LONGEST_DESCRIPTION);
+  return (
+    plainText(paragraph ?? '')
+      .split(/(?<=\.) (?=[A-Z])/)[0]
+      ?.slice(0, LONGEST_DESCRIPTION) || undefined
+  );
 }
 
-export function withHead(html: string, url: string, description: string | undefined): string {
+/** The breadcrumb begins with the part of the site, and does not repeat the title. */
+const withBreadcrumb = (html: string, part: string): string =>
+  html.replace(
+    /(<ul class="tsd-breadcrumb"[^>]*>)(.*?)<li><a href="" aria-current="page">.*?<\/li>/s,
+    `$1<li>${part}</li>$2`,
+  );
+
+/** TypeDoc's own search is replaced, and neither names nor ids are broken across lines. */
+const withSiteConventions = (html: string): string =>
+  html
+    .replace(/ async src="[^"]*assets\/search\.js"|<wbr\/>/g, '')
+    .replace('<h3>Settings</h3>', '<h3>Appearance</h3>')
+    .replace(/>([A-Z]{3,5}-\d{3})<\/a>/g, '><span class="id">$1</span></a>');
+
+/** `page` is `undefined` for the documentation of the code. */
+export function completed(written: string, url: string, page: SitePage | undefined): string {
+  const html = withBreadcrumb(withSiteConventions(written), page?.part ?? page?.group ?? 'Code');
+  const description = page && descriptionOf(page.text);
   const assets = relative(dirname(url), 'assets');
   const shared = `<link rel="icon" href="data:,"/><link rel="stylesheet" href="${assets}/player.css"/><script defer src="${assets}/site.js"></script>`;
   const described = description

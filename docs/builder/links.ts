@@ -27,11 +27,18 @@ export const chapterSlug = (path: string): string => `chapters/${basename(path, 
 /** The address of the listing of a source file or folder on the site. */
 export const listingUrl = (path: string): string => `source/${path.replace(/\/$/, '/index')}.html`;
 
+const generated = /^docs\/generated\/(.*)\.md$/;
+const slugOf = (path: string): string => generated.exec(path)?.[1] ?? chapterSlug(path);
+
+/** TypeDoc knows only the anchors of headings. */
+const hasHeading = (path: string, anchor: string): boolean =>
+  !requirementId.test(anchor) && path !== 'docs/generated/matrix.md';
+
 function rewrite(target: string, from: string, root: string, pages: ReadonlySet<string>): string {
   if (external.test(target) || picture.test(target)) return target;
   const [file = '', anchor] = target.split('#');
   const path = normalize(join(dirname(from), decodeURI(file)));
-  if (pages.has(path) && requirementId.test(anchor ?? '')) return `page:${chapterSlug(path)}#${anchor}`;
+  if (pages.has(path) && anchor && !hasHeading(path, anchor)) return `page:${slugOf(path)}#${anchor}`;
   if (pages.has(path)) return /^L\d+$/.test(anchor ?? '') ? file : target;
   if (!existsSync(join(root, path))) return target;
   const folder = statSync(join(root, path)).isDirectory() ? '/' : '';
@@ -44,6 +51,16 @@ function linkIds(text: string, ids: ReadonlySet<string>): string {
     ids.has(found) ? `[${found}](page:requirements/${found})` : found,
   );
 }
+
+/** On the site chapters have titles, not numbers: `[chapter 10](10-fetch.md)` becomes `the chapter [Fetch](10-fetch.md)`. */
+export const withChapterTitles = (text: string, titles: ReadonlyMap<string, string>): string =>
+  text.replace(
+    /\[(?:([Cc])hapter )?\d+\]\(((?:[^)#]*\/)?(\d\d-[\w-]+\.md)[^)]*)\)/g,
+    (link, initial, target, file) => {
+      const article = { C: 'The chapter ', c: 'the chapter ' }[initial as string] ?? '';
+      return titles.has(file) ? `${article}[${titles.get(file)}](${target})` : link;
+    },
+  );
 
 /** The possible targets of links. */
 export interface Clone {

@@ -1,21 +1,38 @@
 /**
- * Pages that the search finds by name, before any text: requirements by id, chapters by their mechanism, APIs and errors.
+ * What the search finds by name, before any text: requirements by id, chapters by their mechanism, APIs, errors, settings, terms and declarations.
  *
  * Shape   pure functions; the page runs them too.
  */
+import { similarName } from '../../spec/protocol/similar-name.ts';
 
 export interface NamedPage {
   readonly url: string;
   readonly title: string;
   readonly names: readonly string[];
+  /** Plain text below the title. */
+  readonly summary?: string | undefined;
 }
 
 const plain = (name: string): string =>
   name
     .toLowerCase()
+    .replace(/([= ])[-−](?=\d)/, '$1minus')
     .replace(/[^a-z0-9]/g, '')
-    .replace(/s$/, '');
+    .replace(/(?<=\D)0+(?=\d)|s$/g, '');
 
-/** The pages of this name, in the order of the list. Case, punctuation and a plural do not count. */
-export const pagesNamed = (query: string, pages: readonly NamedPage[]): NamedPage[] =>
-  pages.filter(({ names }) => names.some((name) => plain(name) === plain(query)));
+/** The pages of this name, in the order of the list. Case, punctuation, a plural, leading zeros and the value of a setting do not count. */
+export function pagesNamed(query: string, pages: readonly NamedPage[]): NamedPage[] {
+  const found = [query, query.split('=')[0]!]
+    .map(plain)
+    .flatMap((wanted) => pages.filter(({ names }) => names.some((name) => plain(name) === wanted)));
+  return [...new Set(found)];
+}
+
+/** The name that a misspelt query was meant to be. A similar id or number is another one, so they are not corrected. */
+export const correctedName = (query: string, pages: readonly NamedPage[]): string | undefined =>
+  /\d/.test(query)
+    ? undefined
+    : similarName(
+        query,
+        pages.flatMap(({ names }) => names),
+      );

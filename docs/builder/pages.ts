@@ -6,12 +6,13 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { matrixPage } from '../../conformance/ledger/matrix.ts';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { productPages } from '../../conformance/ledger/product-page.ts';
 import { ambiguitiesPage, ledgerPages } from '../../conformance/ledger/render.ts';
 import { chapterPages } from './chapters.ts';
+import { inColour, matrixPages } from './matrix-pages.ts';
 import { protocolPages } from './protocol-pages.ts';
+import { settingPages } from './setting-pages.ts';
 import { requirementPath, type SitePage } from './site-page.ts';
 
 /** The start page of the site. */
@@ -41,30 +42,31 @@ class PageReader {
 
 /** The generated pages, rendered again from the clone, so that they are up to date. */
 function results(ledger: Ledger): SitePage[] {
-  const matrix = matrixPage(ledger);
-  const products = productPages(ledger);
+  const products = productPages(ledger).map(({ path, text }) => ({ path, text: inColour(text) }));
   // Requirements that are no longer in force stand in no chapter.
   const former = [...ledger.requirements]
     .filter(([, { status }]) => status)
     .map(([id]) => requirementPath(id));
-  const below = new Map([
-    [matrix.path, products.map(({ path }) => path)],
-    ['docs/generated/ledger.md', former],
-  ]);
-  const pages = [...ledgerPages(ledger), ambiguitiesPage(ledger), matrix, ...products];
-  return pages.map(({ path, text }) => {
+  const pages = [...ledgerPages(ledger), ambiguitiesPage(ledger), ...products].map(({ path, text }) => {
     const slug = path.replace('docs/generated/', '').replace('.md', '');
     return {
       path,
       slug,
       group: 'Results',
       title: titleOf(text, path),
-      text:
-        path === matrix.path ? `${text.replace('\n## ', '\n<div class="matrix">\n\n## ')}\n</div>\n` : text,
+      text,
+      ...(slug.startsWith('requirements/') && { part: 'Specification' }),
       names: [basename(slug)],
-      children: below.get(path) ?? [],
+      children: slug === 'ledger' ? former : [],
     };
   });
+  return [
+    ...matrixPages(
+      ledger,
+      products.map(({ path }) => path),
+    ),
+    ...pages,
+  ];
 }
 
 /** A list of the decision records, which stand below it. */
@@ -78,6 +80,17 @@ function decisionList(records: readonly SitePage[]): SitePage {
     text: `# Decision records\n\nDecisions about the structure of the project, with their reasons and costs.\n\n${lines.join('\n')}\n`,
     children: records.map((record) => record.path),
   };
+}
+
+function withFigures(page: SitePage, { requirements, cases, mutants, products }: Ledger): SitePage {
+  const current = [...requirements.values()].filter(({ status }) => !status);
+  const figures = [
+    `[**${current.length.toLocaleString('en')}** requirements](generated/ledger.md)`,
+    `**${cases.length.toLocaleString('en')}** test cases`,
+    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](generated/kill-matrix.md)`,
+    `[**${products.length}** brokers and releases compared](generated/matrix.md)`,
+  ];
+  return { ...page, text: page.text.replace('<!-- figures -->', figures.join(' · ')) };
 }
 
 /** Every page, parents before children. */
@@ -95,12 +108,13 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
     .paths('{reference,conformance,spec,adapters,bench}/**/README.md')
     .map((path) => reader.page(path, `folders/${dirname(path).replaceAll('/', '-')}`, 'Project'));
   return [
-    reader.page(landingPath, 'index', ''),
+    withFigures(reader.page(landingPath, 'index', ''), ledger),
     reader.page('docs/kafka-in-ten-minutes.md', 'kafka-in-ten-minutes', 'Introduction'),
     reader.page('docs/misconceptions.md', 'misconceptions', 'Introduction'),
     { ...reader.page('docs/simulator.md', 'simulator', 'Introduction'), names: ['simulator', 'scenario'] },
     ...chapterPages(ledger),
     ...protocolPages(root, ledger),
+    ...settingPages(ledger),
     ...rendered,
     // Tables of tests and measurements that need brokers or hours are taken as they were committed.
     ...reader

@@ -10,18 +10,9 @@ import type { Ledger } from '../../conformance/ledger/model.ts';
 import { cell, flowed } from '../../conformance/ledger/render.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import { type ErrorRow, errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
-import type { SitePage } from './site-page.ts';
-
-/** As in spec/protocol/messages. */
-interface Field {
-  readonly name: string;
-  readonly type: string;
-  readonly versions: string;
-  readonly nullableVersions?: string;
-  readonly tag?: number;
-  readonly default?: unknown;
-  readonly fields?: readonly Field[];
-}
+import { descriptionOf } from './head.ts';
+import { fieldTable, type Kind, purposeOf, versionsOf } from './message-fields.ts';
+import { indexPage, protocolPage, type SitePage } from './site-page.ts';
 
 interface Fixture {
   readonly message: string;
@@ -41,7 +32,6 @@ interface Rule {
 }
 
 interface Sources {
-  readonly root: string;
   readonly rules: readonly Rule[];
   readonly fixtures: ReadonlyMap<string, Fixture>;
   /** The files of the reference, with the errors that they name and the APIs that they handle. */
@@ -69,52 +59,27 @@ const apiOfArea: Readonly<Record<string, string>> = {
 };
 
 export function protocolPages(root: string, ledger: Ledger): SitePage[] {
-  const sources = { root, rules: rulesOf(ledger), fixtures: fixturesIn(root), code: codeIn(root) };
-  const apiPages = apis.map((api) => page('apis', api.name, apiText(api, sources)));
+  const sources = { rules: rulesOf(ledger), fixtures: fixturesIn(root), code: codeIn(root) };
+  const apiPages = apis.map((api) => protocolPage('apis', api.name, apiText(api, sources)));
   const errorPages = errors.map((error) =>
-    page('errors', error.name, errorText(error, sources), [`error ${error.code}`]),
+    protocolPage('errors', error.name, errorText(error, sources), [`error ${error.code}`]),
   );
   const apiRows = apis.map(
     (api) =>
-      `| ${api.key} | ${apiLink(api.name)} | ${versionsIn(api, '4.3.1')} | ${versionsIn(api, '3.9.2')} |`,
+      `| ${api.key} | ${apiLink(api.name)} | ${descriptionOf(purposeOf(api.name)!)} | ${versionsIn(api, '4.3.1')} | ${versionsIn(api, '3.9.2')} |`,
   );
   const errorRows = errors.map((error) => `| ${errorLink(error)} | ${error.retriable ? 'yes' : ''} |`);
   return [
-    index(
+    indexPage(
       'apis',
       'APIs',
-      ['| key | API | versions in 4.3.1 | in 3.9.2 |', '|--:|---|---|---|', ...apiRows],
+      ['| key | API | purpose | versions in 4.3.1 | in 3.9.2 |', '|--:|---|---|---|---|', ...apiRows],
       apiPages,
     ),
     ...apiPages,
-    index('errors', 'Error codes', ['| error | clients try again |', '|---|---|', ...errorRows], errorPages),
+    indexPage('errors', 'Error codes', ['| error | retriable |', '|---|---|', ...errorRows], errorPages),
     ...errorPages,
   ];
-}
-
-function page(folder: string, title: string, body: string, otherNames: readonly string[] = []): SitePage {
-  const slug = `${folder}/${title}`;
-  const text = `# ${title}\n\n${body}\n`;
-  return {
-    path: `docs/generated/${slug}.md`,
-    slug,
-    group: 'Protocol',
-    title,
-    text,
-    children: [],
-    names: [title, ...otherNames],
-  };
-}
-
-function index(folder: string, title: string, rows: readonly string[], below: readonly SitePage[]): SitePage {
-  const text = `# ${title}\n\n${rows.join('\n')}\n`;
-  return {
-    ...page(folder, 'index', ''),
-    title,
-    text,
-    names: [title],
-    children: below.map(({ path }) => path),
-  };
 }
 
 function rulesOf({ requirements }: Ledger): Rule[] {
@@ -175,38 +140,25 @@ function apiText(api: ApiRow, sources: Sources): string {
   const named = witnessesOf(sources).flatMap((each) => (each.apis.includes(api.name) ? each.errors : []));
   const returned = errors.filter(({ name, code }) => code !== 0 && named.includes(name));
   const listeners = api.listeners['4.3.1'] ?? api.listeners['3.9.2'] ?? [];
+  const versions = versionsOf(api.name);
+  const current = api.releases['4.3.1'];
+  const chosen = current === undefined || 'removed' in current ? versions.at(-1) : current.maxStable;
   return [
+    purposeOf(api.name),
     `API key ${api.key}. Versions in Apache Kafka 4.3.1: ${versionsIn(api, '4.3.1')}; in 3.9.2: ${versionsIn(api, '3.9.2')}. Listeners: ${listeners.join(', ') || 'none'}.`,
+    `<div class="version-chooser" data-versions="${versions.join(' ')}" data-chosen="${chosen}"></div>`,
+    ...messageText(api.name, 'Request', sources),
+    ...messageText(api.name, 'Response', sources),
+    ...(returned.length === 0 ? [] : ['## Errors', returned.map(errorLink).join(', ')]),
     '## Requirements',
     rules.map(({ id, title }) => `- ${id} ${title}`).join('\n') ||
       'The specification has no requirement about this API.',
-    ...(returned.length === 0 ? [] : ['## Errors', returned.map(errorLink).join(', ')]),
-    ...['Request', 'Response'].flatMap((kind) => [`## ${kind}`, messageText(`${api.name}${kind}`, sources)]),
   ].join('\n\n');
 }
 
-function messageText(message: string, { root, fixtures }: Sources): string {
-  const path = `spec/protocol/messages/${message}.json`;
-  const { fields, flexibleVersions, commonStructs = [] } = JSON.parse(readFileSync(join(root, path), 'utf8'));
-  const structs = new Map<string, Field>(commonStructs.map((struct: Field) => [struct.name, struct]));
-  const rows = (own: readonly Field[], depth: number): string[] =>
-    own.flatMap(
-      ({ name, type, versions, nullableVersions = '', tag = '', default: usual = '', fields: inner }) => [
-        `| ${'&emsp;'.repeat(depth)}${name} | \`${type}\` | ${versions} | ${nullableVersions} | ${tag} | ${cell(String(usual))} |`,
-        ...rows(inner ?? structs.get(type.replace('[]', ''))?.fields ?? [], depth + 1),
-      ],
-    );
-  const table = [
-    '| field | type | versions | nullable in | tag | default |',
-    '|---|---|---|---|---|---|',
-    ...rows(fields, 0),
-  ];
-  const fixture = fixtures.get(message);
-  return [
-    `Flexible versions: ${flexibleVersions}. [Schema of the message](../../../${path}).`,
-    table.join('\n'),
-    ...(fixture ? [fixtureText(fixture)] : []),
-  ].join('\n\n');
+function messageText(api: string, kind: Kind, { fixtures }: Sources): string[] {
+  const fixture = fixtures.get(`${api}${kind}`);
+  return [`## ${kind}`, fieldTable(api, kind), ...(fixture ? [fixtureText(fixture)] : [])];
 }
 
 const fixtureText = ({ version, value, hex }: Fixture): string =>
@@ -234,7 +186,7 @@ function errorText(error: ErrorRow, sources: Sources): string {
   const named = witnessesOf(sources).flatMap((each) => (each.errors.includes(error.name) ? each.apis : []));
   const returning = error.code === 0 ? [] : [...new Set(named)].sort();
   return [
-    `Error code ${error.code}. ${error.exception ? `The Java client throws \`${error.exception.split('.').at(-1)}\`, and ${error.retriable ? 'tries again' : 'does not try again by itself'}.` : 'It means success.'}`,
+    `Error code ${error.code}. ${error.exception ? `The Java client throws \`${error.exception.split('.').at(-1)}\`, and ${error.retriable ? 'retries' : 'does not retry'}.` : 'It means success.'}`,
     ...(returning.length === 0 ? [] : [`Requests: ${returning.map(apiLink).join(', ')}.`]),
     '## When',
     rows.length === 0

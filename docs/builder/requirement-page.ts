@@ -4,6 +4,19 @@
  * Shape   Markdown in, Markdown out; any other page passes unchanged.
  */
 
+const stateTexts: Readonly<Record<string, string>> = {
+  'covered-pass': 'met',
+  'covered-fail': 'violated',
+  'covered-warn': 'SHOULD violated',
+  'known-fault': 'known fault',
+  untestable: 'not testable',
+  excluded: 'does not apply',
+  'not-selected': 'not run',
+};
+
+/** The state of a requirement in the words of the matrix. */
+export const stateText = (state: string): string => stateTexts[state] ?? state;
+
 /** The page for the site; `path` is its path in the clone. */
 export function requirementPageForSite(path: string, text: string): string {
   if (!path.startsWith('docs/generated/requirements/')) return text;
@@ -15,6 +28,6 @@ export function requirementPageForSite(path: string, text: string): string {
     )
     .replace(
       /^- (.+): \*\*([a-z-]+)\*\*$/gm,
-      (_, subject: string, state: string) => `- [${subject}](../matrix.md): **${state}**`,
+      (_, subject: string, state: string) => `- [${subject}](../matrix.md): **${stateText(state)}**`,
     );
 }

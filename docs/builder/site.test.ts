@@ -6,9 +6,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { collectLedger } from '../../conformance/ledger/collect.ts';
+import { apis } from '../../spec/protocol/api-keys.ts';
+import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { crawlSite } from './crawl.ts';
-import { type Clone, resolvePlaceholders, rewriteLinks } from './links.ts';
+import { type Clone, resolvePlaceholders, rewriteLinks, withChapterTitles } from './links.ts';
 import { listingPage } from './listing.ts';
+import { fieldRows, purposeOf } from './message-fields.ts';
 import { sitePages } from './pages.ts';
 import { moduleComment } from './typedoc.ts';
 
@@ -37,6 +40,36 @@ describe('Markdown', () => {
     ['code does not', '`PRD-002`', '`PRD-002`'],
   ])('%s', (_, from, to) => {
     expect(rewriteLinks(from, 'docs/guides/x.md', clone)).toBe(to);
+  });
+});
+
+describe('a link to a chapter', () => {
+  it('names it by its title', () => {
+    const text =
+      '[Chapter 10](10-fetch.md#rules), see [chapter 10](../text/10-fetch.md) and [10](10-fetch.md).';
+    expect(withChapterTitles(text, new Map([['10-fetch.md', 'Fetch']]))).toBe(
+      'The chapter [Fetch](10-fetch.md#rules), see the chapter [Fetch](../text/10-fetch.md) and [Fetch](10-fetch.md).',
+    );
+  });
+});
+
+describe('the API pages', () => {
+  it('give every API a purpose', () => {
+    expect(apis.map(({ name }) => name).filter((name) => !purposeOf(name))).toEqual([]);
+  });
+
+  it('explain every field of the APIs that clients use, except those of share and streams groups', () => {
+    const used = new Set(Object.values(usage.clients).flatMap(Object.keys));
+    const unexplained = apis.flatMap(({ name }) => {
+      const rows = [...fieldRows(name, 'Request'), ...fieldRows(name, 'Response')];
+      const needsAll = (used.has(name) && !/Share|Streams/.test(name)) || rows.some(({ meaning }) => meaning);
+      return needsAll
+        ? rows
+            .filter(({ meaning }) => typeof meaning !== 'string')
+            .map(({ path }) => `${name} ${path.join('.')}`)
+        : [];
+    });
+    expect(unexplained).toEqual([]);
   });
 });
 

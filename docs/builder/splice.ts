@@ -8,11 +8,12 @@ import { fillMarkers } from '../../conformance/ledger/chapter-text.ts';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { flowed } from '../../conformance/ledger/render.ts';
 import type { Requirement } from '../../spec/requirements/define.ts';
+import { stateText } from './requirement-page.ts';
 
-/** The state for each subject, for example `Apache Kafka 4.3.1 covered-pass`. */
+/** The state for each subject, for example `Apache Kafka 4.3.1: met`. */
 function verdictsOf(ledger: Ledger, id: string): string {
   const found = ledger.verdicts.filter((verdict) => verdict.requirement === id);
-  return found.map((verdict) => `${verdict.subject} ${verdict.state}`).join(', ') || 'none';
+  return found.map((verdict) => `${verdict.subject}: ${stateText(verdict.state)}`).join('; ') || 'none';
 }
 
 function behind(ledger: Ledger, id: string, page: string): string {

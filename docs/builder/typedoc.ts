@@ -72,6 +72,7 @@ class SiteTheme extends DefaultTheme {
 
 /** A documented declaration: where it is in the clone, where on the site. */
 export interface DocumentedPlace {
+  readonly name: string;
   readonly line: number;
   readonly url: string;
 }
@@ -129,7 +130,11 @@ function placesOf(app: Application, project: ProjectReflection): Map<string, Doc
     const router = app.renderer.router;
     if (!source || !router?.hasUrl(reflection as RouterTarget)) continue;
     const found = places.get(source.fileName) ?? [];
-    found.push({ line: source.line, url: router.getFullUrl(reflection as RouterTarget) });
+    found.push({
+      name: reflection.name,
+      line: source.line,
+      url: router.getFullUrl(reflection as RouterTarget),
+    });
     places.set(source.fileName, found);
   }
   for (const found of places.values()) found.sort((a, b) => a.line - b.line);
@@ -160,10 +165,10 @@ export async function documentCode({
       ...(hasCode ? {} : { entryPoints: [join(root, 'spec/requirements/define.ts')] }),
       groupOrder: [
         'Introduction',
-        ...Object.keys(parts),
-        'Protocol',
         'Guides',
         'Results',
+        ...Object.keys(parts),
+        'Protocol',
         'Project',
         'Modules',
         '*',

@@ -14,6 +14,8 @@ export type Command =
       readonly scenario: string;
       readonly actions: readonly TimedAction[];
       readonly untilMs: number;
+      /** Then runs to the end of this step. */
+      readonly step?: number;
     }
   | { readonly do: 'act'; readonly action: Action }
   | { readonly do: 'frame' | 'step time' | 'finish step' }
@@ -30,6 +32,7 @@ export function answerTo(command: Command): Answer {
     if (command.do === 'open') {
       session = new Session(scenarios.find(({ id }) => id === command.scenario)!);
       session.replay(command.actions, command.untilMs);
+      if (command.step !== undefined) session.finishSteps(command.step);
     } else if (command.do === 'act') session!.perform(command.action);
     else if (command.do === 'frame') session!.frame();
     else if (command.do === 'step time') session!.stepTime();

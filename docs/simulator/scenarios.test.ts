@@ -63,6 +63,22 @@ test('a link repeats a run, in the bundle and in the sources alike, however it w
   );
 });
 
+test('going to a step gives the same run as playing up to it', () => {
+  const [scenario] = scenarios;
+  const expected = played(whole, { ...scenario, steps: scenario.steps.slice(0, 2) });
+  const { actions } = played(whole, scenario);
+  for (const kept of [[], actions.slice(0, 2)])
+    expect(whole({ do: 'open', scenario: scenario.id, actions: kept, untilMs: 0, step: 2 }).view).toEqual(
+      expected,
+    );
+});
+
+test('a link whose steps are too close together still plays all of them', () => {
+  const actions = parseActions('0.next_10.next_20.next');
+  whole({ do: 'open', scenario: 'compaction', actions, untilMs: 0 });
+  expect(whole({ do: 'finish step' }).view.outcome).toBe('result');
+});
+
 test.each(['x', '1.kill', '1.kill.1.2', '1.toString', '1.kill.-1', '1.next_'])(
   'the link %j is refused',
   (text) => {

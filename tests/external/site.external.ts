@@ -1,5 +1,5 @@
 /**
- * The site in headless Chromium: search, scenarios, the filter of the matrix, and accessibility.
+ * The site in headless Chromium: search, scenarios, the matrix, the versions of an API, and accessibility.
  *
  *     node tests/external/site.external.ts --built --screenshots FOLDER
  *
@@ -16,7 +16,7 @@ import { exitCodes } from '../../cli/exit.ts';
 import { serveSite } from '../../docs/builder/serve.ts';
 import { scenarios } from '../../docs/simulator/scenarios/index.ts';
 import { chromiumFlags, chromiumPath, faultsOfPage, type Look, openPage } from '../site/browser.ts';
-import { faultsOfOwnRun, type Played, play } from '../site/scenarios.ts';
+import { faultsOfOwnRun, faultsOfSteps, type Played, play } from '../site/scenarios.ts';
 import { faultsOfSearch, queryCount } from '../site/searches.ts';
 
 const { values: asked } = parseArgs({
@@ -31,6 +31,9 @@ const looks: readonly Look[] = [
 const otherKinds = [
   'index',
   'matrix',
+  'matrix/produce',
+  'simulator',
+  'settings/retention.ms',
   'apis/Produce',
   'errors/NOT_COORDINATOR',
   'requirements/PRD-002',
@@ -73,19 +76,32 @@ async function photograph(page: Page, name: string): Promise<void> {
 }
 
 async function faultsOfMatrix(page: Page): Promise<string[]> {
-  await page.goto('matrix.html');
+  await page.goto('matrix.html#produce');
+  await page.locator('tr:has(#produce) a[href$="#tansu"]').click();
+  await page.getByRole('button', { name: 'Show all' }).waitFor();
+  const columns = await page.locator('.matrix th:visible').count();
   const rows = async (): Promise<number> => await page.locator('.matrix tbody tr:visible').count();
   const all = await rows();
-  await page.getByLabel('Chapter').selectOption({ label: 'Produce' });
-  const ofChapter = await rows();
   await page.getByLabel('only where the verdicts differ').check();
+  const alone = await rows();
+  await page.getByRole('button', { name: 'Show all' }).click();
   const differing = await rows();
-  for (const box of (await page.locator('[name=product]').all()).slice(1)) await box.uncheck();
-  const counts = [all, ofChapter, differing, await rows()];
-  const isFalling = counts.every((count, at) => at === 0 || count < counts[at - 1]!);
-  return isFalling && counts.at(-1) === 0
+  await page.locator('.violated a[href*="tansu"]').first().click();
+  await page.locator('details[open] pre').waitFor();
+  const isRight = columns === 2 && alone === 1 && differing > alone && differing < all;
+  return isRight ? [] : [`the matrix shows ${columns} columns, and ${all}, ${alone} and ${differing} rows`];
+}
+
+async function faultsOfVersions(page: Page): Promise<string[]> {
+  await page.goto('apis/Fetch.html');
+  const topicIds = async (): Promise<number> =>
+    await page.locator('.field:visible:has-text("TopicId")').count();
+  const newest = await topicIds();
+  await page.getByLabel('Show the fields of version').selectOption('12');
+  const old = await topicIds();
+  return newest === 3 && old === 0
     ? []
-    : [`the filters of the matrix leave ${counts.join(', ')} rows`];
+    : [`Fetch has ${newest} topic ids in its newest version, ${old} in version 12`];
 }
 
 try {
@@ -97,7 +113,7 @@ try {
       faults.push(...(await faultsOfPage(page)));
     }
     if (at === 0)
-      for (const check of [faultsOfSearch, faultsOfOwnRun, faultsOfMatrix])
+      for (const check of [faultsOfSearch, faultsOfOwnRun, faultsOfSteps, faultsOfMatrix, faultsOfVersions])
         faults.push(...(await check(page)));
     await page.close();
   }

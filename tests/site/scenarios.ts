@@ -28,9 +28,9 @@ export async function play(page: Page, scenario: Scenario, hasRule: boolean): Pr
     await guide.waitFor();
     // Stopped time keeps the step from ending just before the key, which would then begin the next one.
     await page.evaluate(
-      "[...document.querySelectorAll('.clock button')].find((each) => each.textContent === 'Stop time')?.click()",
+      "[...document.querySelectorAll('.clock button')].find((each) => each.textContent === 'Pause')?.click()",
     );
-    await page.getByRole('button', { name: 'Play time' }).waitFor();
+    await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
     if ((await guide.getAttribute('data-in-step')) === 'true') await page.keyboard.press('Enter');
     await page.locator(`.guide[data-steps="${step}"][data-in-step="false"]`).waitFor();
     stepMs = Math.max(stepMs, performance.now() - beganMs);
@@ -53,6 +53,19 @@ function hashInNode(scenario: Scenario): string {
     session.finishStep();
   }
   return session.cluster.traceHash;
+}
+
+/** Goes to the last step and back, and looks for the point of the scenario in the picture. */
+export async function faultsOfSteps(page: Page): Promise<string[]> {
+  await page.goto('simulator.html#scenario=leader-failover&rule=off');
+  await page.getByRole('button', { name: '4. Write r3' }).press('Enter');
+  await page.locator('.outcome').waitFor();
+  const lost = await page.locator('.slot.bad b').allTextContents();
+  await page.getByRole('button', { name: 'Back' }).press('Enter');
+  await page.locator('.guide[data-steps="3"] [aria-current]:has-text("Kill the leader")').waitFor();
+  await page.goto('index.html');
+  await page.locator('.guide[data-steps="2"]').waitFor();
+  return lost.join() === 'r2' ? [] : [`the picture marks [${lost}] as lost, not r2`];
 }
 
 /** Acts as a reader does, opens a message, and follows the link to the run. */

@@ -17,6 +17,14 @@ const expected: Readonly<Record<string, string>> = {
   transaction: 'chapters/35-transactions',
   'PRD-002': 'requirements/PRD-002',
   'ctl-011': 'requirements/CTL-011',
+  'isr-4': 'requirements/ISR-004',
+  'acks=all': 'requirements/ISR-020',
+  compation: 'chapters/17-compaction',
+  'min.insync.replicas': 'settings/min.insync.replicas',
+  'log.retention.ms=1000': 'settings/retention.ms',
+  'torn tail': 'glossary',
+  testcontainers: 'guides/embed-the-broker',
+  'error -1': 'errors/UNKNOWN_SERVER_ERROR',
   JoinGroup: 'apis/JoinGroup',
   NOT_ENOUGH_REPLICAS: 'errors/NOT_ENOUGH_REPLICAS',
   'error 74': 'errors/FENCED_LEADER_EPOCH',
@@ -37,16 +45,15 @@ export async function faultsOfSearch(page: Page): Promise<string[]> {
     await hits.waitFor({ state: 'attached' });
     const urls = await Promise.all((await hits.locator('a').all()).map((link) => link.getAttribute('href')));
     const candidates = urls.slice(0, wanted.startsWith('~') ? 5 : 1);
-    if (!candidates.some((url) => url?.endsWith(`/${wanted.replace('~', '')}.html`)))
+    if (!candidates.some((url) => url?.split('#')[0]?.endsWith(`/${wanted.replace('~', '')}.html`)))
       faults.push(`"${query}" finds ${candidates.join(', ') || 'nothing'}, not ${wanted}`);
   }
   await box.fill('QUO-055');
   await box.press('Enter');
   await page.waitForURL('**/requirements/QUO-055.html');
-  // The search of the code is TypeDoc's.
-  await page.getByRole('button', { name: 'Search the code' }).click();
-  await page.locator('#tsd-search-input').fill('leader');
-  await page.locator('#tsd-search-results li, #tsd-search-status:has-text("No results")').first().waitFor();
+  await page.keyboard.press('/');
+  await page.locator('.site-search input:focus').waitFor();
+  if (await page.locator('#tsd-search-trigger').isVisible()) faults.push('the page has a second search');
   return faults;
 }
 

@@ -5,33 +5,17 @@
  * Errors  the promises reject if that script is missing.
  */
 import type { Answer, Command } from '../../simulator/commands.ts';
-import { siteUrl } from '../addresses.ts';
+import { loadAsset } from '../addresses.ts';
 
 export interface Connection {
   ask(command: Command): Promise<Answer>;
   close(): void;
 }
 
-const sources = new Map<string, Promise<string>>();
-
-function sourceOf(name: string): Promise<string> {
-  const loading =
-    sources.get(name) ??
-    new Promise<string>((resolve, reject) => {
-      const script = document.createElement('script');
-      script.src = siteUrl(`assets/simulator/${name}.js`);
-      script.onload = () => resolve((window as unknown as Record<string, string>)[`ktck ${name}`]!);
-      script.onerror = () => reject(new Error(`${script.src} could not be loaded.`));
-      document.head.append(script);
-    });
-  sources.set(name, loading);
-  return loading;
-}
-
 /** `name` is `reference`, or the id of a mutant. */
 export function connect(name: string): Connection {
   const waiting: ((answer: Answer) => void)[] = [];
-  const started = sourceOf(name).then((source) => {
+  const started = loadAsset<string>('simulator/', name).then((source) => {
     const worker = new Worker(URL.createObjectURL(new Blob([source], { type: 'text/javascript' })));
     worker.onmessage = ({ data }) => waiting.shift()?.(data);
     worker.onerror = ({ message }) => waiting.shift()?.({ failure: message });

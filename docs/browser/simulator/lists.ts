@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { h } from '../../../conformance/reports/html/element.ts';
-import { requirementOfMessage } from '../../simulator/model/message-requirements.ts';
+import { explanationOf, requirementOfMessage } from '../../simulator/model/message-requirements.ts';
 import { CLIENT, type ClusterView, type MessageView, nodeName } from '../../simulator/model/view.ts';
 import { requirementUrl } from '../addresses.ts';
 import { button, seconds } from './controls.ts';
@@ -16,7 +16,7 @@ export const eventList = ({ events }: ClusterView): VNode =>
     h('div', { class: 'bar' }, h('b', {}, 'Events')),
     h(
       'ol',
-      { class: 'events', tabIndex: 0, 'aria-label': 'Events, the newest first' },
+      { class: 'events', tabIndex: 0, 'aria-label': 'Events, newest first' },
       events
         .toReversed()
         .map(({ atMs, text, requirement }) =>
@@ -34,14 +34,16 @@ export function MessageList({ view, run }: { readonly view: ClusterView; readonl
   };
   const item = (message: MessageView): VNode => {
     const { id, sentMs, error } = message;
+    const explanation = explanationOf(message);
     const isOpen = opened?.id === id;
     return h('li', { key: id }, [
       h('time', {}, seconds(sentMs)),
       h('div', {}, [
         button(titleOf(message, view), () => void toggle(id), {
           'aria-expanded': String(isOpen),
-          class: error ? 'error' : '',
+          class: error && !explanation ? 'error' : '',
         }),
+        explanation && h('small', {}, explanation),
         isOpen && [
           h('p', {}, ['Requirement: ', link(requirementOfMessage(message))]),
           h('pre', { tabIndex: 0 }, opened.fields),
@@ -56,12 +58,12 @@ export function MessageList({ view, run }: { readonly view: ClusterView; readonl
       h('b', {}, 'Messages'),
       h('label', {}, [
         h('input', { type: 'checkbox', checked: showsRoutine, onChange }),
-        ' also heartbeats and empty fetches',
+        ' include heartbeats and empty fetches',
       ]),
     ]),
     h(
       'ol',
-      { class: 'messages', tabIndex: 0, 'aria-label': 'Messages, the newest first' },
+      { class: 'messages', tabIndex: 0, 'aria-label': 'Messages, newest first' },
       shown.toReversed().map(item),
     ),
   ]);

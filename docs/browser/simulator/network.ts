@@ -45,7 +45,7 @@ export function network({ nodes, messages, nowMs }: ClusterView): VNode {
   const onePerLink = new Map(
     underWay.toSorted((a, b) => +b.isRoutine - +a.isRoutine).map((each) => [`${each.from} ${each.to}`, each]),
   );
-  const label = `${nodes.length} nodes and a client; ${underWay.length} messages are on their way`;
+  const label = `${nodes.length} nodes and a client; ${underWay.length} messages in flight`;
   return h(
     'svg',
     { class: 'network', viewBox: `0 0 ${SIZE.width} ${SIZE.height}`, role: 'img', 'aria-label': label },

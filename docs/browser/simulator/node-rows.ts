@@ -5,47 +5,66 @@ import type { Action } from '../../simulator/model/actions.ts';
 import type { Setup } from '../../simulator/model/setup.ts';
 import {
   type ClusterView,
+  lostWrites,
   type NodeView,
   nodeName,
-  type RecordView,
-  type ReplicaView,
+  type WriteView,
 } from '../../simulator/model/view.ts';
 import { button } from './controls.ts';
+import { log } from './log.ts';
 
 type Act = (action: Action) => void;
 
-const EPOCH_COLOURS = 4;
 const KEYS = 4;
 
-export function nodeRows(view: ClusterView, setup: Setup, act: Act): VNode {
+/** With a single broker the scenario is about its inside, and the controller is left out. */
+export function nodeRows(view: ClusterView, { focus, brokers }: Setup, act: Act): VNode {
   const { leader, leaderEpoch, isr } = view.metadata;
-  const { writes } = view.client;
   const write: Act = ([, id = 0]) =>
-    act(setup.probe === 'cleaner' ? ['put', id, 1 + (writes.length % KEYS)] : ['write', id]);
+    act(focus === 'cleaner' ? ['put', id, 1 + (view.client.writes.length % KEYS)] : ['write', id]);
+  const row = (node: NodeView): VNode =>
+    h('div', { key: node.id, class: `row ${node.state}` }, [
+      h('div', { class: 'head' }, [
+        h('span', {}, [h('b', {}, nodeName(node)), ` ${factsOf(node, view).join(' · ')}`]),
+        buttons(node, act, write),
+      ]),
+      node.replica && focus !== 'group' && log({ replica: node.replica, view, focus }),
+    ]);
   return h('div', { class: 'rows' }, [
-    h('p', { class: 'stored' }, [
-      h('b', {}, 'Partition '),
-      `leader ${leader === -1 ? 'none' : leader} · leader epoch ${leaderEpoch} · ISR [${isr.join(', ')}]`,
-    ]),
-    view.nodes.map((node) =>
-      h('div', { key: node.id, class: `row ${node.state}` }, [
-        h('div', { class: 'head' }, [
-          h('span', {}, [h('b', {}, nodeName(node)), ` ${factsOf(node, view).join(' · ')}`]),
-          buttons(node, act, write),
-        ]),
-        node.replica && log(node.replica, setup.probe === 'index'),
+    brokers > 1 &&
+      h('p', { class: 'stored' }, [
+        h('b', {}, 'Partition '),
+        `leader ${leader === -1 ? 'none' : leader} · leader epoch ${leaderEpoch} · ISR [${isr.join(', ')}]`,
       ]),
-    ),
-    writes.length > 0 &&
-      h('p', { class: 'writes' }, [
-        h('b', {}, 'Client '),
-        writes.slice(-12).map(({ value, outcome }) => h('span', { class: outcome }, `${value} ${outcome}`)),
-      ]),
+    (brokers > 1 ? view.nodes : view.nodes.slice(0, 1)).map(row),
+    clientRows(view),
   ]);
 }
 
+function clientRows(view: ClusterView): (VNode | false | undefined)[] {
+  const { writes, readValues } = view.client;
+  const lost = lostWrites(view);
+  const outcomeOf = (write: WriteView): string => (lost.includes(write) ? 'lost' : write.outcome);
+  const outcomes = [...new Set(writes.map(outcomeOf))].map((outcome) => {
+    const values = writes
+      .filter((write) => outcomeOf(write) === outcome)
+      .map(({ value }) => value)
+      .slice(-12)
+      .join(', ');
+    return h(
+      'span',
+      { class: outcome },
+      outcome === 'lost' ? `✗ ${values} acknowledged, but lost` : `${values} ${outcome}`,
+    );
+  });
+  return [
+    writes.length > 0 && h('p', { class: 'writes' }, [h('b', {}, 'Producer '), outcomes]),
+    readValues && h('p', {}, [h('b', {}, 'Consumer '), `got ${readValues.join(', ') || 'no record'}`]),
+  ];
+}
+
 function factsOf(
-  { id, kind, state, isCutOff, replica, voter }: NodeView,
+  { id, kind, state, isCutOff, replica, voter, controllerEpoch }: NodeView,
   { metadata }: ClusterView,
 ): string[] {
   const registered = metadata.brokers.find((broker) => broker.id === id);
@@ -56,6 +75,7 @@ function factsOf(
     replica && state !== 'down' && (replica.isLeader ? 'leader' : 'follower'),
     replica && (metadata.isr.includes(id) ? 'in the ISR' : 'not in the ISR'),
     replica !== undefined && replica.waitingProduces > 0 && `${replica.waitingProduces} in the purgatory`,
+    controllerEpoch !== undefined && `knows controller epoch ${controllerEpoch}`,
     voter &&
       `${voter.role} in epoch ${voter.epoch} · metadata log ends at ${voter.logEndOffset}, committed ${voter.highWatermark}`,
     kind === 'ZooKeeper' &&
@@ -73,39 +93,6 @@ function buttons(node: NodeView, act: Act, write: Act): VNode {
     kind === 'broker' && one('Write', 'write', isDown, write),
     isDown ? one('Start', 'start') : one('Kill', 'kill'),
     state === 'paused' ? one('Resume', 'resume') : one('Pause', 'pause', isDown),
-    isCutOff ? one('Connect', 'rejoin') : one('Cut off', 'isolate'),
+    isCutOff ? one('Reconnect', 'rejoin') : one('Cut off', 'isolate'),
   ]);
 }
-
-function log({ records, segments, highWatermark }: ReplicaView, showsIndex: boolean): VNode {
-  const mark = h('span', { class: 'watermark', title: 'high watermark' }, `HW ${highWatermark}`);
-  const markedAt = segments.findLastIndex(({ baseOffset }) => baseOffset <= highWatermark);
-  const shown = segments.map(({ baseOffset, index, sizeBytes }, at) => {
-    const end = segments[at + 1]?.baseOffset ?? Number.POSITIVE_INFINITY;
-    const own = records.filter(({ offset }) => offset >= baseOffset && offset < end);
-    const entries = index.map(({ offset, position }) => `${offset} → byte ${position}`).join(', ') || 'empty';
-    return h('div', { class: 'segment' }, [
-      h('div', { class: 'cells' }, [
-        own.filter(({ offset }) => offset < highWatermark).map((record) => cell(record, '')),
-        at === markedAt && mark,
-        own.filter(({ offset }) => offset >= highWatermark).map((record) => cell(record, 'uncommitted')),
-      ]),
-      (segments.length > 1 || showsIndex) &&
-        h('small', {}, `segment ${baseOffset}, ${sizeBytes} bytes${showsIndex ? `; index: ${entries}` : ''}`),
-    ]);
-  });
-  return h('div', { class: 'log' }, shown);
-}
-
-const cell = ({ offset, leaderEpoch, key, value }: RecordView, kind: string): VNode =>
-  h(
-    'span',
-    {
-      class: `cell epoch-${leaderEpoch % EPOCH_COLOURS} ${kind}`,
-      title: `offset ${offset}, leader epoch ${leaderEpoch}`,
-    },
-    [
-      h('b', {}, key === undefined ? value : `${key}=${value}`),
-      h('small', {}, `${offset} · e${leaderEpoch}`),
-    ],
-  );

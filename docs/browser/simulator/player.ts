@@ -8,17 +8,28 @@ import type { SessionView } from '../../simulator/model/session.ts';
 import { scenarios } from '../../simulator/scenarios/index.ts';
 import { requirementUrl } from '../addresses.ts';
 import { button, seconds } from './controls.ts';
+import { focusPicture } from './focus.ts';
+import { guide } from './guide.ts';
 import { eventList, MessageList } from './lists.ts';
 import { network } from './network.ts';
 import { nodeRows } from './node-rows.ts';
 import { freshStart, linkTo, type Start, startOf } from './run-link.ts';
 import { type Run, useRun } from './use-run.ts';
 
-/** `fixed` is the scenario of a chapter. Without it the reader chooses, and the address of the page may name a run. */
-export function Player({ fixed }: { readonly fixed: string | undefined }): VNode {
+interface PlayerProps {
+  /** The scenario of a chapter. Without it the reader chooses, and the address of the page may name a run. */
+  readonly fixed: string | undefined;
+  /** It plays by itself, and has no clock, events or messages. */
+  readonly isPreview: boolean;
+}
+
+const SPEEDS = [0.5, 1, 2, 4];
+
+export function Player({ fixed, isPreview }: PlayerProps): VNode {
   const [start, setStart] = useState(() => (fixed ? freshStart(fixed) : startOf(location.hash)));
   const scenario = scenarios.find(({ id }) => id === start.scenario)!;
-  const run = useRun(start, start.hasRule ? undefined : scenario.rule?.mutant);
+  const tours = isPreview && !matchMedia('(prefers-reduced-motion)').matches;
+  const run = useRun(start, start.hasRule ? undefined : scenario.rule?.mutant, tours);
   useEffect(() => {
     const follow = (): void => setStart(startOf(location.hash));
     if (fixed === undefined) addEventListener('hashchange', follow);
@@ -26,6 +37,7 @@ export function Player({ fixed }: { readonly fixed: string | undefined }): VNode
   }, [fixed]);
 
   const { view, failure } = run;
+  const { setup } = scenario;
   const act = (action: Action): void => void run.send({ do: 'act', action }).then(() => run.play('on'));
   return h(
     'section',
@@ -38,12 +50,18 @@ export function Player({ fixed }: { readonly fixed: string | undefined }): VNode
       start.notice && h('p', { role: 'alert' }, start.notice),
       failure && h('p', { role: 'alert' }, `The simulation has stopped: ${failure}`),
       view === undefined
-        ? h('p', { class: 'starting', role: 'status' }, 'The cluster starts …')
+        ? h('p', { class: 'starting', role: 'status' }, 'Starting the cluster …')
         : [
             guide(scenario, view, run),
-            h('div', { class: 'stage' }, [network(view), nodeRows(view, scenario.setup, act)]),
-            clock(view, run, start, setStart),
-            h('div', { class: 'lists' }, [eventList(view), component(MessageList, { view, run })]),
+            focusPicture(view, setup),
+            h('div', { class: setup.brokers > 1 ? 'stage' : '' }, [
+              setup.brokers > 1 && network(view),
+              nodeRows(view, setup, act),
+            ]),
+            !isPreview && [
+              clock(view, run, start, setStart),
+              h('div', { class: 'lists' }, [eventList(view), component(MessageList, { view, run })]),
+            ],
           ],
     ],
   );
@@ -52,7 +70,7 @@ export function Player({ fixed }: { readonly fixed: string | undefined }): VNode
 type SetStart = (start: Start) => void;
 
 const chooser = (chosen: Scenario, setStart: SetStart): VNode =>
-  h('label', {}, [
+  h('label', { class: 'chooser' }, [
     'Scenario ',
     h(
       'select',
@@ -77,51 +95,25 @@ function ruleSwitch({ id, rule }: Scenario, { hasRule }: Start, setStart: SetSta
   ]);
 }
 
-/** One button leads through the scenario, so that it keeps the focus. */
-function guide({ steps, result, rule }: Scenario, view: SessionView, run: Run): VNode {
-  const [current, next] = [steps[view.steps - 1], steps[view.steps]];
-  const outcomes = {
-    result: result.text,
-    'without rule': rule?.without.text,
-    other: 'Your own actions have led to another result than the scenario states.',
-  };
-  const begin = (): void => void run.send({ do: 'act', action: ['next'] }).then(() => run.play('step'));
-  const main = view.isInStep
-    ? button('Skip to the end of this step', () => void run.send({ do: 'finish step' }), { class: 'main' })
-    : button(
-        next ? `${view.steps + 1} of ${steps.length}: ${next.title}` : 'No further step',
-        begin,
-        { class: 'main' },
-        !next,
-      );
-  return h('div', { class: 'guide', 'data-steps': view.steps, 'data-in-step': String(view.isInStep) }, [
-    main,
-    h('div', { 'aria-live': 'polite' }, [
-      h('p', {}, current?.text ?? 'Follow the steps, or disturb the nodes yourself at any time.'),
-      view.outcome &&
-        h('p', { class: 'outcome', 'data-outcome': view.outcome }, [
-          h('b', {}, 'Result. '),
-          outcomes[view.outcome],
-        ]),
-    ]),
-  ]);
-}
-
 function clock(view: SessionView, run: Run, start: Start, setStart: SetStart): VNode {
   const stepTime = (): void => {
     run.play('off');
     void run.send({ do: 'step time' });
   };
+  const setSpeed = (event: Event): void => run.setSpeed(Number((event.target as HTMLSelectElement).value));
   return h('div', { class: 'bar clock' }, [
     h('span', { class: 'time' }, seconds(view.nowMs)),
-    button(
-      run.isPlaying ? 'Stop time' : 'Play time',
-      () => run.play(run.isPlaying ? 'off' : 'on'),
-      {},
-      view.isOver,
-    ),
+    button(run.isPlaying ? 'Pause' : 'Play', () => run.play(run.isPlaying ? 'off' : 'on'), {}, view.isOver),
     button('Next event', stepTime, {}, view.isOver),
-    button('Begin again', () => setStart(freshStart(start.scenario, start.hasRule))),
+    h('label', {}, [
+      'Speed ',
+      h(
+        'select',
+        { value: run.speed, onChange: setSpeed },
+        SPEEDS.map((value) => h('option', { value }, `${value}×`)),
+      ),
+    ]),
+    button('Restart', () => setStart(freshStart(start.scenario, start.hasRule))),
     h(
       'a',
       { class: 'repeat', href: linkTo({ ...start, actions: view.actions, untilMs: view.nowMs }) },

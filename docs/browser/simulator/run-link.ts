@@ -40,7 +40,7 @@ export function startOf(hash: string): Start {
   if (scenario === undefined || actions === undefined || !Number.isSafeInteger(untilMs))
     return {
       ...first,
-      notice: 'This link names no run that the page can repeat. Perhaps its end is missing.',
+      notice: 'This link cannot be replayed. It may be incomplete.',
     };
   return { scenario: scenario.id, hasRule: parts.get('rule') !== 'off' || !scenario.rule, actions, untilMs };
 }

@@ -5,25 +5,35 @@ import type { SessionView } from '../../simulator/model/session.ts';
 import { type Connection, connect } from './connection.ts';
 import type { Start } from './run-link.ts';
 
+/** `step`: until the current step has ended. `tour`: all steps, one after the other. */
+type Playing = 'on' | 'step' | 'tour' | 'off';
+
 export interface Run {
   /** `undefined` while the cluster starts. */
   readonly view: SessionView | undefined;
   readonly failure: string | undefined;
   readonly isPlaying: boolean;
-  /** `step`: until the step of the scenario has ended. */
-  play(how: 'on' | 'step' | 'off'): void;
+  readonly isTouring: boolean;
+  readonly speed: number;
+  setSpeed(speed: number): void;
+  play(how: Playing): void;
+  /** Goes to the end of a step, or with 0 to the start. The reader's own actions up to there are repeated. */
+  goTo(step: number): void;
   /** Returns the fields of a message, if the command asked for them. */
   send(command: Command): Promise<string | undefined>;
 }
 
 /** Real milliseconds between two frames. */
 const FRAME_MS = 50;
+/** Real milliseconds in which a tour shows the end of a step. */
+const READING_MS = 2_500;
 
-export function useRun(start: Start, mutant: string | undefined): Run {
+export function useRun(start: Start, mutant: string | undefined, tours: boolean): Run {
   const connection = useRef<Connection | undefined>(undefined);
   const [view, setView] = useState<SessionView | undefined>(undefined);
   const [failure, setFailure] = useState<string | undefined>(undefined);
-  const [playing, play] = useState<'on' | 'step' | 'off'>('off');
+  const [playing, play] = useState<Playing>('off');
+  const [speed, setSpeed] = useState(1);
 
   const send = async (command: Command): Promise<string | undefined> => {
     const asked = connection.current!;
@@ -39,17 +49,30 @@ export function useRun(start: Start, mutant: string | undefined): Run {
     connection.current = opened;
     setView(undefined);
     setFailure(undefined);
-    play('off');
+    play(tours ? 'tour' : 'off');
     void send({ do: 'open', scenario: start.scenario, actions: start.actions, untilMs: start.untilMs });
     return opened.close;
   }, [start, mutant]);
 
-  const goesOn = playing === 'on' || (playing === 'step' && view?.isInStep === true);
+  const goTo = (step: number): void => {
+    const { actions } = view!;
+    const later = actions.filter(({ action }) => action[0] === 'next')[step];
+    const kept = step === 0 ? [] : actions.slice(0, later && actions.indexOf(later));
+    play('off');
+    void send({ do: 'open', scenario: start.scenario, actions: kept, untilMs: 0, step });
+  };
+
+  const isTouring = playing === 'tour' && view?.outcome === undefined;
+  const goesOn = playing === 'on' || isTouring || (playing === 'step' && view?.isInStep === true);
   const isPlaying = goesOn && view?.isOver === false && failure === undefined;
   useEffect(() => {
-    const timer = isPlaying ? setTimeout(() => void send({ do: 'frame' }), FRAME_MS) : undefined;
+    if (!isPlaying) return undefined;
+    const timer =
+      isTouring && !view.isInStep
+        ? setTimeout(() => void send({ do: 'act', action: ['next'] }), view.steps === 0 ? 0 : READING_MS)
+        : setTimeout(() => void send({ do: 'frame' }), FRAME_MS / speed);
     return () => clearTimeout(timer);
   }, [isPlaying, view]);
 
-  return { view, failure, isPlaying, play, send };
+  return { view, failure, isPlaying, isTouring, speed, setSpeed, play, goTo, send };
 }

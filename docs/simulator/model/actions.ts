@@ -14,6 +14,12 @@ const verbs = {
   /** From an offset. */
   read: 2,
   metadata: 1,
+  /** A transaction with this many records. */
+  begin: 2,
+  abort: 1,
+  /** The consumer with this number. */
+  join: 2,
+  crash: 2,
   start: 1,
   stop: 1,
   kill: 1,

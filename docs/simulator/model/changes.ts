@@ -32,20 +32,20 @@ function* ofNode(before: NodeView, after: NodeView, isZk: boolean): Generator<Ch
   const was = before.replica;
   if (isLeader !== was.isLeader)
     yield [
-      `${name} ${isLeader ? 'leads' : 'follows'} in leader epoch ${replica.leaderEpoch}.`,
+      `${name} becomes ${isLeader ? 'leader' : 'a follower'} in leader epoch ${replica.leaderEpoch}.`,
       isZk ? 'CTL-015' : 'ELE-005',
     ];
   if (logEndOffset < was.logEndOffset)
     yield [`${name} truncates its log to offset ${logEndOffset}.`, 'REP-001'];
   else if (logEndOffset === was.logEndOffset && records.length < was.records.length)
     yield [
-      `The cleaner of ${nodeName(after)} has removed ${was.records.length - records.length} records.`,
+      `The cleaner of ${nodeName(after)} removes ${was.records.length - records.length} records.`,
       'CMP-019',
     ];
   if (segments.at(-1)!.baseOffset > was.segments.at(-1)!.baseOffset)
     yield [`${name} rolls a new segment at offset ${segments.at(-1)!.baseOffset}.`, 'LOG-004'];
   if (isLeader && highWatermark > was.highWatermark)
-    yield [`The high watermark rises to ${highWatermark}.`, 'ISR-004'];
+    yield [`The high watermark of ${nodeName(after)} rises to ${highWatermark}.`, 'ISR-004'];
 }
 
 function* ofBrokers(before: MetadataView, after: MetadataView, isZk: boolean): Generator<Change> {

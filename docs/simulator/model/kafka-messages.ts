@@ -10,7 +10,7 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Decoded, Protocol } from './protocol.ts';
 
 /** They come all the time. A Fetch counts only if it brings records or tells a follower to truncate. */
-const routine = new Set(['BrokerHeartbeat', 'ApiVersions', 'Fetch']);
+const routine = new Set(['BrokerHeartbeat', 'Heartbeat', 'ApiVersions', 'Fetch']);
 
 export class KafkaMessages implements Protocol {
   readonly #versions = new Map<string, number>();

@@ -11,12 +11,14 @@ import { SimCluster } from '../../../reference/hosts/sim/sim-cluster.ts';
 import type { Action } from './actions.ts';
 import { changesOf } from './changes.ts';
 import { Client } from './client.ts';
+import { Group } from './group.ts';
 import { Messages } from './messages.ts';
 import { Nodes } from './nodes.ts';
-import { observed } from './probes.ts';
+import { type Keep, observed } from './probes.ts';
 import { codecs } from './records.ts';
+import { Requests } from './requests.ts';
 import { LATENCY_MS, type Setup, settingsOf } from './setup.ts';
-import type { ClusterView, EventView, NodeView } from './view.ts';
+import type { ClusterView, EventView, Findings, NodeView } from './view.ts';
 
 export const TICK_MS = 10;
 const SEED = 1;
@@ -29,10 +31,12 @@ export class LiveCluster {
   readonly #messages: Messages;
   readonly #cluster: SimCluster;
   readonly #client: Client;
+  readonly #group: Group;
   readonly #started = new Set<number>();
   readonly #stopping = new Set<number>();
   readonly #isolated = new Set<number>();
   #events: readonly EventView[] = [];
+  #findings: Findings = {};
   #look: Pick<ClusterView, 'nodes' | 'metadata'>;
   #readyMs = 0;
 
@@ -42,7 +46,9 @@ export class LiveCluster {
     this.#messages = new Messages(setup.mode === 'zk' ? setup.brokers + 1 : undefined);
     const sent = this.#messages.add.bind(this.#messages);
     this.#cluster = new SimCluster({ seed: SEED, make: this.#nodes.make, ...codecs, sent });
-    this.#client = new Client(this.#cluster, this.#messages, this.#note);
+    const requests = new Requests(this.#cluster, this.#messages);
+    this.#client = new Client(requests, this.#note);
+    this.#group = new Group(requests, setup.partitions ?? 1, this.#note);
     this.#look = this.#lookAt([]);
     this.#begin();
   }
@@ -62,7 +68,15 @@ export class LiveCluster {
       sentMs: sentMs - this.#readyMs,
       arrivesMs: arrivesMs === undefined ? undefined : arrivesMs - this.#readyMs,
     }));
-    return { ...this.#look, nowMs: this.nowMs, client: this.#client.view, messages, events: this.#events };
+    return {
+      ...this.#look,
+      nowMs: this.nowMs,
+      client: this.#client.view,
+      members: this.#group.view,
+      findings: this.#findings,
+      messages,
+      events: this.#events,
+    };
   }
 
   fieldsOf(message: number): string | undefined {
@@ -70,8 +84,9 @@ export class LiveCluster {
   }
 
   tick(): void {
-    observed(this.#setup.probe, this.#note, () => {
+    observed(this.#setup, this.#note, this.#keep, () => {
       this.#client.poll();
+      this.#group.poll();
       this.#cluster.advance(TICK_MS);
     });
     for (const id of this.#stopping) {
@@ -95,10 +110,15 @@ export class LiveCluster {
   }
 
   #ask([verb, broker = 0, number = 0]: Action): void {
-    if (verb === 'write' || verb === 'put')
-      this.#client.write(broker, verb === 'put' ? `k${number}` : undefined);
-    else if (verb === 'read') this.#client.read(broker, number);
-    else if (verb === 'metadata') this.#client.askMetadata(broker);
+    const client = this.#client;
+    if (verb === 'write') client.run(client.write(broker));
+    else if (verb === 'put') client.run(client.write(broker, `k${number}`));
+    else if (verb === 'read') client.run(client.read(broker, number));
+    else if (verb === 'metadata') client.run(client.askMetadata(broker));
+    else if (verb === 'begin') client.run(client.begin(broker, number));
+    else if (verb === 'abort') client.run(client.abort());
+    else if (verb === 'join') this.#group.start(broker, number);
+    else if (verb === 'crash') this.#group.crash(number);
   }
 
   /** Starts the nodes and creates the topic. Broker 1 starts before the others, so that it is the controller in ZooKeeper mode. */
@@ -116,7 +136,7 @@ export class LiveCluster {
         metadata.brokers.filter(({ isFenced }) => !isFenced).length === brokers - absent.length,
     );
     this.#cluster.advance(500);
-    this.#client.createTopic(1, this.#setup);
+    this.#client.run(this.#client.createTopic(1, this.#setup));
     this.#tickUntil(
       ({ nodes, client }) => !client.isWaiting && replicas.every((id) => nodes[id - 1]!.replica),
     );
@@ -169,6 +189,10 @@ export class LiveCluster {
     this.#events = [...this.#events.slice(1 - MOST_EVENTS), { atMs: this.nowMs, text, requirement }];
   };
 
+  readonly #keep: Keep = (change) => {
+    this.#findings = change(this.#findings);
+  };
+
   #lookAgain(): void {
     const before = this.#look;
     this.#look = this.#lookAt(before.nodes);
@@ -177,9 +201,11 @@ export class LiveCluster {
   }
 
   #lookAt(before: readonly NodeView[]): Pick<ClusterView, 'nodes' | 'metadata'> {
+    const metadata = this.#nodes.metadata();
     const nodes = this.#nodes.ids.map((id): NodeView => {
       const isAlive = this.#isAlive(id);
-      const { replica, voter } = before[id - 1] ?? {};
+      const { replica, voter, controllerEpoch } = before[id - 1] ?? {};
+      const brokerEpoch = metadata.brokers.find((broker) => broker.id === id)?.epoch ?? -1;
       const state = isAlive && this.#cluster.node(id).paused ? 'paused' : this.#nodes.lifecycleOf(id);
       return {
         id,
@@ -187,12 +213,15 @@ export class LiveCluster {
         state: isAlive ? state : 'down',
         isCutOff: this.#isolated.has(id),
         isActiveController: isAlive && this.#nodes.isActiveController(id),
+        controllerEpoch: isAlive
+          ? (this.#findings.epochChecks?.[brokerEpoch]?.knownEpoch ?? controllerEpoch)
+          : undefined,
         replica: isAlive
           ? this.#nodes.replicaOf(id, replica)
           : replica && { ...replica, isLeader: false, waitingProduces: 0 },
         voter: isAlive ? this.#nodes.voterOf(id) : voter,
       };
     });
-    return { nodes, metadata: this.#nodes.metadata() };
+    return { nodes, metadata };
   }
 }

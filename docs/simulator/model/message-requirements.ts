@@ -7,6 +7,7 @@ const ofErrors: Readonly<Record<string, RequirementId>> = {
   STALE_BROKER_EPOCH: 'CTL-010',
   DUPLICATE_BROKER_REGISTRATION: 'REG-003',
   NOT_ENOUGH_REPLICAS: 'ISR-021',
+  MEMBER_ID_REQUIRED: 'GRP-003',
   INELIGIBLE_REPLICA: 'ELE-010',
 };
 
@@ -28,6 +29,14 @@ const ofApis: Readonly<Record<string, RequirementId>> = {
   EndQuorumEpoch: 'QUO-002',
   UpdateRaftVoter: 'QUO-011',
   Fetch: 'REP-009',
+  FindCoordinator: 'GRP-002',
+  JoinGroup: 'GRP-004',
+  SyncGroup: 'GRP-015',
+  Heartbeat: 'GRP-006',
+  InitProducerId: 'TXN-002',
+  AddPartitionsToTxn: 'TXN-007',
+  EndTxn: 'TXN-005',
+  WriteTxnMarkers: 'MARK-029',
   connect: 'ZKT-007',
   ping: 'ZKT-006',
   closeSession: 'ZKT-005',
@@ -40,6 +49,19 @@ const ofApis: Readonly<Record<string, RequirementId>> = {
   create2: 'ZKT-003',
   multi: 'ZKT-012',
 };
+
+/** Errors that belong to normal operation, by API and error. */
+const expectedErrors: Readonly<Record<string, string>> = {
+  'LeaderAndIsr STALE_CONTROLLER_EPOCH':
+    'A broker also returns this error for a repeated LeaderAndIsr, whose leader epoch it already has.',
+  'FindCoordinator COORDINATOR_NOT_AVAILABLE':
+    'The internal topic is still being created. The client retries.',
+  'JoinGroup MEMBER_ID_REQUIRED': 'A new member gets its id this way, and joins again with it.',
+  'Heartbeat REBALANCE_IN_PROGRESS': 'This tells the member to rejoin.',
+};
+
+export const explanationOf = ({ api, error }: MessageView): string | undefined =>
+  expectedErrors[`${api} ${error}`];
 
 export function requirementOfMessage({ api, error = '', from, to }: MessageView): RequirementId {
   if (api === 'Fetch' && [from, to].includes(CLIENT)) return 'FET-003';

@@ -68,7 +68,7 @@ export class Messages {
     const { fields, ...read } = isRequest
       ? protocol.request(frame, `${from} ${to}`)
       : protocol.response(frame, `${to} ${from}`, apiKey);
-    const isRoutine = read.isRoutine && from !== CLIENT && to !== CLIENT;
+    const isRoutine = read.isRoutine && (read.api === 'Heartbeat' || (from !== CLIENT && to !== CLIENT));
     const id = ++this.#lastId;
     const arrival = Number.isFinite(arrivesMs) ? arrivesMs : undefined;
     const alike = this.#views.filter((view) => view.isRoutine === isRoutine);
@@ -90,6 +90,6 @@ function readable(name: string, value: unknown): unknown {
   if (name !== 'records') return `${value.length} bytes`;
   const records = recordsIn(value);
   return records.every((record) => /^\w+$/.test(record.value))
-    ? records
+    ? records.map(({ offset, leaderEpoch, key, value }) => ({ offset, leaderEpoch, key, value }))
     : `${records.length} metadata records`;
 }

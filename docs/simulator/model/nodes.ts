@@ -82,7 +82,7 @@ export class Nodes {
     const replicas = this.#cores.get(id)?.replicas;
     const partition = replicas?.find(TOPIC, 0);
     if (replicas === undefined || typeof partition !== 'object') return before;
-    const { isLeader, leaderEpoch, highWatermark, log } = partition;
+    const { isLeader, leaderEpoch, highWatermark, lastStableOffset, log } = partition;
     const segments = log.segments.map(segmentView);
     const isSame = before !== undefined && JSON.stringify(before.segments) === JSON.stringify(segments);
     const records =
@@ -94,6 +94,7 @@ export class Nodes {
       isLeader,
       leaderEpoch,
       highWatermark,
+      lastStableOffset,
       logEndOffset: log.logEndOffset,
       records,
       segments,

@@ -6,13 +6,17 @@
 import { decodeRequestHeader } from '../../../reference/core/protocol/headers.ts';
 import { Purgatory } from '../../../reference/core/purgatory/purgatory.ts';
 import { type QueuedRequest, RequestChannel } from '../../../reference/network/requests/request-channel.ts';
+import { ControlFence } from '../../../reference/partitions/leader-and-isr/control-fence.ts';
 import { DelayedProduce } from '../../../reference/partitions/produce/delayed-produce.ts';
 import { OffsetMap } from '../../../reference/storage/compaction/offset-map.ts';
 import { OffsetIndex } from '../../../reference/storage/index/offset-index.ts';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
+import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Setup } from './setup.ts';
+import type { Findings, Note } from './view.ts';
 
-type Note = (text: string, requirement: string) => void;
+/** Changes the findings. */
+export type Keep = (change: (before: Findings) => Findings) => void;
 type Undo = () => void;
 // biome-ignore lint/suspicious/noExplicitAny: the parameters of any method
 type Method = (...args: any[]) => unknown;
@@ -36,7 +40,10 @@ function after<Name extends string, Owner extends Record<Name, Method>>(
 const isProduce = (request: QueuedRequest | undefined): boolean =>
   request !== undefined && decodeRequestHeader(request.frame.bytes).apiKey === apiKeys.Produce;
 
-const probes: Readonly<Record<NonNullable<Setup['probe']>, (note: Note) => Undo[]>> = {
+/** Each cleaning has its own map, which stores only hashes of the keys. */
+const offsetMaps = new WeakMap<OffsetMap, Findings['offsetMap']>();
+
+const probes: Readonly<Partial<Record<NonNullable<Setup['focus']>, (note: Note, keep: Keep) => Undo[]>>> = {
   requests: (note) => [
     after(RequestChannel.prototype, 'offer', (_, [request]) => {
       if (isProduce(request)) note('The network layer puts the Produce into the request queue.', 'PIPE-003');
@@ -52,26 +59,42 @@ const probes: Readonly<Record<NonNullable<Setup['probe']>, (note: Note) => Undo[
       note('The purgatory completes the Produce.', 'PURG-001'),
     ),
   ],
-  index: (note) => [
+  index: (note, keep) => [
     after(OffsetIndex.prototype, 'lookupPosition', ({ baseOffset, file }, [target], position) => {
       if (file.path.includes('__cluster_metadata')) return;
+      keep(() => ({ lookup: { baseOffset, target, position } }));
       note(
         `For offset ${target} the index of segment ${baseOffset} gives byte ${position}; the scan begins there.`,
         'IDX-006',
       );
     }),
   ],
-  cleaner: (note) => [
-    after(OffsetMap.prototype, 'put', (_, [bytes, start, length, offset]) => {
+  cleaner: (_note, keep) => [
+    after(OffsetMap.prototype, 'put', (map, [bytes, start, length, offset]) => {
       const key = new TextDecoder().decode(bytes.subarray(start, start + length));
-      note(`The offset map gets ${key} → ${offset}.`, 'CMP-001');
+      const offsetMap = { ...offsetMaps.get(map), [key]: offset };
+      offsetMaps.set(map, offsetMap);
+      keep(() => ({ offsetMap }));
     }),
+  ],
+  epochs: (note, keep) => [
+    after(ControlFence.prototype, 'check', (fence, [request], errorCode) =>
+      keep(({ epochChecks = {}, staleCheck }) => {
+        const [brokerEpoch, requestEpoch] = [Number(request.brokerEpoch), request.controllerEpoch];
+        const error = errorCode === 0 ? undefined : errorName(errorCode);
+        const check = { brokerEpoch, requestEpoch, knownEpoch: fence.controllerEpoch, error };
+        const isStale = requestEpoch < (epochChecks[brokerEpoch]?.requestEpoch ?? 0);
+        if (error) note(`A request with controller epoch ${requestEpoch} is rejected: ${error}.`, 'CTL-011');
+        const stale = isStale ? check : staleCheck;
+        return { epochChecks: { ...epochChecks, [brokerEpoch]: check }, ...(stale && { staleCheck: stale }) };
+      }),
+    ),
   ],
 };
 
 /** Runs `work` with the probe in place. */
-export function observed(probe: Setup['probe'], note: Note, work: () => void): void {
-  const undos = probe === undefined ? [] : probes[probe](note);
+export function observed({ focus }: Setup, note: Note, keep: Keep, work: () => void): void {
+  const undos = (focus && probes[focus]?.(note, keep)) ?? [];
   try {
     work();
   } finally {

@@ -95,6 +95,15 @@ export class Session {
     if (this.#stepMs !== undefined) this.#tickWhile(() => this.#stepMs !== undefined);
   }
 
+  /** Runs steps until this many have ended. */
+  finishSteps(count: number): void {
+    this.finishStep();
+    for (let begun = this.#steps; begun < count; begun++) {
+      this.perform(['next']);
+      this.finishStep();
+    }
+  }
+
   /** Repeats a run. */
   replay(actions: readonly TimedAction[], untilMs: number): void {
     const reach = (ms: number): void => {
@@ -102,6 +111,8 @@ export class Session {
     };
     for (const { atMs, action } of actions) {
       reach(atMs);
+      // A link of an earlier version may have given the step less time.
+      if (action[0] === 'next') this.finishStep();
       this.perform(action);
     }
     reach(untilMs);

@@ -1,5 +1,5 @@
 /**
- * A cluster in the page: its nodes, and its one topic with one partition.
+ * A cluster in the page: its nodes, and its one topic.
  *
  * Units   those of Kafka's settings.
  */
@@ -14,16 +14,21 @@ export interface Setup {
   /** Brokers that are not started at the beginning. */
   readonly absent?: readonly number[];
   readonly replicas: readonly number[];
+  /** By default 1. */
+  readonly partitions?: number;
   readonly brokerSettings?: Settings;
   readonly topicSettings?: Settings;
-  /** Inner steps of the broker that are listed among the events. */
-  readonly probe?: 'requests' | 'index' | 'cleaner';
+  /** What the page shows in detail. Some need a probe inside the broker. */
+  readonly focus?: 'requests' | 'index' | 'cleaner' | 'epochs' | 'group' | 'transaction';
 }
 
 export const TOPIC = 'orders';
 
 /** Each message takes this long, so that the reader sees it on its way. */
 export const LATENCY_MS = 40;
+
+/** Of a consumer. */
+export const SESSION_MS = 3_000;
 
 /** Sessions and lags end after seconds, so that the reader does not wait. */
 const shortTimeouts: Settings = {

@@ -8,8 +8,16 @@ export interface RecordView {
   readonly offset: number;
   readonly leaderEpoch: number;
   readonly key: string | undefined;
+  /** Of a marker: `ABORT` or `COMMIT`. */
   readonly value: string;
+  readonly kind: 'plain' | 'transactional' | 'marker';
+  /** Of its batch, in bytes from the start of the segment or the response. */
+  readonly position: number;
 }
+
+/** The marker that ends the transaction at this offset. The page has only one transactional producer. */
+export const markerOf = (records: readonly RecordView[], offset: number): RecordView | undefined =>
+  records.find((record) => record.kind === 'marker' && record.offset > offset);
 
 export interface SegmentView {
   readonly baseOffset: number;
@@ -17,11 +25,12 @@ export interface SegmentView {
   readonly index: readonly { readonly offset: number; readonly position: number }[];
 }
 
-/** The partition as one broker has it. */
+/** Partition 0 as one broker has it. */
 export interface ReplicaView {
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
+  readonly lastStableOffset: number;
   readonly logEndOffset: number;
   readonly records: readonly RecordView[];
   readonly segments: readonly SegmentView[];
@@ -44,6 +53,8 @@ export interface NodeView {
   readonly isCutOff: boolean;
   /** The node acts as the controller. After a pause, two may do so. */
   readonly isActiveController: boolean;
+  /** The highest one that the broker has accepted in a request; only if the probe for epochs runs. */
+  readonly controllerEpoch: number | undefined;
   /** Of a broker that is down: as it was last. */
   readonly replica: ReplicaView | undefined;
   readonly voter: VoterView | undefined;
@@ -84,10 +95,16 @@ export interface EventView {
   readonly requirement: string | undefined;
 }
 
+/** Adds an event. */
+export type Note = (text: string, requirement?: string) => void;
+
 /** A record that the client has sent. */
 export interface WriteView {
+  readonly key: string | undefined;
   readonly value: string;
   readonly outcome: 'waiting' | 'acknowledged' | 'failed';
+  /** Once it is acknowledged. */
+  readonly offset?: number;
 }
 
 /** What the client has learned. */
@@ -95,7 +112,37 @@ export interface ClientView {
   readonly writes: readonly WriteView[];
   readonly isWaiting: boolean;
   readonly namedController: number | undefined;
-  readonly readValues: readonly string[];
+  /** Of the last read. */
+  readonly readValues: readonly string[] | undefined;
+}
+
+/** A consumer of the group, as it sees itself. */
+export interface MemberView {
+  readonly number: number;
+  readonly state: 'joining' | 'stable' | 'crashed';
+  readonly generation: number | undefined;
+  readonly partitions: readonly number[];
+}
+
+/** A broker has compared the controller epoch of a request with the one that it knows. */
+export interface EpochCheck {
+  /** Identifies the broker. */
+  readonly brokerEpoch: number;
+  readonly requestEpoch: number;
+  /** After the check. */
+  readonly knownEpoch: number;
+  readonly error: string | undefined;
+}
+
+/** What a probe has seen inside a broker. */
+export interface Findings {
+  /** The last one in an offset index. */
+  readonly lookup?: { readonly baseOffset: number; readonly target: number; readonly position: number };
+  /** Of the last cleaning. */
+  readonly offsetMap?: Readonly<Record<string, number>>;
+  /** The last one of each broker, and the last one of a request with an old epoch. */
+  readonly epochChecks?: Readonly<Record<number, EpochCheck>>;
+  readonly staleCheck?: EpochCheck;
 }
 
 export interface ClusterView {
@@ -103,8 +150,22 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[];
   readonly metadata: MetadataView;
   readonly client: ClientView;
+  readonly members: readonly MemberView[];
+  readonly findings: Findings;
   readonly messages: readonly MessageView[];
   readonly events: readonly EventView[];
+}
+
+/** The acknowledged records that the leader does not have, unless a later record has the same key. */
+export function lostWrites({ nodes, metadata, client: { writes } }: ClusterView): WriteView[] {
+  const records = nodes[metadata.leader - 1]?.replica?.records;
+  if (records === undefined) return [];
+  return writes.filter(
+    ({ key, value, outcome }, at) =>
+      outcome === 'acknowledged' &&
+      !records.some((record) => record.value === value) &&
+      (key === undefined || writes.findLastIndex((write) => write.key === key) === at),
+  );
 }
 
 export const nodeName = ({ kind, id }: Pick<NodeView, 'kind' | 'id'>): string =>

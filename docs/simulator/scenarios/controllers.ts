@@ -18,20 +18,20 @@ export const brokerJoins: Scenario = {
       until: (view) => isUnfenced(view, 3) && node(view, 3).state === 'running',
     },
     {
-      title: 'Stop broker 1 in order',
+      title: 'Shut down broker 1',
       text: 'Broker 1 leads the partition. It asks to shut down in its heartbeats, and the controller moves the leadership before it agrees.',
       actions: [['stop', 1]],
       until: (view) => node(view, 1).state === 'down',
     },
     {
       title: 'Kill broker 3',
-      text: 'A killed broker says nothing. The controller fences it only when its session has ended, here after three seconds.',
+      text: 'A killed broker sends no notice. The controller fences it only when its session expires, here after three seconds.',
       actions: [['kill', 3]],
       until: (view) => !isUnfenced(view, 3),
     },
   ],
   result: {
-    text: 'Broker 2 leads, and the two others are fenced. Broker 3 never got a replica: joining moves no partition.',
+    text: 'Broker 2 is the leader, and the other two are fenced. Broker 3 never got a replica: joining moves no partition.',
     holds: (view) =>
       view.metadata.leader === 2 && !isUnfenced(view, 1) && !isUnfenced(view, 3) && !node(view, 3).replica,
   },
@@ -51,7 +51,7 @@ export const controllerElection: Scenario = {
         metadata.controllerEpoch === 2 && nodes.some((each) => each.isActiveController),
     },
     {
-      title: 'Start broker 1 again',
+      title: 'Restart broker 1',
       text: 'Broker 1 finds /controller taken, and serves as an ordinary broker.',
       actions: [['start', 1]],
       until: (view) => node(view, 1).state === 'running',
@@ -70,7 +70,7 @@ export const zombieController: Scenario = {
   id: 'zombie-controller',
   title: 'The zombie controller',
   chapter: 'fencing',
-  setup: { mode: 'zk', brokers: 3, replicas: [2] },
+  setup: { mode: 'zk', brokers: 3, replicas: [2], focus: 'epochs' },
   steps: [
     {
       title: 'Delay the controller, kill broker 3',
@@ -84,7 +84,7 @@ export const zombieController: Scenario = {
     },
     {
       title: 'Pause the controller',
-      text: 'Broker 1 stands still, as in a long garbage collection. Its session expires, and broker 2 becomes the controller with epoch 2. Both now take themselves for the controller.',
+      text: 'Broker 1 stalls, as in a long garbage collection pause. Its session expires, and broker 2 becomes the controller with epoch 2. Broker 1 still thinks that it is the controller.',
       actions: [['pause', 1]],
       until: (view) =>
         node(view, 2).isActiveController &&
@@ -92,7 +92,7 @@ export const zombieController: Scenario = {
     },
     {
       title: 'Deliver the old request',
-      text: 'The UpdateMetadata of epoch 1 arrives after those of epoch 2. Open the response among the messages.',
+      text: 'The UpdateMetadata of epoch 1 arrives after those of epoch 2.',
       actions: [['mend', 1, 2]],
       until: (view, sinceMs) => view.nowMs > sinceMs + 100,
     },
@@ -104,17 +104,17 @@ export const zombieController: Scenario = {
     },
   ],
   result: {
-    text: 'Broker 2 refused the request with STALE_CONTROLLER_EPOCH, and names the current controller.',
-    holds: ({ messages, client }) =>
-      client.namedController === 2 &&
-      messages.some(({ api, error }) => api === 'UpdateMetadata' && error === 'STALE_CONTROLLER_EPOCH'),
+    text: 'Broker 2 rejected the request with STALE_CONTROLLER_EPOCH, and gives clients the current controller.',
+    holds: ({ findings, client }) =>
+      client.namedController === 2 && findings.staleCheck?.error === 'STALE_CONTROLLER_EPOCH',
   },
   rule: {
     text: 'A broker remembers the highest controller epoch',
     mutant: 'CTL-011-a',
     without: {
-      text: 'Broker 2 obeyed the former controller. It now sends clients to broker 1, which is not in the cluster.',
-      holds: ({ client }) => client.namedController === 1,
+      text: 'Broker 2 accepted the request of the former controller. It now sends clients to broker 1, which is not in the cluster.',
+      holds: ({ findings: { staleCheck }, client }) =>
+        client.namedController === 1 && staleCheck !== undefined && !staleCheck.error,
     },
   },
 };
@@ -127,13 +127,13 @@ export const kraftElection: Scenario = {
   steps: [
     {
       title: 'Cut off the active controller',
-      text: 'The Fetch requests of the two followers time out. One asks for pre-votes, then for votes in a new epoch, and announces its victory with BeginQuorumEpoch.',
+      text: 'The Fetch requests of the two followers time out. One asks for pre-votes, then for votes in a new epoch, and announces its leadership with BeginQuorumEpoch.',
       actions: ({ metadata }) => [['isolate', metadata.controller ?? 0]],
       until: ({ nodes }) => nodes.some(({ isActiveController, isCutOff }) => isActiveController && !isCutOff),
     },
     {
-      title: 'Connect it again',
-      text: 'Alone, the former leader had no majority and could commit nothing. It learns of the later epoch and follows.',
+      title: 'Reconnect it',
+      text: 'Alone, the former leader had no majority and could commit nothing. It learns of the newer epoch and becomes a follower.',
       actions: ({ nodes }) => nodes.filter(({ isCutOff }) => isCutOff).map(({ id }) => ['rejoin', id]),
       until: (view) => isInAgreement(view),
     },

@@ -1,6 +1,7 @@
 /** All guided scenarios, in the order in which to play them. */
 import type { Scenario } from '../model/scenario.ts';
 import { brokerJoins, controllerElection, kraftElection, zombieController } from './controllers.ts';
+import { groupRebalances, transactionAborts } from './coordinators.ts';
 import { followerLags, leaderFailover, uncleanElection } from './replication.ts';
 import { compaction, produceWaits, segmentRolls } from './storage.ts';
 
@@ -15,4 +16,6 @@ export const scenarios: readonly Scenario[] = [
   produceWaits,
   segmentRolls,
   compaction,
+  groupRebalances,
+  transactionAborts,
 ];

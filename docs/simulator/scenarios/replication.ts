@@ -1,14 +1,6 @@
 /** Scenarios about leaders, followers and the ISR. */
 import { hasEvent, isAnswered, leads, node, type Scenario, valuesOn } from '../model/scenario.ts';
-import type { ClusterView } from '../model/view.ts';
-
-/** The acknowledged records that the leader does not have. */
-function lostValues(view: ClusterView): string[] {
-  const stored = view.metadata.leader === -1 ? [] : valuesOn(view, view.metadata.leader).split(' ');
-  return view.client.writes
-    .filter(({ outcome, value }) => outcome === 'acknowledged' && !stored.includes(value))
-    .map(({ value }) => value);
-}
+import { lostWrites } from '../model/view.ts';
 
 export const leaderFailover: Scenario = {
   id: 'leader-failover',
@@ -18,7 +10,7 @@ export const leaderFailover: Scenario = {
   steps: [
     {
       title: 'Write r1',
-      text: 'Broker 2 leads. It acknowledges the record when both followers have fetched it.',
+      text: 'Broker 2 is the leader. It acknowledges the record when both followers have fetched it.',
       actions: [['write', 2]],
       until: (view) => isAnswered(view) && node(view, 2).replica?.highWatermark === 1,
     },
@@ -33,7 +25,7 @@ export const leaderFailover: Scenario = {
     },
     {
       title: 'Kill the leader',
-      text: 'The controller sees the znode of broker 2 go. It writes the new leader and ISR to ZooKeeper, then sends LeaderAndIsr to the replicas and UpdateMetadata to all brokers.',
+      text: 'The controller sees that the znode of broker 2 has expired. It writes the new leader and ISR to ZooKeeper, then sends LeaderAndIsr to the replicas and UpdateMetadata to all brokers.',
       actions: [['kill', 2]],
       until: (view) => leads(view, 3),
     },
@@ -45,15 +37,18 @@ export const leaderFailover: Scenario = {
     },
   ],
   result: {
-    text: 'Broker 3 leads and has every acknowledged record. r2 is gone, but its producer got no acknowledgement and would send it again.',
-    holds: (view) => valuesOn(view, 3) === 'r1 r3' && lostValues(view).length === 0,
+    text: 'Broker 3 is the leader and has every acknowledged record. r2 is gone, but it was never acknowledged, so a producer would retry it.',
+    holds: (view) => valuesOn(view, 3) === 'r1 r3' && lostWrites(view).length === 0,
   },
   rule: {
     text: 'acks=all waits for the ISR',
     mutant: 'ISR-020-a',
     without: {
       text: 'Broker 2 acknowledged r2 alone. The new leader has r3 at its offset: an acknowledged record is lost.',
-      holds: (view) => lostValues(view).join() === 'r2',
+      holds: (view) =>
+        lostWrites(view)
+          .map(({ value }) => value)
+          .join() === 'r2',
     },
   },
 };
@@ -72,7 +67,7 @@ export const followerLags: Scenario = {
   steps: [
     {
       title: 'Pause broker 3, write r1',
-      text: 'Broker 3 is in the ISR and does not fetch, so the high watermark stands still and the producer waits.',
+      text: 'Broker 3 is in the ISR and does not fetch, so the high watermark is stalled and the producer waits.',
       actions: [
         ['pause', 3],
         ['write', 1],
@@ -137,14 +132,15 @@ export const uncleanElection: Scenario = {
     },
     {
       title: 'Start broker 1',
-      text: 'Its Fetch names the epoch of its last record. The leader answers with the end of that epoch in its own log, and broker 1 truncates there.',
+      text: 'Its Fetch carries the epoch of its last record. The leader responds with the end of that epoch in its own log, and broker 1 truncates there.',
       actions: [['start', 1]],
       until: (view, sinceMs) => view.metadata.isr.length === 2 || view.nowMs > sinceMs + 4_000,
     },
   ],
   result: {
     text: 'Both logs are equal again. r2 was acknowledged and is lost, which an unclean election permits.',
-    holds: (view) => valuesOn(view, 1) === 'r1 r3' && valuesOn(view, 2) === 'r1 r3',
+    holds: (view) =>
+      valuesOn(view, 1) === 'r1 r3' && valuesOn(view, 2) === 'r1 r3' && lostWrites(view).length === 1,
   },
   rule: {
     text: 'A follower truncates what its leader does not have',

@@ -6,19 +6,19 @@ const writes = (count: number): Action[] => Array.from({ length: count }, () => 
 
 export const produceWaits: Scenario = {
   id: 'produce-waits',
-  title: 'A Produce goes through queue and purgatory',
+  title: 'A Produce request waits in the purgatory',
   chapter: 'purgatory',
   setup: {
     mode: 'kraft',
     brokers: 2,
     replicas: [1, 2],
     brokerSettings: { 'replica.lag.time.max.ms': '30000', 'broker.session.timeout.ms': '30000' },
-    probe: 'requests',
+    focus: 'requests',
   },
   steps: [
     {
       title: 'Pause the follower, write r1',
-      text: 'A request handler appends the record. With acks=all it cannot answer yet, so it leaves the request in the purgatory.',
+      text: 'A request handler appends the record. With acks=all it cannot respond yet, so it leaves the request in the purgatory.',
       actions: [
         ['pause', 2],
         ['write', 1],
@@ -27,7 +27,7 @@ export const produceWaits: Scenario = {
     },
     {
       title: 'Read from offset 0',
-      text: 'The broker answers other requests meanwhile. A consumer gets no record, because r1 is above the high watermark.',
+      text: 'The broker serves other requests in the meantime. A consumer gets no record, because r1 is above the high watermark.',
       actions: [['read', 1, 0]],
       until: (view) => hasEvent(view, 'the client reads'),
     },
@@ -52,11 +52,11 @@ export const segmentRolls: Scenario = {
   title: 'A segment rolls, and the index finds an offset',
   chapter: 'index',
   setup: {
-    mode: 'zk',
+    mode: 'kraft',
     brokers: 1,
     replicas: [1],
-    topicSettings: { 'segment.bytes': '450', 'index.interval.bytes': '100' },
-    probe: 'index',
+    topicSettings: { 'internal.segment.bytes': '450', 'index.interval.bytes': '100' },
+    focus: 'index',
   },
   steps: [
     {
@@ -67,7 +67,7 @@ export const segmentRolls: Scenario = {
     },
     {
       title: 'Write three more',
-      text: 'The seventh batch would exceed segment.bytes, here 450. The log rolls a segment, which is named by its first offset.',
+      text: 'The seventh batch would exceed the segment size, here 450 bytes. The log rolls a segment, which is named after its first offset.',
       actions: writes(3),
       until: isAnswered,
     },
@@ -83,7 +83,7 @@ export const segmentRolls: Scenario = {
     holds: (view) =>
       node(view, 1).replica?.segments.length === 2 &&
       hasEvent(view, 'gives byte 140') &&
-      view.client.readValues.length === 3,
+      view.client.readValues?.length === 3,
   },
 };
 
@@ -92,16 +92,16 @@ export const compaction: Scenario = {
   title: 'Compaction with its offset map',
   chapter: 'compaction',
   setup: {
-    mode: 'zk',
+    mode: 'kraft',
     brokers: 1,
     replicas: [1],
     brokerSettings: { 'log.cleaner.backoff.ms': '500' },
     topicSettings: {
       'cleanup.policy': 'compact',
-      'segment.bytes': '450',
+      'internal.segment.bytes': '450',
       'min.cleanable.dirty.ratio': '0.01',
     },
-    probe: 'cleaner',
+    focus: 'cleaner',
   },
   steps: [
     {
@@ -112,9 +112,9 @@ export const compaction: Scenario = {
     },
     {
       title: 'Write one more',
-      text: 'The segment rolls. The cleaner reads the closed one into its offset map, key → last offset, and copies only records that the map names.',
+      text: 'The segment rolls. The cleaner reads the closed one into its offset map, key → last offset, and copies only the records at those offsets.',
       actions: [['put', 1, 4]],
-      until: (view) => hasEvent(view, 'has removed'),
+      until: (view) => hasEvent(view, 'removes'),
     },
     {
       title: 'Read from offset 0',
@@ -124,11 +124,11 @@ export const compaction: Scenario = {
     },
   ],
   result: {
-    text: 'Each key has its last record, at its old offset.',
-    holds: (view) => valuesOn(view, 1) === 'r4 r5 r6 r7' && hasEvent(view, 'k1 → 5'),
+    text: 'The log has the latest record of each key, at its original offset.',
+    holds: (view) => valuesOn(view, 1) === 'r4 r5 r6 r7' && view.findings.offsetMap?.k1 === 5,
   },
   rule: {
-    text: 'The cleaner keeps the record that the map names',
+    text: 'The cleaner keeps the latest record of each key',
     mutant: 'CMP-001-a',
     without: {
       text: 'The cleaner also removed the last record of each key: k1, k2 and k3 are lost.',
