@@ -6,7 +6,6 @@
  *     rig.advance(3_000);
  *
  * Units   milliseconds of the rig's clock.
- * Errors  none of its own.
  */
 import { MetadataDelta } from '../cluster/metadata/delta.ts';
 import { GROUP_TOPIC, GroupCoordinator } from '../coordinators/groups/group-coordinator.ts';

@@ -2,7 +2,6 @@
  * A node for tests of connections: it answers FindCoordinator with the key that it was asked for.
  *
  * Shape   `toyPipeline` is the real pipeline with one API; for the key "wrong" it answers bytes that are no answer.
- * Errors  none.
  */
 import type { Network } from '../core/ports/network.ts';
 import { ApiRegistry } from '../network/requests/api-registry.ts';

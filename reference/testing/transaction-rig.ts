@@ -6,7 +6,6 @@
  *     rig.asked.at(-1)!.answer();                  // the broker has written all markers of the request
  *
  * Units   milliseconds of the rig's clock.
- * Errors  none of its own.
  */
 import { MetadataDelta } from '../cluster/metadata/delta.ts';
 import { partitionsOf, type Transaction } from '../coordinators/transactions/transaction.ts';

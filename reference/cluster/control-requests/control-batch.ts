@@ -26,7 +26,7 @@ import {
 } from './request-bodies.ts';
 import { requestVersions } from './request-versions.ts';
 
-/** The controller as its requests show it, and who hears of the answers. */
+/** The controller's state that the requests contain, and the callbacks for their responses. */
 export interface ControlContext {
   readonly brokerId: number;
   readonly epoch: number;
@@ -118,7 +118,7 @@ export class ControlBatch {
   }
 }
 
-/** What a broker must not compare with its own leader epoch. */
+/** A sentinel that the broker does not compare with its own leader epoch. */
 const EPOCH_DURING_DELETION = -2;
 
 function entryOf<Value>(index: Map<number, Map<Partition, Value>>, brokerId: number): Map<Partition, Value> {

@@ -4,7 +4,6 @@
  * Shape   pure functions of the cluster. Versions differ in how they group partitions; fields that a version does not have are dropped by its
  *         codec.
  * Units   epochs.
- * Errors  none.
  * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/requests/LeaderAndIsrRequest.java, UpdateMetadataRequest.java,
  *         StopReplicaRequest.java
  */
@@ -25,7 +24,7 @@ interface Sender {
   readonly origin?: KRaftOrigin;
 }
 
-/** What a KRaft controller says of its requests during a migration from ZooKeeper (KIP-866). */
+/** The fields that a KRaft controller adds to its requests during a migration from ZooKeeper (KIP-866). */
 export interface KRaftOrigin {
   readonly isKRaftController: true;
   /** 1: some partitions. 2: all partitions of the receiver, which has no others. */

@@ -2,7 +2,8 @@
  * ACLs in KRaft mode: each is an AccessControlEntryRecord with an id of its own.
  *
  * Shape   two decisions, which look the stored ACLs up in an index.
- * Errors  44 for too many new ACLs, 18 if their records exceed a batch, 42 if a migration could not write them to ZooKeeper; those of `deletionsOf`.
+ * Errors  POLICY_VIOLATION for too many new ACLs, RECORD_LIST_TOO_LARGE if their records exceed a batch, INVALID_REQUEST if a
+ *         migration could not write them to ZooKeeper; those of `deletionsOf`.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java; KIP-801
  */
 

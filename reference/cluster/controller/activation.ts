@@ -1,7 +1,7 @@
 /**
- * The first records of a cluster.
+ * The bootstrap records, which the first active controller of a cluster writes.
  *
- * Shape   a pure function of the image: an image with a metadata.version has been through this.
+ * Shape   a pure function of the image. An image with a metadata.version is already bootstrapped.
  * Units   feature levels are whole numbers.
  * Errors  a `MetadataFault` if a cluster that was created in KRaft mode is to be migrated.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java
@@ -19,8 +19,8 @@ import { MetadataFault } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 
 /**
- * `bootstrap`: what a formatted directory brings along. Without it the log begins with the highest level. `migrates`: the controller takes
- * the cluster over from ZooKeeper.
+ * `bootstrap`: the records of a formatted directory. Without them the log begins with the highest metadata.version. `migrates`: the
+ * cluster is migrating from ZooKeeper.
  */
 export function activationRecords(
   image: MetadataImage,

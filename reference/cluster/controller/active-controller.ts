@@ -1,11 +1,10 @@
 /**
- * What the active controller has decided in one quorum epoch: the metadata with everything that it appended, and the answers that
- * wait until it is committed.
+ * The state of the active controller in one quorum epoch: the metadata including uncommitted records, and the responses that wait
+ * for their commit.
  *
- * Shape   made when the leadership begins, and dropped when it ends: with it goes everything that was not committed. Neither costs more
- *         in a large cluster, because `loader` keeps apart what it has changed.
+ * Shape   created when the leadership begins, and dropped with all uncommitted changes when it ends. Neither step depends on the
+ *         size of the cluster, because `loader` keeps its changes in a separate layer.
  * Units   offsets count records, ends are exclusive.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/OffsetControlManager.java,
  *         metadata/src/main/java/org/apache/kafka/deferred/DeferredEventQueue.java
  */
@@ -71,19 +70,19 @@ export class ActiveController {
     if (this.#uncommitted.length === 0) this.loader.caughtUp();
   }
 
-  /** The view of the committed metadata: what was decided and not committed is taken back. */
+  /** Reverts the uncommitted changes, and returns the view of the committed metadata. */
   takenBack(committed: MetadataImage): ClusterView {
     const view = this.view.over(committed);
     for (const { delta } of this.#uncommitted.toReversed()) view.takeBack(delta, this.view.image);
     return view;
   }
 
-  /** Calls `answer` when everything appended until now is committed: also a decision without records rests on it. */
+  /** Calls `answer` when all records appended so far are committed: a decision without records of its own depends on them too. */
   whenCommitted(answer: () => void): void {
     this.#waiting.push({ endOffset: this.#endOffset, answer });
   }
 
-  /** Takes the answers to everything below the offset, in the order of their events. */
+  /** Removes and returns the responses that wait for offsets below this one, in the order of their events. */
   takeAnswers(committedOffset: number): (() => void)[] {
     const open = this.#waiting.findIndex(({ endOffset }) => endOffset > committedOffset);
     return this.#waiting.splice(0, open < 0 ? this.#waiting.length : open).map(({ answer }) => answer);

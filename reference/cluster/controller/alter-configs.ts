@@ -1,10 +1,11 @@
 /**
- * AlterConfigs and IncrementalAlterConfigs, decided: each resource as a whole or not at all.
+ * Decides AlterConfigs and IncrementalAlterConfigs. The changes of one resource are applied atomically.
  *
- * Shape   a pure function of the command and the image; the broker that was asked has looked at form and
- *         broker settings already.
- * Errors  each resource has its own: 40 for values, 42 and 17 for names, 3 for a topic that does not exist;
- *         18 for more than a batch of the metadata log holds.
+ * Shape   a pure function of the command and the image. The broker that received the request has already validated its form and the
+ *         broker settings.
+ * Errors  each resource has its own: INVALID_CONFIG for values, INVALID_REQUEST and INVALID_TOPIC_EXCEPTION for names,
+ *         UNKNOWN_TOPIC_OR_PARTITION for a topic that does not exist; RECORD_LIST_TOO_LARGE for more than a batch of the metadata
+ *         log holds.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java,
  *         core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala; sentences as Apache
  *         Kafka 4.3.1 answers
@@ -66,7 +67,7 @@ function decideOne(
   return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)]; // ELE-017, ELE-018
 }
 
-/** Name, values, existence; the first fault is returned. */
+/** Checks the name, the values and the existence of the topic, and returns the first error. */
 function topicFaultOf(
   name: string,
   settings: ReadonlyMap<string, string>,
@@ -82,9 +83,7 @@ function topicFaultOf(
   return undefined;
 }
 
-/**
- * What differs is written, and for a broker what stays too: it looks at its files again (KAFKA-14136).
- */
+/** Writes the changed values. For a broker it writes unchanged ones too, which makes it reload its files (KAFKA-14136). */
 function recordsOf(
   { type, name: resourceName, changes }: ResourceChange,
   current: ReadonlyMap<string, string>,

@@ -1,11 +1,12 @@
 /**
- * AlterPartition: the leader of a partition wants another ISR.
+ * AlterPartition: the leader of a partition proposes a new ISR.
  *
  * Shape   a pure function of the request and the view. Each partition has its own verdict; the accepted changes are written
  *         together.
  * Units   epochs; a broker epoch of −1 is not checked.
- * Errors  77 for the whole request. Per partition: 100 and 3 unknown, 41 newer than the controller knows, 74 and 95 older,
- *         42 for an ISR that cannot be, 107 for a replica that must not be in it, 108 where a leader was elected with it.
+ * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for
+ *         a newer epoch than the controller has, FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST
+ *         for an invalid ISR, INELIGIBLE_REPLICA, and NEW_LEADER_ELECTED if the change has elected another leader.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#alterPartition,
  *         #validateAlterPartitionData; KIP-497, KIP-841, KIP-903; codes as Apache Kafka 4.3.1 answers
  */
@@ -94,7 +95,7 @@ function decideOne(
   return { result, records };
 }
 
-/** Who knows more than the controller is at the wrong one; who knows less has to learn first. */
+/** A higher epoch means that this controller is stale. A lower one means that the sender is. */
 function staleness(wanted: PartitionRequest, partition: PartitionImage, sender: number): number | undefined {
   const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, partition.leaderEpoch);
   const byPartition = fenced(
@@ -120,7 +121,7 @@ function isrFault(
   return isSound && isPossible ? undefined : errorCodes.INVALID_REQUEST;
 }
 
-/** A replica that is fenced, stopping, or another process of its broker must not come in. */
+/** A replica cannot join the ISR if its broker is fenced, is shutting down, or has another broker epoch. */
 function absence(
   { newIsrWithEpochs }: PartitionRequest,
   isr: readonly number[],

@@ -1,8 +1,8 @@
 /**
- * AlterClientQuotas, decided: a verdict for each entity, and a record for each value that changes.
+ * Decides AlterClientQuotas: a result for each entity, and a record for each value that changes.
  *
  * Shape   a pure function of the request and the image.
- * Errors  42 for an invalid entry; 18 for all others if their records do not fit into one batch.
+ * Errors  INVALID_REQUEST for an invalid entry; RECORD_LIST_TOO_LARGE for all others if their records do not fit into one batch.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClientQuotaControlManager.java#alterClientQuotas
  */
 import type { Messages } from '../../core/protocol/codec.ts';

@@ -1,9 +1,9 @@
 /**
- * Which brokers hold the partitions of a new topic: as the client says, or as the controller chooses.
+ * Assigns the replicas of a new topic: validates the client's assignment, or creates one.
  *
  * Shape   pure decisions; the answer is one replica list per partition, or a fault.
  * Units   partitions count from 0; replica lists begin with the preferred leader.
- * Errors  `TopicFault`: Kafka's code and sentence.
+ * Errors  `TopicFault`, with Kafka's error code and message.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopic
  */
 import type { Random } from '../../core/ports/random.ts';
@@ -19,7 +19,7 @@ export interface Assignment {
   readonly replicas: readonly (readonly number[])[];
 }
 
-/** Registered, not fenced, not on its way out: fit to be in an ISR. */
+/** Registered, not fenced and not in controlled shutdown: it may be in an ISR. */
 export function isActive(broker: BrokerImage | undefined): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }
@@ -77,7 +77,7 @@ function asTheClientSays(topic: NewTopic, image: MetadataImage): Assignment | To
   return { replicationFactor: replicationFactor ?? 0, replicas };
 }
 
-/** What is wrong with a list of replicas that a client gives, or `undefined`. */
+/** Validates a list of replicas from a client; `undefined` if it is valid. */
 export function replicaListFault(
   brokerIds: readonly number[],
   replicationFactor: number | undefined,

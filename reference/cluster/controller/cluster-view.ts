@@ -1,10 +1,10 @@
 /**
- * What the controller decides on: the image, the partitions of one broker, names that collide, and the settings that decide elections.
+ * The input of the controller's decisions: the image, the partitions of each broker, colliding topic names, and the settings for
+ * elections.
  *
- * Shape   indexes that follow the image, so that no decision walks the whole cluster. The one from broker to partitions may still name
- *         partitions that a broker has lost, or that are gone; they are dropped when they are met.
+ * Shape   indexes that follow the image, so that no decision scans the whole cluster. Stale entries in the index from brokers to
+ *         partitions are removed when they are read.
  * Units   ids of topics are 32 hex digits.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokersToIsrs.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -30,7 +30,7 @@ export class ClusterView {
   readonly #settings: Settings;
   /** Broker → topic id → partitions. */
   readonly #index: Map<number, Map<string, Set<number>>>;
-  /** Topics with a '.' or '_' in their names, by what others would collide with. */
+  /** Topics with a '.' or '_' in their names, by the normalized name. */
   readonly #names: Map<string, string>;
 
   /** With the indexes of another view, or with new ones. */
@@ -48,7 +48,7 @@ export class ClusterView {
     return new ClusterView(image, this.#settings, this);
   }
 
-  /** This image is without these changes, which were decided on another one. */
+  /** Reverts the indexes for changes that were applied to another image and never committed. */
   takeBack(delta: MetadataDelta, decided: MetadataImage): void {
     for (const topicId of delta.changedPartitions.keys()) {
       const name = decided.topicsById.get(topicId)?.name;
@@ -89,7 +89,7 @@ export class ClusterView {
     if (/[._]/.test(name)) this.#names.set(collisionKey(name), name);
   }
 
-  /** The topic whose metrics could not be told from those of a topic with this name. */
+  /** The topic whose metric names would collide with those of a topic with this name. */
   readonly collidingTopic = (name: string): string | undefined => this.#names.get(collisionKey(name));
 
   #addAll(brokers: readonly number[], topicId: string, partition: number): void {
@@ -116,13 +116,13 @@ export class ClusterView {
     }
   }
 
-  /** Registered, not fenced, not on its way out: it may lead and be in an ISR. */
+  /** Registered, not fenced and not in controlled shutdown: it may lead and be in an ISR. */
   readonly isActive = (id: number): boolean => {
     const broker = this.image.brokers.get(id);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   };
 
-  /** The error for a request of this broker with this epoch; 0 if it is registered with it. */
+  /** The error for a request with this broker id and epoch; NONE if they match the registration. */
   brokerEpochFault(id: number, epoch: Int64): number {
     return errorCodes[fenced('brokerEpoch', Number(epoch), this.image.brokers.get(id)?.epoch ?? -2)]; // FEN-002
   }
@@ -135,7 +135,7 @@ export class ClusterView {
     return this.#settings.release === '3.9.2';
   }
 
-  /** The node's own configuration follows only what is committed, and a decision follows all that were made before it. */
+  /** Reads the image, because the node's own configuration lacks uncommitted changes, which a decision must see. */
   minIsrOf(topic: string): number {
     const own = this.image.topicConfig(topic);
     const nearest =

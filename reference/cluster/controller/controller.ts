@@ -1,9 +1,9 @@
 /**
  * The controller of a node: while it is active it decides what is written to the metadata log; on standby it follows the log.
  *
- * Shape   an actor. The active controller decides every event in its mailbox, each on the metadata that the last one left, appends
- *         the records and flushes once. An answer is given when its records are committed. Whoever submits events makes sure that the
- *         controller is active, and is told by `deposed` when it is not any more.
+ * Shape   an actor. The active controller decides the events in its mailbox in order, each on the metadata that the previous one
+ *         left, appends the records and flushes once. It responds when the records are committed. Callers submit events only while
+ *         the controller is active; `deposed` tells them when that ends.
  * Units   offsets count records; producer ids come in blocks.
  * Errors  per topic, as values. A disk that fails below the metadata log ends the node.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java. OURS: Kafka also writes a NoOpRecord
@@ -61,7 +61,7 @@ export interface ControllerOptions {
   readonly brokerId: number;
   /** A new cluster keeps eligible leader replicas (KIP-966). */
   readonly keepsEligibleLeaders?: boolean;
-  /** What a formatted directory brings along for an empty log. */
+  /** The records of a formatted directory, for an empty log. */
   readonly bootstrap: readonly MetadataRecord[];
   /** `zookeeper.metadata.migration.enable` */
   readonly migrates?: boolean;
@@ -69,15 +69,15 @@ export interface ControllerOptions {
   readonly features: ReadonlyMap<string, LevelRange>;
   /** The voters of the metadata quorum; absent if this node is the only one. */
   readonly voters?: () => readonly number[];
-  /** Told of each batch once it is committed, in the order of the log. */
+  /** Called for each committed batch, in the order of the log. */
   readonly committed: (batch: MetadataBatch, now: Now) => void;
-  /** Told of a snapshot that replaces all batches before. */
+  /** Called for a snapshot, which replaces all earlier batches. */
   readonly loaded: (snapshot: MetadataSnapshot, now: Now) => void;
-  /** Carries an answer to the broker, behind the batches committed before it. */
+  /** Delivers a response to the broker, after the batches that were committed before it. */
   readonly deliver: (answer: () => void) => void;
   /** The first event of a leadership. */
   readonly activated?: (now: Now) => void;
-  /** Another node is or becomes the controller: nothing that was submitted is answered any more. */
+  /** Called when this controller stops being active. Pending events get no response. */
   readonly deposed?: () => void;
 }
 
@@ -87,7 +87,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   readonly name = 'controller';
   readonly #options: ControllerOptions;
   readonly #committed = new MetadataLoader();
-  /** Of the committed metadata. A leadership takes it over and gives it back, so that neither has to index the whole cluster. */
+  /** The view of the committed metadata. A leadership borrows and returns it, so that a failover does not index the whole cluster. */
   #standbyView: ClusterView | undefined;
   #committedOffset = 0;
   #leadership: ActiveController | undefined;
@@ -250,7 +250,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     this.#options.loaded(snapshot, now);
   }
 
-  /** An empty log gets its first records, and a transaction that the last leader left open ends without effect. */
+  /** Bootstraps an empty log, and aborts a metadata transaction that the previous leader left open. */
   #activate(leadership: ActiveController, now: Now): void {
     const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
     const { image } = leadership.view;

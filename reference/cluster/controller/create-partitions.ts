@@ -1,10 +1,10 @@
 /**
- * CreatePartitions, decided: which topics grow, and the records of the new partitions.
+ * Decides CreatePartitions: validates each topic, and creates the records of its new partitions.
  *
  * Shape   a pure function of the request and the image.
- * Units   `count` is the number of partitions there shall be; new ones are numbered from the old count.
- * Errors  each topic has its own: 42 named twice, 3 unknown, 37 no increase, 39 a bad assignment, 38 no
- *         broker for it, 44 too many.
+ * Units   `count` is the new total of partitions; new ones are numbered from the old count.
+ * Errors  per topic: INVALID_REQUEST for a duplicate, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PARTITIONS without an increase,
+ *         INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR with too few brokers, POLICY_VIOLATION for too many partitions.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createPartitions,
  *         core/src/main/scala/kafka/server/ControllerApis.scala#createPartitions; sentences as Apache Kafka 4.3.1 answers
  */
@@ -21,7 +21,7 @@ import { partitionRecord } from './partition-record.ts';
 import { placeReplicas } from './placement.ts';
 import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
 
-/** One request makes at most so many partitions. */
+/** The most partitions that one request may create. */
 const MAX_NEW_PARTITIONS = 10_000; // TOP-057
 
 export interface CreatePartitionsDecision {

@@ -1,10 +1,10 @@
 /**
- * CreateTopics, decided: which topics may be, and the records that make them.
+ * Decides CreateTopics: validates each topic, and creates its records.
  *
  * Shape   a pure function of the request and the view; the controller appends the records and answers when
  *         they are committed.
  * Units   partitions count from 0; a new partition begins with leader epoch 0 and partition epoch 0.
- * Errors  each topic has its own; too many partitions refuse the whole request.
+ * Errors  per topic. Too many partitions fail the whole request.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopics; the order of
  *         checks and the sentences as Apache Kafka 4.3.1 answers them.
  */
@@ -77,7 +77,7 @@ function splitDuplicates(requested: readonly NewTopic[]): { once: NewTopic[]; tw
   return { once: requested.filter((topic) => !twice.has(topic.name)), twice };
 }
 
-/** Counted before anything else is looked at, over the whole request. */
+/** The first check. It counts the partitions of the whole request. */
 function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): TopicFault | undefined {
   let partitions = 0;
   for (const topic of topics) {

@@ -1,8 +1,9 @@
 /**
- * DeleteTopics, decided: by name or by id, one verdict each, one record each.
+ * Decides DeleteTopics, by name or by id: one result and one record for each topic.
  *
  * Shape   a pure function of the request and the image.
- * Errors  42 for a request that contradicts itself, 3 for an unknown name, 100 for an unknown id.
+ * Errors  INVALID_REQUEST for a request that contradicts itself, UNKNOWN_TOPIC_OR_PARTITION for an unknown name, UNKNOWN_TOPIC_ID
+ *         for an unknown id.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics; sentences as Apache Kafka 4.3.1 answers
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -58,7 +59,7 @@ function* verdicts(requested: readonly TopicToDelete[], image: MetadataImage): I
   }
 }
 
-/** The topic with this id was also asked for by its name: the verdict on the name speaks for both. */
+/** Whether the request also names this topic by its name. The result for the name then covers both entries. */
 function namedToo(topicId: string, names: ReadonlyMap<string, number>, image: MetadataImage): boolean {
   const topic = image.topicsById.get(topicId);
   return topic !== undefined && names.get(topic.name) === 1;

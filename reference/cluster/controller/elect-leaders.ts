@@ -1,9 +1,9 @@
 /**
- * ElectLeaders: an administrator wants the preferred leaders back, or any leader where there is none.
+ * ElectLeaders: preferred and unclean leader elections that an administrator requests.
  *
  * Shape   a pure function of the request and the view, one verdict for each partition.
- * Units   none of its own.
- * Errors  3 unknown, 84 not needed, 80 and 83 without a replica that could lead, 42 for an unknown kind of election.
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED; PREFERRED_LEADER_NOT_AVAILABLE and ELIGIBLE_LEADERS_NOT_AVAILABLE
+ *         without a candidate; INVALID_REQUEST for an unknown election type.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeaders;
  *         KIP-183, KIP-460; sentences as Apache Kafka 4.3.1 answers
  */
@@ -33,7 +33,7 @@ export function decideElectLeaders(
     partitionResult: partitions.flatMap((partitionId) => {
       const elected = electOne(topic, partitionId, electionType === PREFERRED, view);
       if (!('errorCode' in elected)) records.push(...elected);
-      // Who asks for all partitions wants to hear of those that needed it.
+      // The response to a request for all partitions omits those that needed no election.
       if (topicPartitions === null && elected === NOT_NEEDED) return []; // ELE-027
       const { errorCode, errorMessage } = 'errorCode' in elected ? elected : topicFault(0, null);
       return [{ partitionId, errorCode, errorMessage }];

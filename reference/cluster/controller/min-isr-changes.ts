@@ -1,9 +1,10 @@
 /**
- * What eligible leader replicas (KIP-966) ask of `min.insync.replicas`. A replica is eligible because no record was committed since it
- * left the ISR. That holds only while the controller and all brokers use one value, and only until this value changes.
+ * The constraints that eligible leader replicas (KIP-966) put on `min.insync.replicas`. A replica is eligible because no record was
+ * committed since it left the ISR. That holds only while the controller and all brokers use one value, and only until this value
+ * changes.
  *
  * Shape   pure functions of the image and of the records of a change.
- * Errors  40 for a value of one broker, and for the removal of the default of all brokers.
+ * Errors  INVALID_CONFIG for a value of one broker, and for the removal of the default of all brokers.
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded,
  *         #validateAlterConfig, #maybeGenerateElrSafetyRecords
  */
@@ -53,7 +54,7 @@ export function clearElrRecords(records: readonly MetadataRecord[], image: Metad
   }));
 }
 
-/** Partitions keep theirs when the feature is switched off. */
+/** Partitions keep their eligible leaders when the feature is disabled. */
 const mayHaveEligibleLeaders = ({ features, topics }: MetadataImage): boolean =>
   features.has(ELIGIBLE_LEADER_REPLICAS) ||
   [...topics.values()].some(({ partitions }) =>

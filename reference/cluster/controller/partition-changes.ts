@@ -1,9 +1,7 @@
 /**
- * The records of changed partitions: the ISR without a broker, a leader where there is none.
+ * Creates the records that change partitions: removes a broker from ISRs, and elects leaders for leaderless partitions.
  *
  * Shape   pure functions of the view; each returns no record for a partition that stays as it is.
- * Units   none of its own.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#generateLeaderAndIsrUpdates
  */
 import { changePartition, type Wanted } from '../election/change-partition.ts';
@@ -49,7 +47,10 @@ function directoryAfter(
   return directories[replicas.indexOf(broker)] ?? directoryOf(broker, image);
 }
 
-/** The broker leaves every ISR, and others take over what it led. After a crash it is no eligible leader either. @requirement ELE-001 ELE-015 */
+/**
+ * Removes the broker from every ISR, and elects new leaders for its partitions. After a crash it is not an eligible leader either.
+ * @requirement ELE-001 ELE-015
+ */
 export function withoutBroker(
   view: ClusterView,
   broker: number,
@@ -67,7 +68,7 @@ export function withoutBroker(
   return records;
 }
 
-/** The broker is back: it leads what has no leader and knows it as in sync. It gets no further replicas. @requirement RAS-012 */
+/** Elects a returning broker for the leaderless partitions that have it in their ISR. It gets no new replicas. @requirement RAS-012 */
 export function electedAgain(view: ClusterView, broker: number): MetadataRecord[] {
   const isFit: IsFit = (id) => id === broker || view.isActive(id);
   const records: MetadataRecord[] = [];

@@ -2,7 +2,7 @@
  * Chooses the brokers of new partitions in KRaft mode: racks in turn, and in each rack brokers in turn, both from a random start.
  *
  * Shape   one replica list per partition; the first is the preferred leader. Brokers without a rack count as one rack.
- * Errors  `TopicFault`: Kafka's code and sentence.
+ * Errors  `TopicFault`, with Kafka's error code and message.
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java
  */
 import { assert } from '../../core/base/assert.ts';
@@ -41,7 +41,7 @@ function placementFault(replicationFactor: number, usable: readonly BrokerImage[
   );
 }
 
-/** Brokers in a circle: each once in a round, and each round begins one further. */
+/** Brokers in round-robin order. Each round starts one broker further. */
 class Circle {
   readonly #brokers: number[];
   #start: number;
@@ -131,7 +131,7 @@ class Stripes {
     return replicas;
   }
 
-  /** Every broker had its turn. Another order gives the next partitions other neighbours. */
+  /** Shuffles after each full round, so that the next partitions get other combinations of brokers. */
   #shuffle(): void {
     shuffle(this.#order, this.#draw);
     for (const { fenced, unfenced } of this.#racks) {

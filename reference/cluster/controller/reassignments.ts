@@ -1,10 +1,10 @@
 /**
  * AlterPartitionReassignments and ListPartitionReassignments: the replicas of a partition move to other brokers.
  *
- * Shape   pure functions. A reassignment lives in the partition itself: its replicas are the old and the new ones together until all
- *         new ones are in sync (`election/change-partition.ts`).
- * Units   none of its own.
- * Errors  3 unknown, 39 a list that cannot be, 38 a replication factor that must not change, 85 nothing to cancel.
+ * Shape   pure functions. A reassignment is stored in the partition itself: its replicas are the union of the old and the new ones
+ *         until all new ones are in sync (`election/change-partition.ts`).
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR if the factor must not change,
+ *         NO_REASSIGNMENT_IN_PROGRESS.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#alterPartitionReassignments,
  *         PartitionReassignmentReplicas.java, PartitionReassignmentRevert.java; KIP-455; sentences as Apache Kafka 4.3.1 answers
  */
@@ -65,13 +65,13 @@ function reassigned(
     return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001, RAS-013
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
-  // A request that adds nothing new, a repeated one above all, does not turn the replicas that are being added into old ones.
+  // A request that adds no replica, such as a repeated one, leaves the adding replicas as they are.
   const addingReplicas = added.length > 0 ? added : (partition.addingReplicas ?? []); // RAS-010
   const all = [...replicas, ...removingReplicas]; // RAS-002
   return partitionChange(view, found, { replicas: all, removingReplicas, addingReplicas });
 }
 
-/** The replicas go back to what they were; those that came are removed. */
+/** Restores the original replicas, and removes those that were being added. */
 function cancelled(found: PartitionOfTopic, view: ClusterView): readonly MetadataRecord[] | TopicFault {
   const { partition, topic } = found;
   if (!isReassigned(partition)) return topicFault(85, 'No partition reassignment is in progress.'); // RAS-005

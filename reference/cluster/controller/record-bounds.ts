@@ -1,10 +1,9 @@
 /**
- * What a client may bring about in the metadata log and what not: texts that a record can carry, and no
- * more at once than a batch holds.
+ * Limits on what a request may write to the metadata log: strings that fit into a record, and records that fit into one batch.
  *
  * Shape   pure functions over the records of one decision.
  * Units   bytes.
- * Errors  faults as values: 40 for one setting, 18 for the whole request.
+ * Errors  faults as values: INVALID_CONFIG for one setting, RECORD_LIST_TOO_LARGE for the whole request.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchAccumulator.java#maybeAllocateBatch.
  *         OURS: a text that is too long is refused with 40; Kafka's controller answers −1 and gives up its
  *         leadership.

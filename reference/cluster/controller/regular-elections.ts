@@ -1,6 +1,6 @@
 /**
- * Elections that nobody asks for: preferred replicas become leaders again, and partitions without a leader get one where an unclean
- * election is allowed.
+ * Periodic elections: preferred replicas become leaders again, and leaderless partitions get a leader if unclean elections are
+ * enabled.
  *
  * Shape   an actor beside the controller. One pass changes a limited number of partitions; the next follows at once if it was full.
  * Units   monotonic milliseconds.

@@ -1,9 +1,8 @@
 /**
- * What the controller must know of topic configurations: whether overrides are valid, and what a new topic's
- * configuration looks like.
+ * The controller's interface to topic configurations: validates overrides, and describes the configuration of a new topic.
  *
  * Shape   an interface; the server fills it from `core/config`.
- * Errors  `fault` is a sentence of Kafka's; the controller puts the code 40 (INVALID_CONFIG) to it.
+ * Errors  `fault` returns Kafka's error message; the controller adds the code INVALID_CONFIG.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
@@ -11,7 +10,7 @@ import type { ConfigError, ConfigValue } from '../../core/config/config-value.ts
 import type { TopicConfigValue } from '../metadata/admin.ts';
 
 export interface TopicConfigs {
-  /** Whose definitions there are: 4.3.1 unless said otherwise. */
+  /** The release whose definitions apply; 4.3.1 by default. */
   readonly release?: ReleaseName | undefined;
   /** Why these overrides are not valid together, or cannot follow those `before`; else `undefined`. */
   fault(overrides: ReadonlyMap<string, string>, before?: ReadonlyMap<string, string>): string | undefined;
@@ -23,7 +22,7 @@ export interface TopicConfigs {
   describe(overrides: ReadonlyMap<string, string>): TopicConfigValue[];
 }
 
-/** What the node's own configuration says about new topics. */
+/** The defaults for new topics in the node's configuration. */
 export interface TopicDefaults {
   /** `num.partitions` */
   readonly numPartitions: number;

@@ -1,7 +1,7 @@
 /**
  * Why the controller refuses one topic of a request.
  *
- * Shape   a code and a sentence, told apart from an answer by `isTopicFault`.
+ * Shape   an error code and a message. `isTopicFault` distinguishes it from a result.
  * Errors  the codes are Kafka's.
  */
 import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';

@@ -3,8 +3,8 @@
  *
  * Shape   a pure function of the request, the metadata and what this controller knows of its quorum.
  * Units   levels are whole numbers; 0 switches a feature off.
- * Errors  95 for the whole request: for an unknown feature, a level that a node does not support, a wrong direction, and a metadata.version
- *         that would lose metadata.
+ * Errors  INVALID_UPDATE_VERSION for the whole request: for an unknown feature, a level that a node does not support, a wrong
+ *         direction, and a metadata.version that would lose metadata.
  * Source  KIP-584, KIP-778; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/FeatureControlManager.java#updateFeatures
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -66,7 +66,7 @@ export function decideUpdateFeatures(
   return { result, records: featureUpdates.map(levelRecord), upgradesQuorum };
 }
 
-/** The quorum keeps its own level; the answer waits for a record that follows it. */
+/** The quorum stores its own level, so the response waits for a record that is appended after it. */
 const levelRecord = ({ feature, maxVersionLevel }: Update): MetadataRecord =>
   feature === KRAFT_VERSION
     ? { type: 'NoOpRecord', version: 0, value: {} }

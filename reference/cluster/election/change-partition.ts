@@ -1,11 +1,10 @@
 /**
- * One change of a partition, thought through to its end: the ISR or the replicas become others, and with them a
- * reassignment may be complete, a leader may be elected, and the eligible leaders change.
+ * Computes one change of a partition with all its consequences: a new ISR or new replicas may complete a reassignment, elect a
+ * leader, and change the eligible leaders.
  *
- * Shape   a pure function from the partition and what shall become of it to the fields of one PartitionChangeRecord, or
- *         `undefined` where nothing changes.
+ * Shape   a pure function from the partition and its target state to the fields of one PartitionChangeRecord, or `undefined` if
+ *         nothing changes.
  * Units   broker ids; a field that does not change is absent.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#build,
  *         PartitionReassignmentReplicas.java; records as Apache Kafka 4.3.1 writes them
  */
@@ -13,7 +12,7 @@ import type { PartitionImage } from '../metadata/image.ts';
 import { type PartitionChange, SAME_LEADER } from '../metadata/records.ts';
 import { type ElectionKind, electLeader, type IsFit } from './elect-leader.ts';
 
-/** What shall become of the partition; a list that is absent stays. */
+/** The target state of the partition. An absent list stays unchanged. */
 export interface Wanted {
   readonly isr?: readonly number[];
   /** All replicas, those included that a reassignment removes at its end. */
@@ -22,7 +21,7 @@ export interface Wanted {
   readonly removingReplicas?: readonly number[];
   /** Brokers that may have lost records: they are no eligible leaders any more. */
   readonly unclean?: readonly number[];
-  /** The leader of an unclean election has put its log in order. */
+  /** The leader of an unclean election has recovered its log. */
   readonly isRecovered?: boolean;
 }
 
@@ -61,7 +60,7 @@ export function changePartition(
   const isElected = leader !== partition.leader;
   const next = isElected ? afterElection(draft, leader, isUnclean) : draft;
   const loses = partition.replicas.some((id) => !next.replicas.includes(id));
-  // An empty ISR says that nobody holds all records; without eligible leaders its last member must stay known.
+  // Without eligible leaders the last member stays in the ISR: it is the only replica that is known to have all records.
   const isr = next.isr.length === 0 && !rules.keepsEligibleLeaders ? partition.isr : next.isr; // ELE-004
   return fieldsOf(
     partition,
@@ -99,7 +98,7 @@ function completed(draft: Draft, { isBefore4 = false }: ElectionRules): Draft {
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 
-/** Who leaves an ISR that is too small still holds everything that was acknowledged. */
+/** A replica that leaves an ISR below min.insync.replicas still has all committed records, so it stays eligible as leader. */
 function withEligibleLeaders(
   partition: PartitionImage,
   draft: Draft,
@@ -131,7 +130,7 @@ function afterElection(draft: Draft, leader: number, isUnclean: boolean): Draft 
   return { ...draft, isr: [leader], eligibleLeaders, lastKnownLeaders: [] }; // ELE-002
 }
 
-/** The leader of an unclean election recovers until it says otherwise. */
+/** The leader of an unclean election is in the state RECOVERING until it reports otherwise. */
 function recovery(
   { recoveryState = 0 }: PartitionImage,
   isUnclean: boolean,

@@ -1,20 +1,17 @@
 /**
- * Who leads a partition, as the metadata log stands.
+ * Elects the leader of a partition.
  *
- * Shape   a pure function of the replicas and of which brokers are fit to lead; it changes nothing.
+ * Shape   a pure function of the replicas and of the brokers that are acceptable as leaders.
  * Units   broker ids; −1 is "none".
  * Errors  none: a partition without a candidate has no leader.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/PartitionChangeBuilder.java#electLeader; KIP-966. OURS:
  *         the last known leader is elected only if it is fit to lead (KAFKA-19522).
  */
 
-/** Registered, not fenced, not on its way out. */
+/** Registered, not fenced and not in controlled shutdown. */
 export type IsFit = (broker: number) => boolean;
 
-/**
- * `online`: the leader stays if it can. `preferred`: the first replica, if it can. `unclean`: any replica that is
- * there, if none is in sync.
- */
+/** `online`: keeps the leader if possible. `preferred`: the first replica if possible. `unclean`: any live replica if none is in sync. */
 export type ElectionKind = 'online' | 'preferred' | 'unclean';
 
 export interface Candidates {
@@ -46,7 +43,7 @@ export function electLeader(partition: Candidates, kind: ElectionKind, isFit: Is
   return any === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: any, isUnclean: true };
 }
 
-/** Nobody else can have more records than the one that led last and alone. */
+/** The last known leader: it was the only member of the ISR, so no other replica can have more records. */
 function lastLeader(partition: Candidates, isFit: IsFit): number | undefined {
   const { isr, eligibleLeaders, lastKnownLeaders } = partition;
   const [last] = lastKnownLeaders;

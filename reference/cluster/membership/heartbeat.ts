@@ -1,9 +1,9 @@
 /**
- * BrokerHeartbeat: the next state of a broker, from what it wants and what the cluster needs.
+ * BrokerHeartbeat: decides the next state of a broker from its request and the state of the cluster.
  *
  * Shape   `nextState` is the table; `decideHeartbeat` gives the records of the change and the answer.
  * Units   metadata offsets are those of the last record that a broker has applied.
- * Errors  77 for a broker that is not registered with this epoch.
+ * Errors  STALE_BROKER_EPOCH for a broker that is not registered with this epoch.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java#calculateNextBrokerState,
  *         ReplicationControlManager.java#processBrokerHeartbeat; KIP-631
  */
@@ -33,7 +33,7 @@ interface HeartbeatInput {
   /** It has applied the record of its own registration. */
   readonly isCaughtUp: boolean;
   readonly leads: boolean;
-  /** Every active broker knows the leaders that took over. */
+  /** Every active broker has applied the records that moved this broker's leaderships. */
   readonly othersKnow: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface HeartbeatDecision {
   readonly answer: HeartbeatAnswer;
 }
 
-/** `othersKnow` says whether every active broker has applied the record at which this one began to leave. */
+/** `othersKnow`: every active broker has applied the record at which this one began its controlled shutdown. */
 export function decideHeartbeat(
   { brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown }: HeartbeatRequest,
   view: ClusterView,
@@ -91,7 +91,7 @@ function leads(view: ClusterView, broker: number): boolean {
   return false;
 }
 
-/** None where the broker is in that state already. */
+/** Empty if the broker is already in that state. */
 function recordsOf(next: BrokerState, view: ClusterView, broker: number): MetadataRecord[] {
   if (next === 'UNFENCED') return unfenceRecords(view, broker);
   return next === 'CONTROLLED_SHUTDOWN' ? leavingRecords(view, broker) : fenceRecords(view, broker);

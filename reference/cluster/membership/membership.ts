@@ -1,5 +1,5 @@
 /**
- * The brokers that are there: who has a session, and whose has ended.
+ * Tracks the sessions of brokers, and fences a broker when its session expires.
  *
  * Shape   an actor beside the controller. Sessions are not in the log: a controller that becomes active gives every broker a new one.
  * Units   monotonic milliseconds.
@@ -25,15 +25,15 @@ export interface MembershipOptions {
   readonly sessionTimeoutMs: () => number;
   /** `zookeeper.metadata.migration.enable` */
   readonly migrates?: boolean;
-  /** Of a node that is the whole cluster. This broker ends with its controller, so it needs no session. */
+  /** Set in a single-node cluster. This broker stops together with its controller, so it needs no session. */
   readonly ownBrokerId?: number | undefined;
 }
 
 interface Session {
   endsAt: MonotonicMs;
-  /** The last metadata record that the broker has applied, as far as it has told. */
+  /** The last metadata record that the broker has reported as applied. */
   metadataOffset: number;
-  /** The record at which it began to leave. */
+  /** The offset of the record at which it began its controlled shutdown. */
   leavingOffset: number;
 }
 
@@ -46,7 +46,7 @@ export class Membership implements Actor {
     this.#options = options;
   }
 
-  /** The controller becomes active: every broker that was there has a full session. @requirement REG-017 */
+  /** Called when the controller becomes active: each broker of the last controller gets a full session timeout. @requirement REG-017 */
   start(now: Now): void {
     this.#sessions.clear();
     for (const { id, fenced } of this.#options.controller.image.brokers.values()) {
@@ -92,7 +92,7 @@ export class Membership implements Actor {
     }, reply);
   }
 
-  /** A broker asks for the metadata log from `offset` on: it knows everything before. */
+  /** A broker fetches the metadata log from `offset`, so it has all earlier records. */
   fetches(broker: number, offset: number): void {
     const session = this.#sessions.get(broker);
     if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, offset - 1);
@@ -110,7 +110,7 @@ export class Membership implements Actor {
     return nearest;
   }
 
-  /** One broker after the other, so that each election knows who has gone before. @requirement REG-005 */
+  /** Fences one broker at a time, so that each election sees the brokers that were fenced before it. @requirement REG-005 */
   turn(now: Now): void {
     for (const [broker, { endsAt }] of this.#sessions) {
       if (endsAt > now.monotonicMs) continue;
@@ -134,7 +134,7 @@ export class Membership implements Actor {
     return session;
   }
 
-  /** A broker that began to leave under the last controller: the record is in the log, no matter where. */
+  /** A broker that began its controlled shutdown under the previous controller: the record is in the log, at an unknown offset. */
   #noteLeaving(broker: BrokerImage | undefined, nextOffset: number): void {
     const session = broker?.inControlledShutdown === true ? this.#sessions.get(broker.id) : undefined;
     if (session !== undefined && session.leavingOffset < 0) session.leavingOffset = nextOffset - 1;

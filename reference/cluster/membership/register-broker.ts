@@ -1,10 +1,12 @@
 /**
- * BrokerRegistration: may this process be the broker with this id, and with which epoch.
+ * BrokerRegistration: decides whether a process may register with this broker id, and assigns its broker epoch.
  *
- * Shape   a pure function of the request and the view; whether the last process still has a session is told.
+ * Shape   a pure function of the request and the view. The caller says whether the previous process still has a session.
  * Units   the broker epoch is the offset of the record, so every later registration has a larger one.
- * Errors  104 for another cluster, 101 while the last process has a session, 102 for a broker of the other mode, 119 for log directories that are missing,
- *         repeated or another broker's and for a record larger than a batch, 35 for a feature of the cluster that the broker does not support.
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, DUPLICATE_BROKER_REGISTRATION while the last process has a session,
+ *         BROKER_ID_NOT_REGISTERED for a broker of the other mode, INVALID_REGISTRATION for log directories that are missing,
+ *         repeated or another broker's and for a record larger than a batch, UNSUPPORTED_VERSION for a feature of the cluster that
+ *         the broker does not support.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker;
  *         KIP-631, KIP-966; the order of checks as Apache Kafka 4.3.1 answers
  */
@@ -96,7 +98,7 @@ function faultOf(
   return [...image.features].every(supports) ? errorCodes.NONE : errorCodes.UNSUPPORTED_VERSION; // REG-001
 }
 
-/** Another process has the id now. What the last one led ends, and what it had not flushed may be lost. */
+/** A new incarnation has registered. The previous one loses its leaderships, and its unflushed records may be lost. */
 function endOfLastLife(
   { brokerId, previousBrokerEpoch }: RegistrationRequest,
   view: ClusterView,
@@ -106,5 +108,5 @@ function endOfLastLife(
   const isClean = Number(previousBrokerEpoch) === lastEpoch;
   return isClean || !view.keepsEligibleLeaders
     ? fenceRecords(view, brokerId)
-    : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration that follows says that it is fenced.
+    : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration record that follows marks the broker as fenced.
 }

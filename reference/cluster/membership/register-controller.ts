@@ -2,7 +2,8 @@
  * ControllerRegistration: a controller tells the active one where it listens and which features it supports.
  *
  * Shape   a pure function of the request and the metadata. The last registration of a controller replaces the one before.
- * Errors  35 while the metadata.version of the cluster has no record for it; 18 for a record larger than a batch.
+ * Errors  UNSUPPORTED_VERSION while the metadata.version of the cluster has no record for it; RECORD_LIST_TOO_LARGE for a record
+ *         larger than a batch.
  * Source  KIP-919; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerController
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,10 +1,10 @@
 /**
- * The lifecycle of a broker in the metadata log: it registers fenced, is unfenced when it can serve, and leads nothing once it is gone.
+ * The lifecycle of a broker in the metadata log: it registers as fenced, is unfenced when it can serve, and loses its leaderships
+ * when it is fenced again.
  *
- * Shape   pure functions of the view. Each leadership ends with another leader or none, and both move the leader epoch: no
- *         two incarnations of a broker ever write in one leader epoch, whatever the first one lost when it died.
+ * Shape   pure functions of the view. Every leadership ends with a new leader or with none, and both bump the leader epoch. So two
+ *         incarnations of a broker never write in the same leader epoch, whatever the first one lost in a crash.
  * Units   the broker epoch is the offset of its RegisterBrokerRecord.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker,
  *         ReplicationControlManager.java#handleBrokerFenced, handleBrokerUnfenced; records as Apache Kafka 4.3.1 writes them
  */
@@ -21,21 +21,21 @@ export function registerRecord(image: MetadataImage, registration: RegisterBroke
   return fitted({ type: 'RegisterBrokerRecord', version: registerBrokerVersion(image), value: registration });
 }
 
-/** The broker is gone: others lead what it led, then it is fenced. Nothing when it is fenced or unknown. @requirement REG-005 */
+/** Moves the broker's leaderships to other replicas, then fences it. Empty if it is already fenced or unknown. @requirement REG-005 */
 export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced) return [];
   return [...withoutBroker(view, brokerId), changed(0, brokerId, broker.epoch, { fenced: 1 })];
 }
 
-/** The broker serves: unfence it, and let it lead what has no leader and counts it in sync. */
+/** Unfences the broker, and elects it for the leaderless partitions that have it in their ISR. */
 export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || !broker.fenced) return [];
   return [changed(0, brokerId, broker.epoch, { fenced: -1 }), ...electedAgain(view, brokerId)];
 }
 
-/** The broker wants to stop: others take over what it leads. It is fenced when they know. */
+/** Begins a controlled shutdown: moves the broker's leaderships. It is fenced once the other brokers know the new leaders. */
 export function leavingRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return [];

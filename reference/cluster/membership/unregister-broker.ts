@@ -2,7 +2,7 @@
  * UnregisterBroker: the registration of a broker is removed. Its replicas stay assigned to its id.
  *
  * Shape   a pure function of the id and the view.
- * Errors  102 for an id that is not registered.
+ * Errors  BROKER_ID_NOT_REGISTERED for an id that is not registered.
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#unregisterBroker,
  *         #handleBrokerUnregistered; KIP-631
  */

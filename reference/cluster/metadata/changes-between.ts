@@ -2,7 +2,6 @@
  * What is different in an image that replaces another one, as if the records between them had been applied.
  *
  * Shape   one function; it reads both images and keeps neither.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/MetadataDelta.java#finishSnapshot
  */
 import { MetadataDelta } from './delta.ts';

@@ -3,7 +3,6 @@
  *
  * Shape   sets filled by `apply.ts` and read once by a publisher; the image beside it already holds the new
  *         state.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/TopicsDelta.java
  */
 import type { ResourcePattern } from '../../security/authorization/acl.ts';

@@ -6,7 +6,6 @@
  *
  * Shape   the order of a Map: a key keeps its place while its value changes. The map below may change too, if it repeats changes that
  *         this one has.
- * Errors  none.
  */
 
 /** What the maps of an image can do. */

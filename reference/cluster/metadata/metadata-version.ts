@@ -3,7 +3,6 @@
  *
  * Shape   pure functions of a level.
  * Units   21 is 3.9-IV0, 30 is 4.3-IV0.
- * Errors  none.
  * Source  kafka 4.3.1: server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';

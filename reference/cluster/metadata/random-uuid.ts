@@ -3,7 +3,6 @@
  *
  * Shape   one function over the `Random` port, addressed by owner.
  * Units   uuids are 32 lower-case hex digits.
- * Errors  none.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/Uuid.java#randomUuid
  */
 import { assert } from '../../core/base/assert.ts';

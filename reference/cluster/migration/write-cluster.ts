@@ -2,7 +2,6 @@
  * Brings ZooKeeper to the state of the metadata log, so that the cluster can go back to ZooKeeper mode.
  *
  * Shape   steps. Each compares what ZooKeeper has and writes the differences; after a failure it is simply done again.
- * Units   none of its own.
  * Errors  those of `writeGuarded`.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java,
  *         core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala, ZkConfigMigrationClient.scala

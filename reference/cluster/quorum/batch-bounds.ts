@@ -11,7 +11,7 @@ import { MAX_METADATA_BATCH_BYTES } from './metadata-log.ts';
 /** One batch holds at most this many records; a broker that leads more partitions is fenced in several. */
 const MAX_RECORDS_PER_BATCH = 10_000;
 
-/** More than the head of a batch, and more than stands around one record of it. */
+/** An upper bound for the header of a batch, and for the overhead of one record. */
 const BATCH_OVERHEAD_BYTES = 64;
 const RECORD_OVERHEAD_BYTES = 32;
 
@@ -33,6 +33,6 @@ export function* inBatches(records: readonly MetadataRecord[]): Iterable<readonl
   if (first < records.length) yield records.slice(first);
 }
 
-/** At most so large is one batch with all of them. */
+/** An upper bound for the size of one batch with all these records. */
 export const batchBytes = (records: readonly MetadataRecord[]): number =>
   records.reduce((sum, record) => sum + bytesOf(record), BATCH_OVERHEAD_BYTES);

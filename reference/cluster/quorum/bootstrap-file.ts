@@ -1,11 +1,10 @@
 /**
- * `bootstrap.checkpoint`: the records that a formatted directory brings along for a metadata log that is
- * still empty.
+ * `bootstrap.checkpoint`: the records with which a formatted directory initializes an empty metadata log.
  *
  * Shape   a snapshot of its own form: batches of metadata records between two control batches,
  *         `metadata.version` among them.
- * Errors  a file without a readable `metadata.version` is a refusal in words, whatever the metadata log
- *         holds; `DiskFault` passes.
+ * Errors  a file without a readable `metadata.version` is refused with an error message, whatever the metadata log holds;
+ *         `DiskFault` passes.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapDirectory.java, BootstrapMetadata.java.
  */
 
@@ -50,7 +49,7 @@ function* recordsIn(bytes: Uint8Array, { digest, compression }: MetadataLogPorts
   }
 }
 
-/** The records of a batch; none where they cannot be unpacked. */
+/** The records of a batch; none if they cannot be decompressed. */
 function unpacked(bytes: Uint8Array, at: number, size: number, compression: Compression): Uint8Array[] {
   try {
     return readRecords(bytes, at, size, compression).records.flatMap(({ value }) => value ?? []);

@@ -1,7 +1,7 @@
 /**
  * `controller.quorum.bootstrap.servers`: where a node asks for the leader of a quorum whose voters it does not know yet.
  *
- * Errors  a text that is no list of addresses is a refusal in words.
+ * Errors  a text that is no list of addresses is refused with an error message.
  * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseBootstrapServers
  */
 import type { NodeAddress } from '../../core/ports/network.ts';

@@ -34,17 +34,17 @@ export class CommitFeed {
     this.#appended.push(batch);
   }
 
-  /** The listener gets the snapshot next, and then what the log has behind it. */
+  /** The listener gets this snapshot next, followed by the later batches of the log. */
   load(snapshot: StoredSnapshot): void {
     if (snapshot.id.endOffset > this.#appliedOffset) this.#snapshot = snapshot;
   }
 
-  /** This node leads no more: what it appended may be replaced. */
+  /** Called when the leadership ends: the uncommitted batches may be replaced. */
   forget(): void {
     this.#appended = [];
   }
 
-  /** Everything below `until` is committed. The listener may cause a later commit: it is fed after this one. */
+  /** Delivers the batches below `until`, which are committed. If the listener causes another commit, that one is delivered afterwards. */
   feed(until: () => Offset, now: Now): void {
     if (this.#isFeeding) return;
     this.#isFeeding = true;

@@ -1,4 +1,4 @@
-/** Who waits until a record of this leader is committed. Each is told once, also if the leader resigns before. */
+/** Callbacks that wait for the commit of a record of this leader. Each is called once, also if the leader resigns first. */
 interface Wait {
   readonly endOffset: number;
   readonly done: (isCommitted: boolean) => void;

@@ -1,5 +1,5 @@
 /**
- * The control records of the metadata log: who leads, and who votes.
+ * The control records of the metadata log: leader changes, and the set of voters.
  *
  * Shape   a closed union with `type` as its tag; `readControlRecords` and `controlDraft` translate.
  * Units   epochs and node ids are whole numbers; directory ids are uuids of 32 hex digits.

@@ -1,9 +1,10 @@
 /**
- * DescribeQuorum: who votes, who observes, and how far each has copied the metadata log.
+ * DescribeQuorum: lists the voters and observers with their log end offsets.
  *
- * Shape   one handler. Only the leader knows the others.
+ * Shape   one handler. Only the leader has this information.
  * Units   offsets count records; times are wall milliseconds; −1 is "unknown".
- * Errors  3 for anything but the metadata log, 6 if this node does not lead; both for the partition.
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION for anything but the metadata log, NOT_LEADER_OR_FOLLOWER if this node does not lead; both for
+ *         the partition.
  * Source  KIP-595, KIP-836, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleDescribeQuorumRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

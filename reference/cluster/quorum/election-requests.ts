@@ -1,10 +1,11 @@
 /**
- * Vote, BeginQuorumEpoch and EndQuorumEpoch: what the voters of the metadata quorum ask each other.
+ * Vote, BeginQuorumEpoch and EndQuorumEpoch: the requests with which the voters of the metadata quorum elect a leader.
  *
  * Shape   one handler for each request, over the `Election` of the node.
  * Units   epochs; offsets count records.
- * Errors  104 for another cluster and 42 for another topic, both for the whole response; 42, 74 and 125 for the partition.
- *         Every answer names the leader that this node knows, and its epoch.
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster and INVALID_REQUEST for another topic, both for the whole response;
+ *         INVALID_REQUEST, FENCED_LEADER_EPOCH and INVALID_VOTER_KEY for the partition. Every answer names the leader that this
+ *         node knows, and its epoch.
  * Source  KIP-595, KIP-853, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteRequest,
  *         #handleBeginQuorumEpochRequest, #handleEndQuorumEpochRequest
  */
@@ -51,7 +52,7 @@ function partitionOf<Partition extends PartitionOf>(
 const isRefused = (partition: object): partition is { readonly errorCode: number } =>
   'errorCode' in partition;
 
-/** What every answer says about the leader. */
+/** Adds the current leader, which every response names. */
 function answerOf<More extends object>(parts: ElectionRequestParts, apiVersion: number, more: More) {
   const { election, self, ownAddress } = parts;
   const { leader, epoch } = election;
@@ -65,7 +66,7 @@ function answerOf<More extends object>(parts: ElectionRequestParts, apiVersion: 
   };
 }
 
-/** A request for another node went to this address: the disk was replaced, or the port has changed hands. @requirement QUO-053 */
+/** Whether the request is meant for another replica: the disk was replaced, or another node has this port now. @requirement QUO-053 */
 const isForOther = (self: ReplicaKey, voterId: number, directoryId: string): boolean =>
   voterId >= 0 && (voterId !== self.id || (directoryId !== ZERO_UUID && directoryId !== self.directoryId));
 

@@ -1,8 +1,8 @@
 /**
- * Who leads the metadata quorum, as far as this node knows: its role, its epoch and its vote.
+ * This node's part in the elections of the metadata quorum: its role, its epoch and its vote.
  *
- * Shape   each event gives another role by the table in `roles`. `quorum-state` is written before a new role is in force, so that
- *         nothing is answered or sent that the node could forget.
+ * Shape   each event selects the next role from the table in `roles`. `quorum-state` is written before a new role takes effect, so
+ *         that the node never sends anything that it could forget in a crash.
  * Units   monotonic milliseconds; epochs are whole numbers.
  * Errors  a message that contradicts what is known of its epoch changes nothing. `DiskFault` ends the node.
  * Source  KIP-595, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java, KafkaRaftClient.java#maybeTransition.
@@ -41,7 +41,7 @@ export interface ElectionParts {
   readonly persistState: (electionState: ElectionState) => void;
   /** Where this node's log ends. */
   readonly logEnd: () => { readonly epoch: number; readonly endOffset: number };
-  /** The new role is in force. */
+  /** Called when the new role has taken effect. */
   readonly entered: (role: Role, before: Role, now: Now) => void;
 }
 
@@ -78,31 +78,31 @@ export class Election {
     return this.#role.electionState.leader;
   }
 
-  /** Those who have granted what this role asks for, this node included. */
+  /** The voters that have granted this role's request, including this node. */
   get granted(): ReadonlySet<number> {
     return this.#granted;
   }
 
-  /** The node starts in the role that its last process has left. */
+  /** Starts in the role that the previous process has stored. */
   begin(now: Now): void {
     const { name } = this.#role;
     if (name === 'Follower') this.#role.deadline = this.#fetchDeadline(now);
     else if (name !== 'Observer') this.#role.deadline = this.#electionDeadline(now);
   }
 
-  /** So many voters have refused what this role asks for. */
+  /** The number of voters that have rejected this role's request. */
   get refusals(): number {
     return this.#refused.size;
   }
 
-  /** Those who have refused. They are about to be asked again. */
+  /** Returns and clears the voters that rejected the request, so that they are asked again. */
   takeRefusals(): ReadonlySet<number> {
     const refused = this.#refused;
     this.#refused = new Set();
     return refused;
   }
 
-  /** A message names an epoch, and its leader if that one is known. */
+  /** Handles the epoch in a message, and its leader if the message names one. */
   learn(epoch: QuorumEpoch, leader: KnownLeader | undefined, now: Now): void {
     const { self } = this.#parts;
     if (epoch < this.epoch || epoch >= LAST_EPOCH) return;
@@ -115,7 +115,7 @@ export class Election {
     } else if (isNew) this.#become('higher epoch', { epoch, leader: leader && { id: leader.id } }, now);
   }
 
-  /** Decides about a vote. A vote that is given is durable when this returns. */
+  /** Grants or rejects a vote. A granted vote is durable when this returns. */
   vote(request: VoteRequest, now: Now): boolean {
     if (request.epoch < this.epoch || request.epoch >= LAST_EPOCH) return false;
     this.learn(request.epoch, undefined, now); // QUO-067
@@ -129,13 +129,13 @@ export class Election {
     return isGranted;
   }
 
-  /** A voter has answered to a request that this role has sent. */
+  /** Records a voter's response to a request of this role. */
   recordVote(voter: number, isGranted: boolean, now: Now): void {
     (isGranted ? this.#granted : this.#refused).add(voter); // QUO-072
     this.#count(now);
   }
 
-  /** The leader leaves, and this node comes at `position` in its list of successors. */
+  /** The leader has resigned, and this node is at `position` in its list of preferred successors. */
   leaderLeaves(position: number, successors: number, now: Now): void {
     if (this.#role.name !== 'Follower') return;
     const { backoffMs } = this.#parts.timeouts;
@@ -151,7 +151,7 @@ export class Election {
     if (this.#role.name !== 'Observer') this.#role.deadline = this.#fetchDeadline(now);
   }
 
-  /** Nobody listens at the leader's address: its process has ended. A majority that says the same may elect another leader early. */
+  /** The leader's address refuses connections, so its process has ended. A majority that sees the same may elect a new leader early. */
   leaderIsGone(now: Now): void {
     if (this.#role.name !== 'Follower' || !this.#role.hearsLeader) return;
     this.#role.hearsLeader = false;
@@ -175,13 +175,13 @@ export class Election {
       this.#become('leader found', electionState, now);
   }
 
-  /** The time of the role is over now: a quorum of one waits for nobody. */
+  /** Expires the role's timeout at once: a single voter has no other to wait for. */
   expireTimeout(now: Now): void {
     this.#role.deadline = now.monotonicMs;
     this.turn(now);
   }
 
-  /** Ends a role whose time is over. */
+  /** Ends a role whose timeout has expired. */
   turn(now: Now): void {
     this.votersChanged(now);
     const { name, electionState, deadline } = this.#role;

@@ -1,7 +1,7 @@
 /**
- * Tells the voters that do not fetch who leads the epoch.
+ * Sends BeginQuorumEpoch to the voters that do not fetch from this leader.
  *
- * Shape   made for one leadership. A voter is told at the beginning, and again when it has been silent.
+ * Shape   created for one leadership. A voter gets the request at the beginning, and again when it has not fetched for a while.
  * Units   monotonic milliseconds.
  * Errors  none: a request without an answer is sent again.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#maybeSendBeginQuorumEpochRequests

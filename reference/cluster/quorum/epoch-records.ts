@@ -1,5 +1,5 @@
 /**
- * The records with which a leader begins its epoch: who leads, and the voters if no log has them yet.
+ * The records with which a leader begins its epoch: the leader change, and the voters if no log has them yet.
  *
  * Shape   a pure function.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#appendStartOfEpochControlRecords

@@ -1,9 +1,9 @@
 /**
- * The role in which a node starts, by what its last process has left.
+ * The role in which a node starts, derived from the state that its previous process has stored.
  *
  * Shape   a pure function of `quorum-state`, the log and the voters.
  * Units   epochs are whole numbers.
- * Errors  a directory of another quorum is refused in words.
+ * Errors  a directory of another quorum is refused with an error message.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize. OURS: a node that had voted for itself waits
  *         for its election timeout, and asks again in the next epoch.
  */

@@ -2,7 +2,7 @@
  * `kraft.version` from 0 to 1: the leader puts the static voters into the log, where they can be changed from then on (KIP-853).
  *
  * Shape   pure functions. Followers tell their leader once in an epoch where they listen and which versions they support.
- * Errors  a version that cannot be reached is a reason in words.
+ * Errors  an upgrade that is not possible returns an error message.
  * Source  kafka@2629aaf:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#maybeAppendUpgradedKRaftVersion
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -12,7 +12,7 @@ import type { Voter, VoterSet } from './voter-set.ts';
 /** The name of the feature. */
 export const KRAFT_VERSION = 'kraft.version';
 
-/** The static voters with what each has said of itself, or why they cannot be put into the log. */
+/** The static voters with the details that each has reported, or the reason why they cannot be written to the log. */
 export function completeVoters(voters: VoterSet, introduced: ReadonlyMap<number, Voter>): VoterSet | string {
   const whole = voters.ids.reduce((set, id) => {
     const known = introduced.get(id);

@@ -1,10 +1,10 @@
 /**
- * What the leader of the metadata quorum knows of the others: how far each has copied its log, and so what is committed.
+ * The leader's view of the other replicas of the metadata log: their log end offsets, and the high watermark that follows from
+ * them.
  *
- * Shape   made when a node becomes leader, dropped when it leads no more. The high watermark is unknown until a record of this epoch is
- *         on a majority of the voters.
+ * Shape   created when a node becomes leader, and dropped when it resigns. The high watermark is unknown until a majority of the
+ *         voters has a record of this epoch.
  * Units   offsets count records, ends are exclusive; `fetchedAt` is monotonic, the times for DescribeQuorum are wall milliseconds.
- * Errors  none.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/LeaderState.java
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -31,16 +31,16 @@ export interface LeaderStateParts {
   readonly checkQuorumMs: number;
 }
 
-/** An observer that has not fetched for so long is forgotten. */
+/** An observer is forgotten when it has not fetched for this long. */
 const OBSERVER_SESSION_MS = 300_000;
 
 export class LeaderState {
   readonly epochStartOffset: Offset;
   readonly #parts: LeaderStateParts;
   readonly #replicas = new Map<string, Progress>();
-  /** What followers have said of themselves in this epoch, by id. */
+  /** The details that followers have reported in this epoch, by id. */
   readonly introduced = new Map<number, Voter>();
-  /** Voters that have fetched since the last majority had. */
+  /** The voters that have fetched since a majority last did. */
   readonly #fetched = new Set<number>();
   #majorityUntil: MonotonicMs;
   /** The leader's own log, as far as it is durable. */
@@ -77,7 +77,7 @@ export class LeaderState {
     this.#advance();
   }
 
-  /** A replica asks for what follows `endOffset`. */
+  /** Records a Fetch of a replica from `endOffset`. */
   fetched(key: ReplicaKey, endOffset: Offset, leaderEndOffset: Offset, now: Now): void {
     const before = this.progressOf(key);
     const hasCaughtUp = endOffset >= leaderEndOffset; // QUO-075
@@ -95,7 +95,7 @@ export class LeaderState {
     this.#advance();
     for (const [name, { key: other, fetchedAt }] of this.#replicas) {
       const isForgotten = later(fetchedAt, OBSERVER_SESSION_MS) < now.monotonicMs;
-      const isRenamed = name !== this.#nameOf(other); // Its directory has come into the set.
+      const isRenamed = name !== this.#nameOf(other); // The set of voters has learned its directory id.
       if (isRenamed || (isForgotten && !this.#parts.voters().has(other))) this.#replicas.delete(name);
     }
   }
@@ -134,7 +134,10 @@ export class LeaderState {
     return this.replicas.find(({ key }) => key.id === id && voters().has(key))?.endOffset;
   }
 
-  /** What a majority has is committed, once a record of this epoch is among it. @requirement QUO-064 */
+  /**
+   * Advances the high watermark to the offset that a majority has reached, once that includes a record of this epoch.
+   * @requirement QUO-064
+   */
   #advance(): void {
     const { voters } = this.#parts.voters();
     const ends = voters.map((voter) => this.#progressOfVoter(voter) ?? offset(0)).sort((a, b) => b - a);

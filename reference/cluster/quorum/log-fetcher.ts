@@ -1,8 +1,8 @@
 /**
  * Copies the metadata log from its leader, and finds the leader when it is not known.
  *
- * Shape   one Fetch after the other. The leader holds a Fetch back until there is news; it pushes nothing. Without an answer of the leader
- *         every second Fetch goes to another voter, whose refusal names the leader.
+ * Shape   one Fetch at a time. The leader delays a Fetch until it has new records; it pushes nothing. While the leader does not
+ *         respond, every second Fetch goes to another voter, whose error response names the leader.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
  * Errors  a log that has committed other records than the leader's is a `MetadataFault`.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchResponse, #pollFollower
@@ -49,7 +49,7 @@ export interface LogFetcherParts {
   readonly fetchVersion: number;
   /** Records were appended from the offset on, or removed from there on. */
   readonly changed: (from: Offset, now: Now) => void;
-  /** The leader has committed so much. */
+  /** Called with the leader's high watermark. */
   readonly copied: (highWatermark: Offset, now: Now) => void;
   /** The leader has no records for this log, but a snapshot. Nothing is fetched until `restart`. */
   readonly needsSnapshot: (id: SnapshotId, leader: NodeAddress) => void;
@@ -83,7 +83,7 @@ export class LogFetcher {
     });
   }
 
-  /** The role or the leader has changed: an answer to an earlier Fetch means nothing. */
+  /** Called when the role or the leader changes. Responses to earlier requests are ignored. */
   restart(now: Now): void {
     this.#channel.close();
     this.#asks = false;
@@ -168,7 +168,7 @@ export class LogFetcher {
     else this.#take(partition, now);
   }
 
-  /** After a failure the next Fetch comes a little later, and to somebody else. */
+  /** After a failure the next Fetch is delayed, and goes to another node. */
   #wait(now: Now): void {
     this.#looksAround = !this.#looksAround;
     this.#askAt = later(now.monotonicMs, Math.max(1, this.#parts.timeouts.retryMs));

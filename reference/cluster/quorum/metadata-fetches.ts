@@ -1,11 +1,12 @@
 /**
- * Gives the metadata log to the voters and brokers that fetch it.
+ * Serves the metadata log to the voters and brokers that fetch it.
  *
- * Shape   an actor with the requests that wait at the end of the log: each is answered when there are records, when more is committed
- *         than its sender knows, when this node leads no more, or when its wait is over.
+ * Shape   an actor with the requests that wait at the end of the log. Each is completed by new records, by a higher high watermark
+ *         than its sender knows, by the end of the leadership, or by its timeout.
  * Units   offsets count records; waits are monotonic milliseconds.
- * Errors  104 for another cluster, 42 for anything but the metadata log, 74 and 75 for another epoch of the quorum, 6 if this node does
- *         not lead. Each names the leader.
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for anything but the metadata log, FENCED_LEADER_EPOCH and
+ *         UNKNOWN_LEADER_EPOCH for another epoch of the quorum, NOT_LEADER_OR_FOLLOWER if this node does not lead. Each names the
+ *         leader.
  * Source  KIP-595, KIP-1166; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchRequest,
  *         #tryCompleteFetchRequest; answers as Apache Kafka 4.3.1 gives them
  */
@@ -21,7 +22,7 @@ import type { SnapshotId } from './quorum.ts';
 import type { KnownLeader } from './roles/role.ts';
 import type { ReplicaKey } from './voter-set.ts';
 
-/** The quorum as those see it who fetch its log. */
+/** The state of the quorum that a Fetch needs. */
 export interface ServedQuorum {
   readonly log: MetadataLog;
   readonly epoch: QuorumEpoch;
@@ -40,7 +41,7 @@ export interface MetadataFetchesOptions {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly address: NodeAddress;
-  /** A broker knows everything below the offset as committed. */
+  /** Called when a broker has applied all committed records below the offset. */
   readonly fetches: (broker: number, offset: number) => void;
 }
 
@@ -63,7 +64,7 @@ const FIRST_WITH_ENDPOINTS = 16;
 export class MetadataFetches implements Actor {
   readonly name = 'metadata-fetches';
   readonly #options: MetadataFetchesOptions;
-  /** The high watermark that each replica was told last. */
+  /** The high watermark that was last sent to each replica. */
   readonly #told = new Map<number, number>();
   #waiting: Waiting[] = [];
 
@@ -132,12 +133,12 @@ export class MetadataFetches implements Actor {
     return fetchOffset < voter.log.logEndOffset || knownHighWatermark < (voter.highWatermark ?? -1);
   }
 
-  /** Since version 18 the request says it. Where it does not, the last answer did. */
+  /** The high watermark that the replica knows: from the request since version 18, otherwise the one that was last sent. */
   #knownTo(replicaId: number, { highWatermark }: PartitionRequest): number {
     return typeof highWatermark === 'number' ? highWatermark : (this.#told.get(replicaId) ?? -1);
   }
 
-  /** An answer without records: an error, or where the logs part. */
+  /** A response without records: an error, or a diverging epoch. */
   #refusal(body: Request, partition: PartitionRequest): PartitionAnswer | undefined {
     const { voter } = this.#options;
     const errorCode = faultOf(body.maxWaitMs, partition, voter.epoch);

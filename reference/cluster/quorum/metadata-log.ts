@@ -3,8 +3,8 @@
  *
  * Shape   one class around one `PartitionLog`. `append` writes, `flush` makes durable, and the quorum raises the high watermark.
  * Units   offsets count records and are dense; times are wall milliseconds.
- * Errors  what cannot be read whole is a `MetadataFault`. A refusal of the disk below is thrown as the `DiskFault` it was: without its
- *         metadata log a node halts.
+ * Errors  an unreadable batch is a `MetadataFault`. A disk failure is rethrown as the original `DiskFault`, because a node cannot
+ *         continue without its metadata log.
  * Source  KIP-595, KIP-631; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchBuilder.java,
  *         core/src/main/scala/kafka/raft/KafkaMetadataLog.scala
  */
@@ -44,7 +44,7 @@ export const MAX_METADATA_BATCH_BYTES = 8 * 1024 * 1024;
 
 /** A batch of the log, with what a snapshot that ends with it has to know. */
 export interface LoggedBatch extends MetadataBatch {
-  /** That of the leader who appended it. */
+  /** The epoch of the leader that appended it. */
   readonly epoch: QuorumEpoch;
   readonly timestampMs: number;
   readonly sizeBytes: number;
@@ -97,13 +97,13 @@ export class MetadataLog {
     return this.#log.sizeBytes();
   }
 
-  /** Shows every batch from the start of the log to its end, or those between two offsets. */
+  /** Visits every batch of the log, or those between two offsets. */
   replay(visit: (batch: LoggedBatch) => void, from = offset(0), until = this.#log.logEndOffset): void {
     assert(from >= this.logStartOffset, 'what came before the log is in a snapshot');
     this.#scan(from, until, (bytes, position, size) => visit(this.#batchAt(bytes, position, size)));
   }
 
-  /** Shows the control batches of the log from an offset on. */
+  /** Visits the control batches of the log from an offset on. */
   replayControl(visit: (batch: LoggedBatch) => void, from: Offset): void {
     this.#scan(from, this.#log.logEndOffset, (bytes, position, size) => {
       if (isControlBatch(bytes, position)) visit(this.#batchAt(bytes, position, size));
@@ -180,7 +180,7 @@ export class MetadataLog {
     return { ...this.#append(drafts, true, epoch, now), records: [], control };
   }
 
-  /** What a node that follows the log gets from `from` on; `undefined` at the end of the log. */
+  /** The bytes for a Fetch from `from`; `undefined` at the end of the log. */
   regionFrom(from: Offset, maxBytes: number): FileRegion | undefined {
     const upperBoundOffset = this.#log.logEndOffset;
     const read = this.#log.read(from, { maxBytes, minOneBatch: true, upperBoundOffset });
@@ -194,7 +194,7 @@ export class MetadataLog {
     return known >= 0 ? { epoch: known, endOffset } : { epoch: this.lastEpoch, endOffset: this.logEndOffset };
   }
 
-  /** Where the log and one that ends at `end` in `epoch` part; `undefined` if that one is a part of this log. */
+  /** Where a log that ends at `end` in `epoch` diverges from this one; `undefined` if it is a prefix of this log. */
   divergence(epoch: number, end: number): EpochEnd | undefined {
     if (end === 0 && this.logStartOffset === 0) return undefined;
     if (end === this.#start?.endOffset && epoch === this.#start.epoch) return undefined;
@@ -202,7 +202,7 @@ export class MetadataLog {
     return known.epoch !== epoch || known.endOffset < end ? known : undefined;
   }
 
-  /** Where this log has to end, if the leader's parts from it at `diverging` or earlier. */
+  /** The offset to truncate to, if the leader's log diverges at `diverging` or earlier. */
   truncationOffset(diverging: EpochEnd): Offset {
     const own = this.endOfEpoch(diverging.epoch);
     const isShared = own.epoch === diverging.epoch;
@@ -238,8 +238,8 @@ export class MetadataLog {
   }
 
   /**
-   * Appends whole batches of the leader and makes them durable. False if the bytes are not those that follow in the log;
-   * what was good before them is kept.
+   * Appends whole batches of the leader and flushes them. False if a batch is invalid or out of order; the valid ones before it are
+   * kept.
    */
   appendFetched(bytes: Uint8Array, now: Now): boolean {
     let position = 0;

@@ -25,7 +25,7 @@ export interface PeerRequest<Name extends PeerApi> {
   readonly name: Name;
   readonly version: number;
   readonly body: Draft<Messages[`${Name}Request`]>;
-  /** Asked before the request is sent again. */
+  /** Checked before each retry. */
   readonly isWanted: () => boolean;
   readonly answered: (reply: Messages[`${Name}Response`], now: Now) => void;
 }
@@ -33,7 +33,7 @@ export interface PeerRequest<Name extends PeerApi> {
 export class Peers {
   readonly #parts: PeersParts;
   readonly #channels = new Map<number, Channel>();
-  /** Nobody listens at the address of these voters. */
+  /** The voters whose addresses refuse connections. */
   readonly gone = new Set<number>();
 
   constructor(parts: PeersParts) {
@@ -50,7 +50,7 @@ export class Peers {
     });
   }
 
-  /** Nobody wants the answers to earlier requests any more. */
+  /** Discards the responses to earlier requests. */
   forget(): void {
     this.gone.clear();
     for (const channel of this.#channels.values()) if (channel.waiting > 0) channel.close();

@@ -1,5 +1,5 @@
 /**
- * What a metadata log says about access, topics and voters, read before the node opens it: opening changes files.
+ * Reads access rules, topics and voters from a metadata log without opening it, because opening changes files.
  *
  * Shape   reads the newest snapshot and the segments behind it, one batch at a time, and decodes only the records that it needs.
  * Units   positions are bytes.
@@ -43,7 +43,7 @@ const NEEDED: ReadonlySet<number> = new Set(
     /Topic|Config|Transaction|AccessControl|Scram|DelegationToken/.test(type) ? [id] : [],
   ),
 );
-/** Behind the frame version, which takes one byte. */
+/** After the frame version, which takes one byte. */
 const TYPE_AT = 1;
 const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
 

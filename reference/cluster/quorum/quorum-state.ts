@@ -4,8 +4,8 @@
  *
  * Shape   one line of JSON: version 0 for static voters (kraft.version 0), version 1 if the voters are in the log.
  * Units   epochs are whole numbers; −1 is "none".
- * Errors  a file that cannot be followed is a refusal in words: to guess an epoch would be to risk acting
- *         twice in it. `DiskFault` passes.
+ * Errors  an invalid file is refused with an error message: a node that guessed its epoch could vote twice in it. `DiskFault`
+ *         passes.
  * Source  KIP-595, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java
  */
 
@@ -18,7 +18,7 @@ export interface QuorumState {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly votedId: number;
-  /** Version 0 forgets it. */
+  /** Version 0 does not store it. */
   readonly votedDirectoryId?: string | undefined;
   /** The static voters; `undefined` in version 1. */
   readonly voters?: readonly number[] | undefined;
@@ -28,7 +28,7 @@ export interface Refusal {
   readonly refused: string;
 }
 
-/** An epoch has 32 bits. No other could follow this one, so that a single wrong message would end all elections. */
+/** Epochs have 32 bits. No epoch could follow this one, so a single wrong message with it would end all elections. */
 export const LAST_EPOCH = 2 ** 31 - 1;
 
 export const FILE_NAME = 'quorum-state';
@@ -42,7 +42,7 @@ export function readQuorumState(disk: Disk, directory: string): QuorumState | un
   return typeof state === 'string' ? { refused: `${path} ${state}` } : state;
 }
 
-/** The state in a text, or what is wrong with it. */
+/** Parses the state, or returns an error message. */
 export function parseQuorumState(text: string): QuorumState | string {
   const fields = parseObject(text);
   if (fields === undefined) return 'is not JSON'; // CKP-011

@@ -49,7 +49,7 @@ export interface QuorumListener {
   committed(batch: LoggedBatch, now: Now): void;
   /** This node leads in `epoch`, and everything that was in the log before has been given to `committed`. */
   elected(epoch: QuorumEpoch, now: Now): void;
-  /** This node leads no more: what it appended and was not committed may be gone, or be committed by the next leader. */
+  /** This node has lost the leadership. The next leader may commit or remove its uncommitted records. */
   resigned(now: Now): void;
   /** The snapshot replaces everything that was given to `committed` before. */
   loaded(snapshot: StoredSnapshot, now: Now): void;

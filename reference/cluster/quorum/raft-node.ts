@@ -136,7 +136,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#history.voters;
   }
 
-  /** Where the set of voters stands in the log. */
+  /** The offset of the current set of voters in the log. */
   get votersOffset(): number {
     return this.#history.offset;
   }
@@ -193,12 +193,12 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#leading;
   }
 
-  /** As far as this node knows, too few voters are there to elect a leader. */
+  /** Whether too few voters are reachable to elect a leader, as far as this node knows. */
   get isMajorityUnreachable(): boolean {
     return this.#messages.isMajorityUnreachable;
   }
 
-  /** After `leave`: the node can be closed. One that has led waits for its successor, if there can be one. */
+  /** After `leave`: whether the node can be closed. A former leader waits for its successor, if one can be elected. */
   get hasLeft(): boolean {
     const { name } = this.election.role;
     const isAlone = this.voters.others(this.#options.self).length === 0;
@@ -209,7 +209,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   start(listener: QuorumListener, now: Now): void {
     this.#listener = listener;
     const isAlone = this.voters.has(this.#options.self) && this.voters.ids.length === 1;
-    if (isAlone) this.#commit(this.log.logEndOffset, now); // It is the majority that has all of it.
+    if (isAlone) this.#commit(this.log.logEndOffset, now); // A single voter is a majority, so its whole log is committed.
     this.election.begin(now);
     const { role } = this.election;
     if (isAlone) this.election.expireTimeout(now);
@@ -293,7 +293,10 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.#fetcher.turn(now);
   }
 
-  /** A node that leaves begins no election: a sole voter would win it and resign, again and again. It only ends its wait for a successor. */
+  /**
+   * A stopping node starts no election: a single voter would win it and resign in a loop. Its timeout only ends the wait for a
+   * successor.
+   */
   get #mayTimeOut(): boolean {
     return !this.#isLeaving || this.election.role.name === 'Resigned';
   }
@@ -329,7 +332,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (role.name === 'Leader') this.#lead(role, now);
   }
 
-  /** The log continues the snapshot that the leader has sent; without one it is fetched again. */
+  /** Continues the log after the snapshot that the leader has sent. If the transfer has failed, fetching starts again. */
   #received(snapshot: StoredSnapshot | undefined, now: Now): void {
     this.#fetcher.restart(now);
     if (snapshot === undefined) return;
@@ -342,7 +345,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.#commit(id.endOffset, now);
   }
 
-  /** The first batch of the epoch says who leads. What was in the log before is committed with it. */
+  /** Appends the leader change as the first batch of the epoch. Its commit also commits all earlier records. */
   #lead(role: Role, now: Now): void {
     const { self, timeouts } = this.#options;
     const { epoch } = role.electionState;
@@ -363,7 +366,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     this.#history.appended(batch.baseOffset, control);
   }
 
-  /** The log was changed from the offset on by its leader. */
+  /** Called after the leader's batches have changed the log from this offset on. */
   #readVoters(from: Offset, now: Now): void {
     this.#history.truncated(from); // QUO-073
     this.log.replayControl(({ baseOffset, control }) => this.#history.appended(baseOffset, control), from);

@@ -22,7 +22,7 @@ export interface RaftNodeOptions {
   readonly firstVoters?: readonly ControlRecord[];
   /** Where this node can be reached; none for a broker. */
   readonly endpoints: readonly VoterEndpoint[];
-  /** `controller.quorum.bootstrap.servers`: where an observer may ask who leads. */
+  /** `controller.quorum.bootstrap.servers`: where an observer asks for the leader. */
   readonly bootstrap?: readonly NodeAddress[];
   readonly channels: Channels;
   readonly random: Random;

@@ -2,8 +2,8 @@
  * The contents of a snapshot file: control records, then batches of metadata records, then a footer.
  *
  * Shape   `readSnapshot` checks all batches before it gives the snapshot out; `replay` decodes them.
- * Units   positions are bytes. Offsets begin at 0 in every file and mean nothing.
- * Errors  an incomplete or damaged file is the sentence that says so. A record that cannot be read is a `MetadataFault`.
+ * Units   positions are bytes. Offsets begin at 0 in every file and are unrelated to those of the log.
+ * Errors  an incomplete or damaged file returns an error message. An unreadable record is a `MetadataFault`.
  * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/snapshot/RecordsSnapshotReader.java. OURS: Kafka does not miss a footer.
  */
 import { readInt64 } from '../../core/protocol/int64.ts';
@@ -35,7 +35,7 @@ export interface SnapshotBatch {
   readonly control: readonly ControlRecord[];
 }
 
-/** The snapshot in the bytes of a file, or what is wrong with them. @requirement BAT-013 */
+/** Validates the bytes of a file, and returns the snapshot or an error message. @requirement BAT-013 */
 export function readSnapshot(
   bytes: Uint8Array,
   id: SnapshotId,
@@ -94,7 +94,7 @@ function recordsAt(
   return readRecords(bytes, batch.position, batch.size, compression).records;
 }
 
-/** Behind the version of the message, which has two bytes. */
+/** The timestamp follows the two bytes of the message version. */
 function lastTimestampOf({ value }: StoredRecord): number {
   return value === null || value.length < 10 ? 0 : Number(readInt64(value, 2));
 }

@@ -1,7 +1,7 @@
 /**
- * What a node says to the other voters because of its role: it asks for votes, names its epoch, or says that it leads no more.
+ * Sends the requests that a role requires to the other voters: Vote, BeginQuorumEpoch or EndQuorumEpoch.
  *
- * Shape   told of each new role; what was said in the one before is not repeated.
+ * Shape   notified of each new role. Requests of the previous role are not retried.
  * Units   monotonic milliseconds.
  * Errors  none: a request without an answer is sent again.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#poll
@@ -18,14 +18,14 @@ import type { ReplicaKey, VoterSet } from './voter-set.ts';
 export interface RoleMessagesParts {
   readonly requests: CollectionParts;
   readonly voters: () => VoterSet;
-  /** A voter that has not fetched for so long hears of the epoch again. */
+  /** A voter that has not fetched for this long gets BeginQuorumEpoch again. */
   readonly silenceMs: number;
 }
 
 interface Moment {
   /** Where the log of this node ends. */
   readonly log: { readonly epoch: number; readonly endOffset: number };
-  /** Who could lead after this node. */
+  /** The preferred successors of this node. */
   readonly successors: readonly ReplicaKey[];
 }
 
@@ -40,7 +40,7 @@ export class RoleMessages {
     this.#parts = parts;
   }
 
-  /** So many voters have gone that there can be no leader. */
+  /** Whether too few voters are reachable to elect a leader. */
   get isMajorityUnreachable(): boolean {
     const { requests, voters } = this.#parts;
     const { ids, majority } = voters();

@@ -3,7 +3,7 @@
  *
  * Shape   functions over the `Peers`. Each request is repeated until it is answered or its role is over.
  * Units   epochs; offsets count records.
- * Errors  an answer with an error counts as a refusal; what it says about the leader is learned first.
+ * Errors  an error response counts as a rejection. The leader that it names is applied first.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleVoteResponse, #buildBeginQuorumEpochRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -37,7 +37,7 @@ interface LeaderAnswer {
   }[];
 }
 
-/** Takes from an answer who leads. */
+/** Applies the leader and epoch that a response names. */
 function learnFrom(parts: CollectionParts, { topics, nodeEndpoints }: LeaderAnswer, now: Now): void {
   const partition = topics[0]?.partitions[0];
   if (partition === undefined || partition.leaderEpoch < 0) return;
@@ -46,7 +46,7 @@ function learnFrom(parts: CollectionParts, { topics, nodeEndpoints }: LeaderAnsw
   parts.election().learn(quorumEpoch(leaderEpoch), id < 0 ? undefined : { id, address }, now);
 }
 
-/** Asks a voter for its vote, or for the promise of one. */
+/** Asks a voter for its vote or pre-vote. */
 export function askForVote(
   parts: CollectionParts,
   voter: Voter,
@@ -118,7 +118,7 @@ export function introduce(parts: CollectionParts, leaderId: number, role: Role):
   peers.ask(leaderId, { name: 'UpdateRaftVoter', version: 0, body, isWanted, answered: () => {} });
 }
 
-/** Tells a voter that this node leads no more, and who could follow it. */
+/** Tells a voter that this node has resigned, and names the preferred successors. */
 export function endEpoch(
   parts: CollectionParts,
   voter: Voter,

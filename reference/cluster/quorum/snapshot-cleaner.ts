@@ -1,7 +1,7 @@
 /**
  * Deletes old snapshots, and the metadata log before the oldest one that is left.
  *
- * Shape   an actor that looks once a minute. The newest snapshot always stays, and the log behind it.
+ * Shape   an actor that checks once a minute. It always keeps the latest snapshot and the log after it.
  * Units   sizes are bytes; ages are wall milliseconds.
  * Errors  `DiskFault` from the disk.
  * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#maybeClean
@@ -50,7 +50,7 @@ export class SnapshotCleaner implements Actor {
     this.#clean(now);
   }
 
-  /** Files stay for a while, for those who are reading them. */
+  /** Files are removed after a delay, so that running reads can finish. */
   get #removals(): DeferredRemovals {
     return this.#options.log.log.logDir.removals;
   }

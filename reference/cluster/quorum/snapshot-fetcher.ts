@@ -4,7 +4,7 @@
  *     fetcher.begin(id, leader);                  // the leader answered a Fetch with the id of a snapshot
  *     … `done` is called once, with the snapshot or without one
  *
- * Shape   meanwhile the log is not fetched. Whatever goes wrong ends the attempt: the next Fetch says what to load.
+ * Shape   the log is not fetched meanwhile. Any error ends the attempt, and the next Fetch response names the snapshot to load.
  * Units   sizes are bytes.
  * Errors  none: an attempt that failed is `done(undefined)`. `DiskFault` passes.
  * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse
@@ -30,7 +30,7 @@ export interface SnapshotFetcherParts {
   /** controller.quorum.fetch.snapshot.max.bytes */
   readonly maxBytes: number;
   readonly leaderEpoch: () => number;
-  /** A piece has come: the leader lives. */
+  /** Called for each chunk, which shows that the leader is alive. */
   readonly onFetchResponse: (now: Now) => void;
   readonly done: (snapshot: StoredSnapshot | undefined, now: Now) => void;
 }

@@ -31,7 +31,7 @@ export interface SnapshotGeneratorOptions {
   readonly maxIntervalMs: () => number;
 }
 
-/** So many records are encoded and written in one turn. */
+/** The number of records that are encoded and written in one turn. */
 const RECORDS_PER_BATCH = 2_000;
 
 interface Writing {
@@ -67,7 +67,7 @@ export class SnapshotGenerator implements Actor {
     if (isLate || this.#bytesSince >= this.#options.maxBytesBetween()) this.#isDue = true;
   }
 
-  /** The image now begins with a snapshot: the counting begins again. */
+  /** A snapshot was loaded: resets the counts of bytes and time. */
   loaded(snapshot: StoredSnapshot, now: Now): void {
     this.#writing?.file.abandon();
     this.#writing?.loader.thaw();
@@ -99,7 +99,7 @@ export class SnapshotGenerator implements Actor {
     return this.#writing === undefined && this.#canBegin;
   }
 
-  /** The next slice is due at once, but a host first hears of requests: it does not while actors have mail. */
+  /** The next slice is due at once. It is a deadline and not mail, because a host reads no requests while an actor has mail. */
   nextDeadline(): MonotonicMs | undefined {
     return this.#writing === undefined ? undefined : monotonicMs(0);
   }

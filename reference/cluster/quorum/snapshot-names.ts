@@ -18,7 +18,7 @@ const STATES = { '': 'complete', '.part': 'part', '.deleted': 'deleted' } as con
 export const snapshotName = ({ endOffset, epoch }: SnapshotId): string =>
   `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`;
 
-/** Kafka puts a random number behind the epoch of a file that it is writing. */
+/** Kafka appends a random number to the epoch in the name of a file that it is still writing. */
 export function parseSnapshotName(name: string): SnapshotName | undefined {
   const parts = /^(\d{20})-(\d{10}).*\.checkpoint(\.part|\.deleted)?$/.exec(name);
   if (parts === null || !Number.isSafeInteger(Number(parts[1]))) return undefined;

@@ -1,10 +1,11 @@
 /**
- * Gives the snapshots of the leader to the nodes whose log ends before the leader's begins.
+ * FetchSnapshot: serves the leader's snapshots to nodes whose log ends below the leader's log start offset.
  *
  * Shape   one handler. Each answer holds a piece of the file, cut at any byte; the host sends it from the file.
  * Units   positions and sizes are bytes.
- * Errors  104 for another cluster, 42 for more than one partition, 3 for anything but the metadata log; 74, 75 and 6 as for Fetch;
- *         98 for a snapshot that is not there, 99 for a position outside of it.
+ * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for more than one partition, UNKNOWN_TOPIC_OR_PARTITION for
+ *         anything but the metadata log; FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH and NOT_LEADER_OR_FOLLOWER as for Fetch;
+ *         SNAPSHOT_NOT_FOUND for a snapshot that is not there, POSITION_OUT_OF_RANGE for a position outside of it.
  * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,9 +1,10 @@
 /**
  * The snapshots beside the metadata log: found at the start, written, received from the leader, served, and deleted.
  *
- * Shape   `open` is called once the log is open, since the log may begin at a snapshot only. Ids stand in the order of the log.
+ * Shape   `open` is called after the log was opened, because a log may begin only at a snapshot. Ids are in the order of the log.
  * Units   sizes are bytes, `endOffset` is exclusive.
- * Errors  a log whose beginning is in no snapshot is a refusal in words; a damaged snapshot is a `MetadataFault`; `DiskFault` passes.
+ * Errors  a log whose beginning is in no snapshot is refused with an error message; a damaged snapshot is a `MetadataFault`;
+ *         `DiskFault` passes.
  * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#recoverSnapshots, #readSnapshot, #maybeClean
  */
 import type { FileRegion } from '../../core/ports/network.ts';
@@ -17,7 +18,7 @@ import { SnapshotFileWriter, type SnapshotPlace } from './write-snapshot.ts';
 
 /** A snapshot that comes in pieces. */
 export interface SnapshotReceiver {
-  /** So many bytes have come. */
+  /** The bytes received so far. */
   readonly sizeBytes: number;
   append(bytes: Uint8Array): void;
   /** All bytes have come. A damaged file is deleted: `undefined`. */
@@ -27,7 +28,7 @@ export interface SnapshotReceiver {
 export class Snapshots {
   readonly #place: SnapshotPlace;
   #ids: SnapshotId[];
-  /** By name: a whole file is read for one. */
+  /** Cached by name, because finding a timestamp reads the whole file. */
   readonly #timestamps = new Map<string, number>();
   #receiving: SnapshotFileWriter | undefined;
 
@@ -41,7 +42,7 @@ export class Snapshots {
     this.#ids = ids;
   }
 
-  /** Removes what no start needs: incomplete and deleted files, and snapshots that end before the log begins. */
+  /** Removes incomplete and deleted files, and snapshots that end before the log begins. */
   static open(place: SnapshotPlace, logStartOffset: number): Snapshots | Refusal {
     const { disk, directory } = place;
     const found = disk.list(directory).flatMap(({ name }) => {
@@ -65,7 +66,7 @@ export class Snapshots {
     );
   }
 
-  /** From the oldest on; the first voters of a formatted directory, in a file of offset 0, are none of them. */
+  /** Oldest first, without the file at offset 0 that holds the initial voters of a formatted directory. */
   get ids(): readonly SnapshotId[] {
     return this.#ids.filter(({ endOffset }) => endOffset > 0);
   }
@@ -101,7 +102,7 @@ export class Snapshots {
     this.#knownLogEnd = endOffset;
   }
 
-  /** Without it the node starts from the snapshot before, or from the beginning of the log. */
+  /** Whether the node can start without this snapshot, from an earlier one or from the beginning of the log. */
   #isSpare({ endOffset }: SnapshotId): boolean {
     const hasBefore = this.#logStartOffset === 0 || this.ids.some((one) => one.endOffset < endOffset);
     return endOffset > 0 && endOffset <= this.#knownLogEnd && hasBefore;

@@ -1,8 +1,8 @@
 /**
- * Asks the other voters for their votes, or for the promise of them.
+ * Asks the other voters for their votes or pre-votes.
  *
- * Shape   made for one Prospective or Candidate. Who refuses a pre-vote is asked again: it may still hear the leader that this node has
- *         lost, and notice a little later that it is gone.
+ * Shape   created for one Prospective or Candidate. A voter that rejects a pre-vote is asked again, because it may notice the loss
+ *         of the leader a little later than this node.
  * Units   monotonic milliseconds.
  * Errors  none: a request without an answer is sent again.
  * Source  KIP-996. OURS: Apache Kafka asks each voter once, and waits for the next election timeout.

@@ -3,7 +3,8 @@
  *
  * Shape   one handler for each request. A set is in force when it is appended; the response follows when its own majority has committed it.
  * Units   milliseconds.
- * Errors  7 while another change or the first record of the epoch is not committed, 35 for static voters, 42, 104, 126 and 127.
+ * Errors  REQUEST_TIMED_OUT while another change or the first record of the epoch is not committed, UNSUPPORTED_VERSION for static
+ *         voters, INVALID_REQUEST, INCONSISTENT_CLUSTER_ID, DUPLICATE_VOTER and VOTER_NOT_FOUND.
  * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/AddVoterHandler.java, RemoveVoterHandler.java,
  *         UpdateVoterHandler.java
  */
@@ -109,7 +110,7 @@ const duplicateOf = (node: RaftNode, voterId: number): Refused | undefined =>
     ? refusal(errorCodes.DUPLICATE_VOTER, `Node ${voterId} is a voter already`)
     : undefined;
 
-/** A new voter answers, supports the version of the quorum, and has the log. */
+/** Why a new voter cannot be added. It must respond, support the quorum's kraft.version, and be caught up. */
 function unfitness(
   node: RaftNode,
   voter: Voter,

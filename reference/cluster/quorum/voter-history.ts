@@ -1,9 +1,9 @@
 /**
- * The sets of voters in the metadata log. A set counts from the moment it is appended, and the one before it counts again if it is removed.
+ * The sets of voters in the metadata log. A set takes effect when it is appended. If it is truncated, the previous one applies
+ * again.
  *
- * Shape   one class. It begins with the static voters, or with those that a formatted directory brings along.
+ * Shape   one class. It begins with the static voters, or with the initial voters of a formatted directory.
  * Units   offsets of the metadata log; those below 0 are in no log.
- * Errors  none.
  * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/KRaftControlRecordStateMachine.java
  */
 import type { ControlRecord } from './control-batch.ts';
@@ -28,7 +28,7 @@ export class VoterHistory {
     return this.#sets.at(-1)!.value;
   }
 
-  /** Where the set that counts stands in the log. */
+  /** The offset of the current set in the log. */
   get offset(): number {
     return this.#sets.at(-1)!.offset;
   }
@@ -38,7 +38,7 @@ export class VoterHistory {
     return this.#versions.at(-1)!.value;
   }
 
-  /** Reads what a snapshot says and the log behind it. */
+  /** Reads the voters from a snapshot and from the log after it. */
   read(log: MetadataLog, endOffset: number, control: readonly ControlRecord[]): void {
     this.appended(endOffset - control.length, control);
     log.replayControl((batch) => this.appended(batch.baseOffset, batch.control), log.logStartOffset);

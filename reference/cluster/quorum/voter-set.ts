@@ -1,9 +1,9 @@
 /**
  * The voters of the metadata quorum: from `controller.quorum.voters`, or from a VotersRecord in the log.
  *
- * Shape   an immutable class; each change gives another one.
+ * Shape   an immutable class; each change returns a new set.
  * Units   node ids; directory ids are uuids of 32 hex digits, all zeros where none is known.
- * Errors  a text that names no voters is a refusal in words.
+ * Errors  a text that names no voters is refused with an error message.
  * Source  KIP-595, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/VoterSet.java, QuorumConfig.java#parseVoterConnections
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -82,7 +82,7 @@ export class VoterSet {
     return this.voters.map(({ id }) => id);
   }
 
-  /** So many voters decide. @requirement QUO-062 */
+  /** The number of voters that form a majority. @requirement QUO-062 */
   get majority(): number {
     return Math.floor(this.voters.length / 2) + 1;
   }

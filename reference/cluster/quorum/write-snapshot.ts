@@ -1,5 +1,5 @@
 /**
- * Writes a snapshot file: a name of its own until the file is complete and durable, then the name of the snapshot.
+ * Writes a snapshot under a temporary name, and renames the file when it is complete and durable.
  *
  *     const file = SnapshotFileWriter.begin(place, id);
  *     file.header(lastTimestampMs, control, now); file.append(records, now); …; file.complete(now);

@@ -1,10 +1,9 @@
 /**
  * What the controller of ZooKeeper mode knows of the cluster: live brokers, topics, partitions and the states of their replicas.
  *
- * Shape   readers see readonly objects; only the methods of `ClusterState` change them, and keep the indexes from brokers and leaders to
- *         their partitions. A lost broker costs a look at its own partitions, not at all.
+ * Shape   readers see readonly objects. Only the methods of `ClusterState` change them, and they maintain the indexes from brokers
+ *         and leaders to partitions. So a broker failure touches only the partitions of that broker.
  * Units   a broker epoch is the czxid of the broker's znode, a partition epoch the version of the state znode.
- * Errors  none.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/ControllerContext.scala
  */
 import type { BrokerRegistration } from '../../zookeeper/znodes/broker.ts';
@@ -59,9 +58,9 @@ export class ClusterState {
   readonly failedReplicas: Map<number, ReadonlySet<Partition>> = new Map();
   /** Topics in `/admin/delete_topics`. */
   readonly deletedTopics: Set<string> = new Set();
-  /** Those whose brokers have been told. */
+  /** The deleted topics whose brokers have been notified. */
   readonly begunDeletions: Set<string> = new Set();
-  /** Those that wait for a broker, or for the end of a reassignment. */
+  /** The deleted topics that wait for a broker, or for the end of a reassignment. */
   readonly haltedDeletions: Set<string> = new Set();
   readonly #topics = new Map<string, OwnTopic>();
   readonly #namesById = new Map<string, string>();

@@ -1,5 +1,5 @@
 /**
- * Who leads a partition, for each reason to elect.
+ * The leader elections of ZooKeeper mode, one for each reason to elect.
  *
  * Shape   a pure function of the partition and of the live brokers.
  * Units   the elected state has the next leader epoch, and the partition epoch of the state before it.
@@ -16,7 +16,7 @@ export type ElectionKind =
   | 'unclean'
   /** The partition moves to other replicas. */
   | 'reassignment'
-  /** The first replica shall lead. */
+  /** The preferred replica is to become the leader. */
   | 'preferred'
   /** The leader is stopping. */
   | 'controlled-shutdown';

@@ -1,8 +1,9 @@
 /**
  * Reads and changes the ACLs in ZooKeeper. Any broker may change them.
  *
- * Shape   steps. A change is written with the version that was read, and begun again if another broker was quicker.
- * Errors  42 for a name that no znode can have and for too many ACLs on one pattern; 41 once a migration has taken over; −1 if ZooKeeper refuses the write.
+ * Shape   steps. A write is conditional on the version that was read, and is retried after a conflict with another broker.
+ * Errors  INVALID_REQUEST for a name that no znode can have and for too many ACLs on one pattern; NOT_CONTROLLER once a migration
+ *         has taken over; UNKNOWN_SERVER_ERROR if ZooKeeper refuses the write.
  * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala#updateResourceAcls, #loadAllAcls
  */
 
@@ -78,8 +79,8 @@ const CONFLICTS: ReadonlySet<ZkErrorName> = new Set(['bad-version', 'node-exists
 const MOST_ATTEMPTS = 10;
 
 /**
- * A migration that takes over the cluster raises the controller epoch. An ACL that is written later would be missing in its copy.
- * `undefined` if it has taken over.
+ * The check that fences ACL writes: a migration raises the controller epoch, and its copy would lack an ACL that is written later.
+ * `undefined` if a migration has already taken over.
  */
 function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
   const epoch = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });

@@ -1,10 +1,11 @@
 /**
- * AlterPartition: the leader of a partition wants another ISR.
+ * AlterPartition: the leader of a partition proposes a new ISR.
  *
  * Shape   steps; each partition has its own result.
  * Units   the partition epoch is the version of the state znode.
- * Errors  77 for the whole request. Per partition: 100 and 3 unknown, 41 newer than the controller knows, 74 and 95 older, 42 for a state that
- *         cannot be, 107 (55 before version 2) for a replica that is not live.
+ * Errors  STALE_BROKER_EPOCH for the whole request. Per partition: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION; NOT_CONTROLLER for
+ *         a newer epoch than the controller has, FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST
+ *         for an invalid state; INELIGIBLE_REPLICA (OPERATION_NOT_ATTEMPTED before version 2) for a replica that is not live.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition; KIP-497, KIP-704, KIP-841. OURS: a
  *         broker that does not lead the partition gets 42; Apache Kafka makes it the leader.
  */
@@ -26,7 +27,7 @@ export type AlterPartitionAnswer = Draft<Messages['AlterPartitionResponse']>;
 interface Change {
   readonly number: number;
   readonly partition: Partition | undefined;
-  /** An error, or the state to be written. `undefined`: the partition is as the leader wants it. */
+  /** An error, or the state to write. `undefined` if the partition already has the proposed state. */
   readonly verdict: number | LeaderAndIsr | undefined;
 }
 
@@ -81,7 +82,7 @@ function* write(control: Control, changes: readonly Change[]): Steps<void> {
   batch.send();
 }
 
-/** A write that a lost connection made look refused counts as well: the znode shows it. */
+/** A write that was retried after a connection loss may report a conflict with itself. The znode shows whether it was applied. */
 const isStored = (wanted: LeaderAndIsr, stored: LeaderAndIsr): boolean =>
   wanted.leaderEpoch === stored.leaderEpoch && // STM-036
   wanted.isRecovering === stored.isRecovering &&

@@ -2,7 +2,8 @@
  * AlterConfigs and IncrementalAlterConfigs in ZooKeeper mode, for one topic or broker.
  *
  * Shape   steps. Any broker carries them out for topics; settings of a broker go to this broker, which has checked them.
- * Errors  42, 17, 3 for the topic, 40 for its settings, and for a password.
+ * Errors  INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION for the topic, INVALID_CONFIG for its settings, and
+ *         for a password.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterConfigs, #incrementalAlterConfigs
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,7 +1,7 @@
 /**
  * What brokers tell the controller: new ISRs and failed log directories in znodes, and the results of its requests.
  *
- * Shape   steps. The znodes are deleted when they were carried out.
+ * Shape   steps. The znodes are deleted after they were processed.
  * Errors  malformed notifications are deleted without an effect.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processIsrChangeNotification, #processLogDirEventNotification,
  *         #processLeaderAndIsrResponseReceived, #processTopicDeletionStopReplicaResponseReceived; KIP-112

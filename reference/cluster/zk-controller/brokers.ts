@@ -1,7 +1,7 @@
 /**
  * Brokers that register, leave, or register again.
  *
- * Shape   steps.
+ * Shape   steps (see `steps.ts`).
  * Errors  a malformed registration counts as none.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerChange, #onBrokerStartup, #onBrokerFailure
  */
@@ -87,7 +87,7 @@ function* addBrokers(control: Control, added: readonly LiveBroker[]): Steps<void
   yield* watchBrokers(ids);
 }
 
-/** Tells brokers who is live, with or without all partitions. */
+/** Sends UpdateMetadata with the live brokers, with or without all partitions. */
 function announce(control: Control, brokerIds: readonly number[], withPartitions: boolean): void {
   const { cluster } = control;
   const partitions = withPartitions ? [...cluster.partitions()] : [];

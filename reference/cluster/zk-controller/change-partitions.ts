@@ -1,7 +1,7 @@
 /**
  * Moves partitions to another state: new ones get their first leader, others a new one.
  *
- * Shape   steps. All partitions of a call are told to the brokers in one batch.
+ * Shape   steps. The brokers are notified of all partitions of a call in one batch.
  * Errors  changes that the table of states does not have are ignored, and partitions without a possible leader stay as they are.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/PartitionStateMachine.scala#ZkPartitionStateMachine
  */
@@ -103,7 +103,7 @@ function recoverable({ config }: Control, state: LeaderAndIsr): LeaderAndIsr {
   return isAtLeast(version, '3.2-IV0') ? state : { ...state, isRecovering: false };
 }
 
-/** Those of the topics without a live in-sync replica that may be led by another replica. */
+/** The topics that allow an unclean election, among those without a live in-sync replica. */
 function* uncleanTopics(
   { cluster, config }: Control,
   states: ReadonlyMap<Partition, LeaderAndIsr>,

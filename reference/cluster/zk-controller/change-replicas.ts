@@ -1,7 +1,7 @@
 /**
- * Moves replicas to another state, and tells the brokers what follows from it.
+ * Moves replicas to another state, and sends the resulting requests to the brokers.
  *
- * Shape   steps. All replicas of a call are told to the brokers in one batch.
+ * Shape   steps. The brokers are notified of all replicas of a call in one batch.
  * Errors  changes that the table of states does not have are ignored.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/ReplicaStateMachine.scala#ZkReplicaStateMachine
  */

@@ -1,8 +1,8 @@
 /**
- * One leadership of the cluster, from the election of a broker to its resignation, and its guarded writes.
+ * One term of a controller, from its election to its resignation, and its fenced writes to ZooKeeper.
  *
  * Shape   `Control` is what all work of the controller shares.
- * Errors  a write that finds another controller epoch ends the work that wrote; the controller then looks whether it was replaced.
+ * Errors  a write that finds another controller epoch aborts its job. The controller then checks whether it was replaced.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryRequestsUntilConnected, #unwrapResponseWithControllerEpochCheck
  */
 import type { Random } from '../../core/ports/random.ts';

@@ -2,7 +2,7 @@
  * ControlledShutdown: a broker wants to stop, and hands over its partitions.
  *
  * Shape   steps. The broker counts as stopping until its znode is gone.
- * Errors  77 for an earlier registration, 8 for a broker without one.
+ * Errors  STALE_BROKER_EPOCH for an earlier registration, BROKER_NOT_AVAILABLE for a broker without one.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#doControlledShutdown; KIP-380
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -1,8 +1,7 @@
 /**
- * Elections that are asked for: by an administrator with ElectLeaders or `/admin/preferred_replica_election`, and by the regular check of the
- * balance.
+ * Requested elections: by ElectLeaders, by `/admin/preferred_replica_election`, and by the periodic check of the leader balance.
  *
- * Shape   steps.
+ * Shape   steps (see `steps.ts`).
  * Units   the balance is a percentage of the partitions that a broker should lead.
  * Errors  per partition, as ElectLeaders shows them.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processReplicaLeaderElection, #onReplicaElection,
@@ -91,7 +90,7 @@ export function* electFromZnode(control: Control): Steps<void> {
   yield* deleteAll(control, [PREFERRED_ELECTION_PATH]);
 }
 
-/** Moves leaders back where a broker leads too few of the partitions whose first replica it is. */
+/** Elects preferred leaders where a broker leads too few of the partitions whose preferred replica it is. */
 export function* balanceLeaders(control: Control): Steps<void> {
   const { cluster, config } = control;
   const mostPercent = config().number('leader.imbalance.per.broker.percentage');

@@ -3,7 +3,7 @@
  *
  * Shape   steps. The winner creates `/controller` and raises `/controller_epoch` in one write.
  * Units   epochs count elections, from 1.
- * Errors  a malformed `/controller` belongs to somebody else. With a malformed `/controller_epoch` nobody is elected.
+ * Errors  a malformed `/controller` counts as another broker's. With a malformed `/controller_epoch` no controller is elected.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#registerControllerAndIncrementControllerEpoch
  */
 import type { WallMs } from '../../core/base/ids.ts';
@@ -28,7 +28,7 @@ export interface Candidate {
   readonly zookeeper: ZooKeeper;
 }
 
-/** Whom `/controller` names, and from now on every change of it is reported. @requirement CEL-004 CEL-007 MIG-020 */
+/** Reads the broker that `/controller` names, and sets a watch on it. @requirement CEL-004 CEL-007 MIG-020 */
 export function* namedController({
   brokerId,
   zookeeper: { sessionId },

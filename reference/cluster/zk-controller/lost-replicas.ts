@@ -1,7 +1,7 @@
 /**
  * Replicas whose broker is lost, or whose log directory has failed: their partitions get other leaders, and ISRs without them.
  *
- * Shape   steps.
+ * Shape   steps (see `steps.ts`).
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#onReplicasBecomeOffline
  */
 import { ControlBatch } from '../control-requests/control-batch.ts';
@@ -26,7 +26,7 @@ export function* loseReplicas(control: Control, replicas: readonly Replica[]): S
   yield* changeReplicas(control, kept, 'OfflineReplica');
   yield* failDeletions(control, replicas.filter(isDeleted));
   if (kept.length > 0 || elected > 0) return;
-  // Nothing else has told the brokers who is left.
+  // No other request has told the brokers of the new set of live brokers.
   const batch = new ControlBatch(control);
   batch.updateMetadata([]);
   batch.send();
@@ -42,7 +42,7 @@ function needsLeader({ cluster }: Control, partition: Partition): boolean {
   return isWaiting || !cluster.deletedTopics.has(name);
 }
 
-/** Tries again for all partitions without a leader. Returns how many that were led before are led again. */
+/** Retries the election for all leaderless partitions. Returns how many that had a leader before have one again. */
 export function* electMissingLeaders(control: Control, topic?: string): Steps<number> {
   const partitions = [...control.cluster.leaderlessPartitions].filter(
     (partition) => needsLeader(control, partition) && (topic === undefined || topic === partition.topic.name),

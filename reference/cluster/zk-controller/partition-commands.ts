@@ -57,7 +57,7 @@ export function* electLeadersCommand(
       : result;
     return { ...partition, errorCode, errorMessage };
   });
-  // Who asks for all partitions wants to hear of those that needed an election.
+  // The response to a request for all partitions omits those that needed no election.
   const wanted = shown.filter(
     ({ errorCode }) => topicPartitions !== null || errorCode !== errorCodes.ELECTION_NOT_NEEDED,
   );

@@ -4,7 +4,7 @@
  *
  * Shape   a pure function. Brokers without racks are one list; otherwise the list alternates between the racks.
  * Units   `startIndex` and `shift` are drawn below the number of brokers.
- * Errors  37 and 38 for impossible numbers, −1 if only some brokers have a rack.
+ * Errors  INVALID_PARTITIONS and INVALID_REPLICATION_FACTOR; UNKNOWN_SERVER_ERROR if only some brokers have a rack.
  * Source  kafka@3.9:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers; KIP-36
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -2,7 +2,8 @@
  * AllocateProducerIds: the next 1000 producer ids for a broker.
  *
  * Shape   steps. A conditional write makes sure that no id is given twice.
- * Errors  102 for an unknown broker, 77 for an earlier registration, −1 if the znode is malformed.
+ * Errors  BROKER_ID_NOT_REGISTERED for an unknown broker, STALE_BROKER_EPOCH for an earlier registration, UNKNOWN_SERVER_ERROR if
+ *         the znode is malformed.
  * Source  kafka@3.9:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala#ZkProducerIdManager; KIP-730
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -2,7 +2,7 @@
  * Reads and changes the quotas in ZooKeeper.
  *
  * Shape   steps. Any broker writes them, and notifies all brokers.
- * Errors  for each entity: 42 if it is invalid, or the fault of `changeSettings`.
+ * Errors  for each entity: INVALID_REQUEST if it is invalid, or the fault of `changeSettings`.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#describeClientQuotas, #alterClientQuotas,
  *         core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs
  */

@@ -2,7 +2,8 @@
  * Reassignments that administrators ask for: with AlterPartitionReassignments, or in `/admin/reassign_partitions`.
  *
  * Shape   steps; one result for each partition.
- * Errors  39 for replicas that cannot be or that leave out the whole ISR, 3 for an unknown partition, 85 if there is nothing to cancel.
+ * Errors  INVALID_REPLICA_ASSIGNMENT for invalid replicas or ones that omit the whole ISR; UNKNOWN_TOPIC_OR_PARTITION;
+ *         NO_REASSIGNMENT_IN_PROGRESS.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processApiPartitionReassignment,
  *         #processZkPartitionReassignment; KIP-455
  */
@@ -20,7 +21,7 @@ import { readStates } from './state-znodes.ts';
 import { ask, type Steps } from './steps.ts';
 
 export interface RequestedReassignment extends TopicPartition {
-  /** `null`: back to the replicas before the reassignment that runs. */
+  /** `null` cancels the running reassignment. */
   readonly replicas: readonly number[] | null;
 }
 

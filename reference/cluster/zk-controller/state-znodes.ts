@@ -32,7 +32,7 @@ export function* readStates(
   return states;
 }
 
-/** What the controller remembers of these partitions is replaced by what ZooKeeper has. */
+/** Reloads the states of these partitions from ZooKeeper. */
 export function* refreshStates(control: Control, partitions: readonly Partition[]): Steps<void> {
   for (const [partition, state] of yield* readStates(control, partitions))
     control.cluster.setLeaderAndIsr(partition, state);

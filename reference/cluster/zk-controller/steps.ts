@@ -9,8 +9,8 @@
  * Shape   generators that pause for requests to ZooKeeper, for answers of other actors, and until something is true. `StepRunner` continues them
  *         in a turn of its owner.
  * Units   milliseconds.
- * Errors  a request is repeated after `connection-loss`, as in Kafka: whoever writes must allow for a write that was carried out. Work whose
- *         session has expired is not continued.
+ * Errors  a request is retried after `connection-loss`, as in Kafka, so a writer must expect that its first attempt was applied.
+ *         Work whose session has expired is not continued.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#retryRequestsUntilConnected
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -45,7 +45,7 @@ export function* ask<Request extends ZkRequest>(request: Request): Steps<AnswerT
   return answer!;
 }
 
-/** Lets another actor answer. */
+/** Waits for the answer of another actor. */
 export function* call<Answer>(ask: (answered: (answer: Answer) => void) => void): Steps<Answer> {
   return (yield { kind: 'call', call: ask as (answered: (answer: unknown) => void) => void }) as Answer;
 }
@@ -55,7 +55,7 @@ export function* awaitCondition(isTrue: () => boolean, timeoutMs: number): Steps
   yield { kind: 'await', isTrue, timeoutMs };
 }
 
-/** Ends the whole work: nothing behind this is carried out. */
+/** Aborts the work: no later step runs. */
 export function* giveUp(): Steps<never> {
   yield { kind: 'give up' };
   throw new InvariantBroken('work that was given up is not continued');
@@ -79,7 +79,7 @@ export class StepRunner {
   readonly #zookeeper: ZooKeeper;
   #ready: ((now: Now) => void)[] = [];
   #waits: Wait[] = [];
-  /** Answers to work that was forgotten are dropped. */
+  /** Responses to cancelled work are dropped. */
   #generation = 0;
 
   constructor(zookeeper: ZooKeeper) {

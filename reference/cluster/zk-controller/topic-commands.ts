@@ -34,7 +34,7 @@ export interface TopicCommandContext extends TopicCreationContext {
 export const NOT_CONTROLLER: TopicFault = topicFault(errorCodes.NOT_CONTROLLER, null);
 const TIMED_OUT = topicFault(errorCodes.REQUEST_TIMED_OUT, null);
 
-/** A broker that creates a topic for a client of its own may do so wherever the controller is. */
+/** For automatic topic creation, which any broker may perform. */
 export function* createTopicsCommand(
   context: TopicCommandContext,
   { topics, validateOnly, timeoutMs, client, quota }: CreateTopicsCommand,

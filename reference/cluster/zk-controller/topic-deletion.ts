@@ -1,5 +1,6 @@
 /**
- * Deletes the topics of `/admin/delete_topics`: first in the metadata of the brokers, then on their disks, and at last in ZooKeeper.
+ * Deletes the topics of `/admin/delete_topics`: first from the metadata of the brokers, then from their disks, and finally from
+ * ZooKeeper.
  *
  * Shape   steps. The states of the replicas say how far the deletion of a topic is.
  * Errors  a topic with a replica on a lost broker, or with a reassignment, waits until that is over.
@@ -63,7 +64,7 @@ export function haltDeletions({ cluster }: Control, names: Iterable<string>): vo
   for (const name of names) if (cluster.deletedTopics.has(name)) cluster.haltedDeletions.add(name);
 }
 
-/** Their brokers are lost, or have refused. */
+/** For replicas whose brokers are offline or have returned an error. */
 export function* failDeletions(control: Control, replicas: readonly Replica[]): Steps<void> {
   const deleted = replicas.filter(({ partition }) => control.cluster.deletedTopics.has(partition.topic.name));
   if (deleted.length === 0) return;

@@ -1,7 +1,7 @@
 /**
  * Topics and partitions that appear in `/brokers/topics`, and topics that are to be deleted.
  *
- * Shape   steps.
+ * Shape   steps (see `steps.ts`).
  * Errors  a malformed topic has no partitions until its znode is corrected.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicChange, #processPartitionModifications,
  *         #processTopicDeletion, #onNewPartitionCreation

@@ -23,7 +23,10 @@ import { MAX_ZNODE_BYTES, TOO_MANY_SETTINGS } from './znode-bounds.ts';
 type Settings = ReadonlyMap<string, string>;
 type Creation = Extract<ZkWrite, { op: 'create' }>;
 
-/** The new settings, a refusal, or `undefined` if there is nothing to write. It may be asked again after its write was carried out. */
+/**
+ * Returns the new settings, an error, or `undefined` if there is nothing to write. It may be called again after its write was
+ * applied.
+ */
 export type SettingsChange = (before: Settings) => Settings | TopicFault | undefined;
 
 /** A znode that is created in the same transaction as the settings. */

@@ -44,7 +44,7 @@ export interface ZkControllerOptions {
 
 interface Job {
   readonly steps: () => Steps<unknown>;
-  /** Answers the client of a job that is not carried out, or not to its end. */
+  /** Responds to the client of a job that is dropped or interrupted. */
   readonly refuse?: () => void;
 }
 
@@ -119,7 +119,7 @@ export class ZkController implements Actor, ZkSessionListener {
   }
 
   disconnected(): void {
-    // The session may live on, so that this broker still leads.
+    // The session may still be valid, and this broker still the controller.
   }
 
   /** @requirement CEL-006 */

@@ -3,7 +3,7 @@
  * write for ever.
  *
  * Units   bytes; partitions.
- * Errors  44 for partitions, 40 for settings.
+ * Errors  POLICY_VIOLATION for partitions, INVALID_CONFIG for settings.
  * Source  OURS: Apache Kafka 3.9.2 has no such limits, and answers neither this request nor later ones.
  */
 

@@ -3,7 +3,6 @@
  *
  * Shape   a queue in the order of the log; each change remembers the offset that it replaced.
  * Units   offsets count records.
- * Errors  none.
  */
 import { ByPartition, type CommittedOffset } from './committed-offsets.ts';
 import type { OffsetKey } from './offset-records.ts';

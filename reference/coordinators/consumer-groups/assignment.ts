@@ -2,7 +2,6 @@
  * Which partitions somebody has.
  *
  * Shape   maps by topic id. `Owned` also tells since which epoch the member has each partition.
- * Errors  none.
  */
 
 /** Partitions by topic id. */

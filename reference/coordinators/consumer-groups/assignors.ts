@@ -2,7 +2,6 @@
  * How the partitions of a group are divided among its members.
  *
  * Shape   pure functions. Each partition goes to one member that reads its topic; a topic that nobody reads to none.
- * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.assignor.UniformAssignor and RangeAssignor. OURS: where several members could
  *         get a partition, another one may get it than in Apache Kafka.
  */

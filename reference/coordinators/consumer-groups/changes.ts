@@ -2,7 +2,6 @@
  * What one request changes in a group.
  *
  * Shape   each record has its effect at once, so that the next decision sees it; `undo` takes all of them back if they cannot be written.
- * Errors  none.
  */
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { GroupRecord } from './records.ts';

@@ -4,7 +4,6 @@
  * Shape   `apply` takes records, those of a request and those that were stored. `stored` tells the record that is there now, so that a change
  *         can be taken back.
  * Units   `targetAtMs` is wall time; an epoch counts the changes of the group.
- * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

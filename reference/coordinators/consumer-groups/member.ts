@@ -3,7 +3,6 @@
  *
  * Shape   immutable. Each half is the value of one record, and is read from it and written to it here.
  * Units   milliseconds; an epoch is that of the group, −2 for a static member that is away for a moment.
- * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroupMember
  */
 import type { ConsumerGroupCurrentMemberAssignmentValue as CurrentValue } from '../../core/protocol/generated/ConsumerGroupCurrentMemberAssignmentValue.ts';

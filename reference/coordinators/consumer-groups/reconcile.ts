@@ -3,7 +3,6 @@
  *
  * Shape   a pure function. `owned` is what the client says that it still has; `undefined` if it does not say.
  * Units   epochs of the group.
- * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder; KIP-848
  */
 import { type Assignment, includes, NOTHING, type Owned, type TopicPartitions } from './assignment.ts';

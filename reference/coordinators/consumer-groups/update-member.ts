@@ -3,7 +3,6 @@
  *
  * Shape   `updateMember` puts records into `changes`. Members with the consumer protocol and with the classic one take the same way.
  * Units   milliseconds.
- * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat
  */
 

@@ -2,7 +2,6 @@
  * The states of a classic group, as data.
  *
  * Shape   a table from state and event to the next state; what is absent cannot happen.
- * Errors  none.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroupState.java
  */
 

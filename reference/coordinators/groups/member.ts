@@ -3,7 +3,6 @@
  *
  * Shape   a plain record; `group.ts` keeps the members, `rebalance.ts` answers those that wait.
  * Units   milliseconds.
- * Errors  none.
  */
 import type { Timer } from '../log/timers.ts';
 

@@ -3,7 +3,6 @@
  *
  * Shape   one pure function.
  * Units   partitions count from 0.
- * Errors  none.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java#partitionFor;
  *         the hash is that of java.lang.String
  */

@@ -4,7 +4,6 @@
  * Shape   `start` and `cancel`; the coordinator's turn fires what is due. A timer that was cancelled never runs, even if it was due in the
  *         same turn.
  * Units   monotonic milliseconds.
- * Errors  none.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';

@@ -3,7 +3,6 @@
  *
  * Shape   interfaces; `broker-config.ts` makes them.
  * Units   as the names say; a limit beyond 2^53 is `Infinity`.
- * Errors  none.
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { ConfigDefinition } from '../../../spec/protocol/configs.ts';

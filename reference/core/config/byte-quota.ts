@@ -5,7 +5,6 @@
  *
  * Shape   the configuration is read each time, so that a change holds at once.
  * Units   monotonic milliseconds.
- * Errors  none.
  * Source  kafka 4.3.1: core/src/main/java/kafka/server/ReplicationQuotaManager.java; KIP-73. OURS: Kafka compares the average of the last
  *         `replication.quota.window.num` windows with the limit, so it pauses later and longer. No pause is longer than these windows.
  */

@@ -3,7 +3,6 @@
  * metadata log.
  *
  * Shape   constants; the same numbers stand in requests, answers and `ConfigRecord`.
- * Errors  none.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigResource.java, DescribeConfigsResponse.java; KIP-226
  */
 import type { ConfigType } from '../../../spec/protocol/configs.ts';

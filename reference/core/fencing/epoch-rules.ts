@@ -1,11 +1,13 @@
 /**
- * What the receiver of a request answers when an epoch in it is not its own: one table for all requests.
+ * The error that a receiver returns when an epoch in a request differs from its own. The table covers the leader, partition, broker
+ * and controller epochs of the requests below. Producer, quorum and group epochs, and the leader epoch in LeaderAndIsr, are checked
+ * in their own modules.
  *
  *     const error = fenced('AlterPartition.leaderEpoch', request.leaderEpoch, partition.leaderEpoch);
  *     if (error !== 'NONE') return errorCodes[error];
  *
  * Shape   a rule for each field of a request, and one function that applies it.
- * Units   epochs; which one is written at each row.
+ * Units   epochs; the name of each row says which one.
  * Errors  the answer is a protocol error, or `NONE`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#checkCurrentLeaderEpoch,
  *         core/src/main/scala/kafka/cluster/Replica.scala#updateFetchStateOrThrow,
@@ -19,7 +21,7 @@ interface EpochRule {
   readonly lower: ErrorName;
   /** The receiver is behind, or the sender is wrong. */
   readonly higher: ErrorName;
-  /** The number that stands for "not given". */
+  /** The value that means "absent". */
   readonly absent?: number;
 }
 

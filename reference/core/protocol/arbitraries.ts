@@ -4,7 +4,6 @@
  *
  * Shape   `aMessage(plan)` is a fast-check arbitrary. For tests only.
  * Units   as in codec.ts.
- * Errors  none.
  */
 import fc from 'fast-check';
 import { int64 } from './int64.ts';

@@ -1,5 +1,5 @@
 /**
- * Where requests wait: each is watched by the keys whose events may complete it, and by its deadline.
+ * Holds delayed operations. Each waits for an event on one of its keys, or for its deadline.
  *
  * Shape   `tryCompleteElseWatch` tries, registers, tries again and only then arms the timer;
  *         `checkAndComplete` is called for a key whose state changed; the actor's turn expires what is due.
@@ -12,12 +12,10 @@ import type { Actor, Now } from '../base/actor.ts';
 import type { MonotonicMs } from '../base/ids.ts';
 import { type TimerEntry, TimingWheel } from './timing-wheel.ts';
 
-/** Something that waits. */
+/** A request that cannot be completed yet. */
 export interface DelayedOperation {
   readonly deadline: MonotonicMs;
-  /**
-   * True when what was waited for is there. Must not change anything: it may be asked any number of times.
-   */
+  /** Whether the operation's condition holds. It may be called any number of times, so it must have no side effects. */
   canComplete(now: Now): boolean;
   /** Called exactly once. */
   complete(now: Now, reason: 'event' | 'expired'): void;
@@ -25,7 +23,7 @@ export interface DelayedOperation {
 
 interface Watched {
   readonly operation: DelayedOperation;
-  /** In how many watcher lists it is. */
+  /** The number of watcher lists that contain it. */
   lists: number;
   timer: TimerEntry<Watched> | undefined;
   done: boolean;
@@ -117,9 +115,7 @@ export class Purgatory implements Actor {
     return true;
   }
 
-  /**
-   * The flag falls before the operation runs, so nothing that runs inside can complete it a second time.
-   */
+  /** Sets `done` before it calls the operation, so that a nested call cannot complete it a second time. */
   #finish(watched: Watched, now: Now, reason: 'event' | 'expired'): void {
     if (watched.done) return;
     watched.done = true;

@@ -72,7 +72,7 @@ export class TimingWheel<Task> {
    * @requirement PURG-003
    */
   advance(now: MonotonicMs): Task[] {
-    // The levels hold only what lies behind the overdue, so sorting those is enough.
+    // All entries in the levels are later than the overdue ones, so only those need sorting.
     const due = [...this.#overdue].sort((one, other) => one.deadline - other.deadline);
     this.#overdue.clear();
     for (let bucket = this.#heap.popUntil(now); bucket !== undefined; bucket = this.#heap.popUntil(now)) {

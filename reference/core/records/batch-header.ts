@@ -9,7 +9,6 @@
  *         64-bit fields come as numbers, the nearest safe integer where the field is beyond 2^53 (it keeps
  *         its order, not its identity); `exact…` gives the value itself, and `hasExtremeField` says whether
  *         any of the four is beyond.
- * Errors  none.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/DefaultRecordBatch.java
  */
 import type { CompressionCodec } from '../ports/codecs.ts';

@@ -4,7 +4,6 @@
  *
  * Shape   the key holds the type; `controlBatch` builds a batch of any type, and the bodies are messages of
  *         `protocol`.
- * Units   none of its own.
  * Errors  a key that is no control key is `undefined`.
  * Source  kafka@1eb7644:…/common/record/{ControlRecordType,EndTransactionMarker}.java
  */

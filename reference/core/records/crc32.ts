@@ -3,7 +3,6 @@
  *
  * Shape   `crc32(bytes)`.
  * Units   bytes in, an unsigned 32-bit number out.
- * Errors  none.
  * Source  IEEE 802.3;
  *         kafka@1eb7644:…/common/record/LegacyRecord.java#computeChecksum
  */

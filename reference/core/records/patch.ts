@@ -5,7 +5,6 @@
  *
  * Shape   functions that write into the bytes they are given.
  * Units   offsets count records, timestamps are wall milliseconds, sizes are bytes.
- * Errors  none.
  * Source  kafka@1eb7644:…/common/record/DefaultRecordBatch.java#setMaxTimestamp
  */
 import type { Digest } from '../ports/codecs.ts';

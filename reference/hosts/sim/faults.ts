@@ -5,7 +5,6 @@
  * Shape   a fault of a link has a beginning and an end; a fault of a node too, after which the node runs on or is
  *         started again.
  * Units   milliseconds of the virtual clock, from its zero.
- * Errors  none.
  */
 
 /** One direction between two nodes: `1→2` is what node 1 sends to node 2. */

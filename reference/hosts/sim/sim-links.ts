@@ -4,7 +4,6 @@
  * Shape   a latency drawn for each link, and the list of faults. Bytes of one link never overtake each other on one
  *         connection; the connection sees to that.
  * Units   milliseconds of the virtual clock.
- * Errors  none.
  */
 import type { Random } from '../../core/ports/random.ts';
 import type { Fault, LinkFault, LinkName } from './faults.ts';

@@ -3,7 +3,6 @@
  * nothing else. Taking one draw away from one owner shifts no other owner's.
  *
  * Shape   the `Random` port over a hash without state but the counts.
- * Errors  none.
  */
 import type { Random } from '../../core/ports/random.ts';
 

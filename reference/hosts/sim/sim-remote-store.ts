@@ -7,7 +7,6 @@
  * Shape   a call takes effect at one drawn time, and its node hears the result at a later one. `SimCluster` decides
  *         when a result that is due is delivered.
  * Units   milliseconds of the virtual clock.
- * Errors  none.
  */
 import { assert } from '../../core/base/assert.ts';
 import { DiskFault } from '../../core/ports/disk.ts';

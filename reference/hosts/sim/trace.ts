@@ -3,7 +3,6 @@
  * found without keeping a trace.
  *
  * Shape   two 32-bit lanes over whatever numbers the simulator feeds it.
- * Errors  none.
  */
 
 /** Of long messages so many bytes are hashed; their length always is. */

@@ -1,5 +1,5 @@
 /**
- * How many connections the broker has, and how many of one address it takes.
+ * Counts the connections of the broker and of each address, and enforces their limits.
  *
  *     if (quotas.isFull) …                     // wait until another connection leaves
  *     if (!quotas.admit('10.0.0.7')) …         // this address has its share: close the connection
@@ -53,7 +53,7 @@ export class ConnectionQuotas {
     this.#addressOf = addressOf;
   }
 
-  /** True when no further connection is taken until another one leaves. */
+  /** True if new connections must wait until another one closes. */
   get isFull(): boolean {
     return this.#total >= this.#current().total;
   }
@@ -63,7 +63,7 @@ export class ConnectionQuotas {
     return Math.max(0, this.#total - this.#current().total);
   }
 
-  /** Counts a connection; `false`, without counting it, when its address has as many as it may. */
+  /** Counts a connection. Returns `false` and counts nothing if its address is at its limit. */
   admit(address: string): boolean {
     const count = this.#counts.get(address) ?? 0;
     if (count >= this.#limitOf(address)) return false;

@@ -1,7 +1,7 @@
 /**
- * One connection: what has been read of it and whether it may read on.
+ * The state of one connection: whether it is muted, and the bytes that were received and not yet processed.
  *
- * Shape   the transition table below, and the bytes that wait behind a muted connection.
+ * Shape   the transition table below, and the bytes that are buffered while the connection is muted.
  * Units   times are monotonic milliseconds.
  * Errors  a transition that is not in the table is a broken invariant.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#ChannelMuteState.
@@ -59,20 +59,18 @@ export class Connection implements Origin {
   principal: Principal = ANONYMOUS;
   /** Absent on a PLAINTEXT listener. */
   login: Login | undefined = undefined;
-  /** Why it is closed when the answer that is on its way has left. */
+  /** Set if the connection is to be closed once the current response is sent. */
   closeReason: string | undefined = undefined;
-  /** For how long it is muted when the answer that is on its way has left. */
+  /** How long the connection stays muted once the current response is sent. */
   throttleMs = 0;
-  /** Delivered bytes that were not yet cut: what follows a request that is being answered. */
+  /** Received bytes that were not yet split into frames: those after the request in progress. */
   rest: Uint8Array | undefined = undefined;
   restPosition = 0;
   /** True while `rest` is a view into the host's read buffer. */
   restBorrowed = false;
   /** True while the host was asked to deliver nothing. */
   paused = false;
-  /**
-   * True while the connection stands in the server's list of those that did something since its last turn.
-   */
+  /** True while the connection is in the server's list of connections that were active since its last turn. */
   touched = false;
   lastActiveAt: MonotonicMs = monotonicMs(0);
 
@@ -89,7 +87,7 @@ export class Connection implements Origin {
     this.state = next; // PIPE-001, WIRE-005: no second request before the answer to the first has left.
   }
 
-  /** Puts bytes behind what already waits. While nothing waits they are only borrowed. */
+  /** Appends received bytes. They are copied only if earlier ones are still buffered. */
   add(bytes: Uint8Array): void {
     if (this.rest === undefined) {
       this.rest = bytes;
@@ -106,7 +104,7 @@ export class Connection implements Origin {
     this.restBorrowed = false;
   }
 
-  /** Copies what is only borrowed: the host is about to overwrite it. */
+  /** Copies borrowed bytes, which the host is about to overwrite. */
   keepRest(): void {
     if (this.rest === undefined || !this.restBorrowed) return;
     this.rest = new Uint8Array(this.rest.subarray(this.restPosition));

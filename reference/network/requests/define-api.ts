@@ -1,10 +1,9 @@
 /**
- * The one form in which a capability offers an API: its name, the permissions that it needs, and its handler.
+ * Defines an API: its name, the permissions that it needs, and its handler.
  *
  *     export const groupApis = (context: GroupContext) => [defineApi('JoinGroup', onGroup('Read'), joinGroupHandler(context))];
  *
  * Units   versions. Which ones a release advertises is data of `spec/protocol`.
- * Errors  none.
  */
 
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';

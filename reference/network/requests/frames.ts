@@ -1,11 +1,10 @@
 /**
- * Framing: a signed 32-bit big-endian size, then so many bytes. Frames that lie whole in what the host
- * delivered are cut in place.
+ * Framing: a signed 32-bit big-endian size, followed by that many bytes. A frame that arrives in one read is not copied.
  *
  * Shape   `FrameReader` holds what one connection has begun; `FramePool` lends the buffers of large frames.
  * Units   bytes; a frame does not include its four size bytes.
- * Errors  a refused size is the value `'refused'`; nothing is allocated for it and nothing after it is read. OURS: a size that is not
- *         refused buys no memory either; the buffer grows with the bytes that come.
+ * Errors  an invalid size is the value `'refused'`: nothing is allocated for it, and nothing after it is read. OURS: a valid size
+ *         does not allocate memory either; the buffer grows as bytes arrive.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/NetworkReceive.java#readFrom
  */
 import { assert } from '../../core/base/assert.ts';
@@ -53,7 +52,7 @@ export interface Frame {
 
 export type Taken = Frame | 'incomplete' | 'refused';
 
-/** Cuts the frames of one connection, one at a time. */
+/** Splits the bytes of one connection into frames, one at a time. */
 export class FrameReader {
   #maxBytes: number;
   readonly #pool: FramePool;
@@ -153,8 +152,8 @@ export class FrameReader {
   }
 
   /**
-   * The buffer itself, or one of twice the size with what was filled. A size is only an announcement: memory is
-   * given for bytes that have come, or a thousand connections that announce 100 MB each would end the process.
+   * Returns the buffer, or a copy of twice the size. Memory follows the bytes received and not the announced size: otherwise a
+   * thousand connections that announce 100 MB each would exhaust it.
    */
   #roomFor(buffer: Uint8Array, sizeBytes: number): Uint8Array {
     if (sizeBytes <= buffer.length) return buffer;

@@ -4,8 +4,7 @@
  *
  * Shape   one request a turn. A handler never waits: a request that must wait enters a purgatory and is
  *         answered in a later turn.
- * Units   none of its own.
- * Errors  bytes that are no request of an API and version served here close the connection without an answer.
+ * Errors  a malformed request, or an API or version that is not served, closes the connection without a response.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRequestHandler.scala#run
  */
 import type { Actor, Now } from '../../core/base/actor.ts';

@@ -3,7 +3,7 @@
  * decides, the answer goes back through `respond`, at once or in a later turn.
  *
  * Shape   handlers are injected by `server`, so `requests` knows no API by name.
- * Errors  protocol errors are part of the answer's body; `respond.close()` is Kafka's answer without bytes.
+ * Errors  protocol errors are part of the response body; `respond.close()` closes the connection without a response.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala, KafkaApis.scala#handle
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -43,7 +43,7 @@ export interface Respond<Answer = unknown> {
    * put before it by the pipeline.
    */
   answerParts(parts: readonly OutgoingPart[]): void;
-  /** Nothing is sent and the connection lives on: Produce with acks=0. */
+  /** Sends no response and keeps the connection open: Produce with acks=0. */
   nothing(throttleMs?: number): void;
   close(reason: string): void;
 }

@@ -2,8 +2,8 @@
  * Finds the API of a request and decodes its body.
  *
  * Shape   a pure function of the bytes and of the APIs that are served.
- * Errors  bytes that are no request of a served API and version are the value `Unreadable`. A request above the limits gets a handler
- *         that refuses it with −1.
+ * Errors  a malformed request, or an API or version that is not served, is the value `Unreadable`. A request above the limits gets
+ *         a handler that returns UNKNOWN_SERVER_ERROR.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestContext.java#parseRequest
  */
 

@@ -1,5 +1,5 @@
 /**
- * The pipeline put together: sockets, queue and handlers of one listener.
+ * Assembles the request pipeline of one listener: socket server, request queue and handlers.
  *
  *     const pipeline = requestPipeline({ network, apis, config });
  *     host.attach(pipeline.server); actors.push(...pipeline.actors);

@@ -13,7 +13,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 const MOST_REPEATS = 16;
 /** Any name is a group with settings, so different names have a long description, too. */
 const MOST_CONFIG_RESOURCES = 100_000;
-/** If each entry had its own copy of the names above it, as keys and stored records do. */
+/** The size of a request if each entry had its own copy of the enclosing names, as keys and stored records do. */
 const MOST_EXPANDED_CHARACTERS = 128 * 1024 * 1024;
 /** V8 hashes longer texts by their length alone, so a set of them takes quadratic time. */
 const LONG_TEXT_CHARACTERS = 16_000;

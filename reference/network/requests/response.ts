@@ -1,10 +1,9 @@
 /**
- * The way back of one request: encodes the answer behind its header and hands it to the connection.
+ * Sends the response to one request: encodes header and body, and hands them to the connection.
  *
  * Shape   one object a request; exactly one of its four methods is called, in this turn or in a later one.
- * Units   none.
- * Errors  a second answer is a broken invariant. An answer to a connection that has gone is dropped. One
- *         that no message can carry becomes an error, or closes its connection.
+ * Errors  a second response is a broken invariant. A response to a closed connection is dropped. One that cannot be encoded becomes
+ *         an error, or closes its connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala#sendResponse,
  *         #sendNoOpResponse, #closeConnection
  */
@@ -35,8 +34,8 @@ export interface Answers {
 }
 
 /**
- * An answer with its length and header. One that cannot be written becomes the error −1; `undefined` if that cannot be written either,
- * because it repeats a text of the request.
+ * Encodes a response with its length and header. If that fails, it encodes UNKNOWN_SERVER_ERROR instead; `undefined` if that fails
+ * too, because it repeats a string of the request.
  */
 export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] | undefined {
   const whole = encoded(answers, body);
@@ -48,7 +47,7 @@ export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] |
   return Array.isArray(refusal) ? refusal : undefined;
 }
 
-/** The codec takes a value that it cannot write for a broken invariant. In an answer a client may have caused it. */
+/** The codec treats a value that it cannot encode as a broken invariant, but in a response a client may have caused it. */
 function encoded(answers: Answers, body: unknown): OutgoingPart[] | InvariantBroken {
   const { name, apiKey, apiVersion, bodyVersion, correlationId } = answers;
   try {

@@ -1,13 +1,13 @@
 /**
- * The network side of the pipeline: bytes come in, frames are cut, one request per connection goes to the
- * handlers, answers go out.
+ * The network side of the pipeline: splits received bytes into frames, passes one request of each connection at a time to the
+ * handlers, and sends the responses.
  *
  * Shape   a `NetworkListener` with three more methods for the host: `readInto` names the buffer for the next
  *         bytes, `expire` says that the delivered bytes are about to be overwritten, and `wrote` that a part of
  *         a long answer has left. A host delivers, lets the actors run, then calls `expire`; a request that was
  *         handled by then was never copied.
  * Units   times are monotonic milliseconds, sizes bytes.
- * Errors  a refused frame closes its connection without bytes; the others notice nothing.
+ * Errors  an invalid frame closes its connection without a response, and does not affect other connections.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#Processor.run, #Acceptor;
  *         KAFKA-12427
  */
@@ -35,13 +35,11 @@ export interface SocketServerOptions {
   readonly backlog: number;
   /** What a new connection must do before its requests are served. */
   readonly loginOf?: ((connection: Connection) => Login | undefined) | undefined;
-  /** Told why a connection was closed by this side; for logs only. */
+  /** Called with the reason when the server closes a connection; for logs only. */
   readonly explain?: ((connection: ConnectionId, reason: string) => void) | undefined;
 }
 
-/**
- * An idle connection is closed at most this part of the limit too late: connections are looked at together.
- */
+/** Idle connections are checked together, so one may be closed late by up to the limit divided by this number. */
 const IDLE_GRAIN = 20;
 
 export class SocketServer implements NetworkListener, Actor {
@@ -51,7 +49,7 @@ export class SocketServer implements NetworkListener, Actor {
   readonly #connections = new Map<ConnectionId, Connection>();
   /** Requests whose frame is a view into the host's read buffer. */
   #borrowed: QueuedRequest[] = [];
-  /** Connections that hold uncut bytes which are a view into the host's read buffer. */
+  /** Connections whose buffered bytes are a view into the host's read buffer. */
   #behind: Connection[] = [];
   #touched: Connection[] = [];
   #nextIdleCheck: MonotonicMs | undefined = undefined;
@@ -143,7 +141,7 @@ export class SocketServer implements NetworkListener, Actor {
     if (connection.restBorrowed) this.#behind.push(connection);
   }
 
-  /** A part of an answer has left, more follows. */
+  /** A part of a response was sent, and more follows. */
   wrote(id: ConnectionId): void {
     const connection = this.#connections.get(id);
     if (connection !== undefined) this.#touch(connection);
@@ -170,7 +168,7 @@ export class SocketServer implements NetworkListener, Actor {
     return connection?.state === 'reading' ? connection.reader.wants() : undefined;
   }
 
-  /** The bytes of earlier `received` calls are about to be overwritten: what still waits is copied. */
+  /** Copies the bytes that are still needed, because the host is about to overwrite those of earlier `received` calls. */
   expire(): void {
     for (const request of this.#borrowed) {
       if (!request.borrowed) continue;
@@ -183,21 +181,19 @@ export class SocketServer implements NetworkListener, Actor {
       connection.keepRest();
       if (!connection.paused) {
         connection.paused = true;
-        this.#options.network.pause(connection.id); // It is muted and sends on: stop reading.
+        this.#options.network.pause(connection.id); // The client keeps sending while it is muted.
       }
     }
     this.#behind.length = 0;
   }
 
-  /**
-   * Sends the answer; the connection reads on when its last byte was handed to the transport.
-   */
+  /** Sends the response. The connection is unmuted when the last byte was handed to the transport. */
   reply(connection: Connection, parts: readonly OutgoingPart[], throttleMs = 0): void {
     if (connection.state === 'closed') {
       for (const part of parts) if (!(part instanceof Uint8Array)) part.release(); // PIPE-006: dropped.
       return;
     }
-    // PIPE-008: until it has left, only this connection waits.
+    // PIPE-008: a slow client delays only its own connection.
     connection.throttleMs = throttleMs;
     connection.move('answer');
     this.#options.network.send(connection.id, parts);
@@ -209,14 +205,14 @@ export class SocketServer implements NetworkListener, Actor {
     this.reply(connection, parts);
   }
 
-  /** The request has no answer; the connection reads on at once, unless it is throttled. */
+  /** Completes a request without a response. The connection is unmuted at once, unless it is throttled. */
   skip(connection: Connection, throttleMs = 0): void {
     if (connection.state === 'closed') return;
     connection.move('nothing');
     this.#readOnAfter(connection, throttleMs);
   }
 
-  /** Closes the connection without bytes. @requirement WIRE-015 */
+  /** Closes the connection without a response. @requirement WIRE-015 */
   drop(connection: Connection, reason: string): void {
     if (connection.state === 'closed') return;
     this.#options.explain?.(connection.id, reason);
@@ -257,7 +253,7 @@ export class SocketServer implements NetworkListener, Actor {
     } else if (now.monotonicMs >= this.#nextIdleCheck) this.#closeIdle(now.monotonicMs);
   }
 
-  /** `max.connections` was lowered: the connections that were idle longest go. */
+  /** After `max.connections` was lowered: closes the connections that have been idle longest. */
   #closeExcess(): void {
     const oldestFirst = [...this.#connections.values()].sort((a, b) => a.lastActiveAt - b.lastActiveAt);
     for (const connection of oldestFirst.slice(0, this.#quotas.excess)) {
@@ -269,7 +265,7 @@ export class SocketServer implements NetworkListener, Actor {
     const { maxIdleMs } = this.#options;
     let next: number = Number.MAX_SAFE_INTEGER;
     for (const connection of [...this.#connections.values()]) {
-      // PIPE-007: a request that waits is no activity, nor is an answer that the client does not read.
+      // PIPE-007: neither a waiting request nor a response that the client does not read counts as activity.
       const idleAt = connection.lastActiveAt + maxIdleMs;
       // WIRE-014: the same holds for a frame that was begun and not finished.
       if (idleAt <= now) this.drop(connection, 'idle for connections.max.idle.ms');

@@ -4,7 +4,6 @@
  * Shape   wraps the handlers of a broker's listeners. The response leaves at once, and its connection is muted for the time that it
  *         names (`response.ts`). Fetch counts by itself, since a throttled one gets another response.
  * Units   milliseconds. OURS: a request counts when it arrives; Kafka counts it when it is answered.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/RequestHandlerHelper.scala, KafkaApis.scala#handleProduceRequest
  */
 import type { Now } from '../../core/base/actor.ts';

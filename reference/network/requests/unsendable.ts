@@ -1,21 +1,19 @@
 /**
- * Answers that cannot be written as they are: they repeat a text of the client's that has become longer
- * than a message can carry. Damaged UTF-8 is read as U+FFFD, three bytes for one; and a sentence about a
- * value of 32,767 bytes is longer than that.
+ * Handles responses that cannot be encoded because they repeat a client's string that has grown too long. An invalid UTF-8 byte is
+ * decoded as U+FFFD, which takes three bytes, and an error message that quotes a value of 32,767 bytes exceeds that limit.
  *
- * Shape   `withShortMessages` gives the same answer with its sentences cut; `releaseRegions` lets go of the
- *         files of one that is not sent.
+ * Shape   `withShortMessages` returns the same response with truncated error messages; `releaseRegions` releases the files of one
+ *         that is not sent.
  * Units   characters.
- * Errors  none.
  * Source  OURS: Kafka's writer throws there ("… field is too long to be serialized"), its handler tries to
  *         answer the error, and where that repeats the text too, the client gets no response.
  */
 import type { FileRegion } from '../../core/ports/network.ts';
 
-/** Three bytes each still fit. */
+/** Fits even if each character takes three bytes. */
 const LONGEST_MESSAGE_CHARACTERS = 10_000;
 
-/** The answer again, each `errorMessage` at most so long that it can be written. */
+/** Copies the response, with each `errorMessage` truncated so that it can be encoded. */
 export function withShortMessages(body: unknown): unknown {
   if (Array.isArray(body)) return body.map(withShortMessages);
   if (!isStruct(body)) return body;
@@ -39,6 +37,6 @@ export function releaseRegions(body: unknown): void {
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const isRegion = (value: unknown): value is FileRegion => isObject(value) && 'release' in value;
-/** Bytes and files are no structs. */
+/** False for byte arrays and file regions. */
 const isStruct = (value: unknown): value is Record<string, unknown> =>
   isObject(value) && !(value instanceof Uint8Array) && !isRegion(value);

@@ -4,7 +4,6 @@
  * Shape   an actor. The image changes as soon as a batch is committed; the next turn publishes the changes. Then it gives out what the
  *         controller answered: a response that says "created" leaves only after this broker knows the topic (OURS: Kafka answers at
  *         commit, and its brokers learn it a moment later). Of a large change one slice is published in each turn, and later changes wait only for deletions.
- * Errors  none of its own.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala
  */
 

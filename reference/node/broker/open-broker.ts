@@ -3,7 +3,6 @@
  * here. The modes differ in where its metadata come from, and in how it reaches the controller.
  *
  * Shape   the logs are loaded by the caller, before or afterwards. The caller also publishes metadata to the replicas and coordinators.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerServer.scala#startup
  */
 

@@ -1,7 +1,6 @@
 /**
  * What a node says of itself when it registers, as a broker or as a controller.
  *
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala#sendBrokerRegistration,
  *         ControllerRegistrationManager.scala#sendControllerRegistration
  */

@@ -2,7 +2,6 @@
  * Creates the controller of a node of the metadata quorum, with its listener.
  *
  * Shape   the quorum is started afterwards, with the controller as its listener.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerServer.scala#startup
  */
 

@@ -1,7 +1,6 @@
 /**
  * Creates the migration driver of a controller that takes its cluster over from ZooKeeper.
  *
- * Errors  none.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ControllerServer.scala#startup
  */
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';

@@ -2,7 +2,6 @@
  * One fetch session: the partitions that a client reads, and what the client was told of each.
  *
  * Shape   partitions in the order in which they are read next.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/FetchSession.scala#CachedPartition; KIP-227
  */
 import type { MonotonicMs } from '../../core/base/ids.ts';

@@ -3,7 +3,7 @@
  *
  * Shape   an operation of the fetch purgatory, watched by the keys of its partitions.
  * Units   monotonic milliseconds; bytes.
- * Errors  whatever became of a partition while the request was parked is found by the read at the end.
+ * Errors  the final read reports any error that a partition got while the request waited.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DelayedFetch.scala#tryComplete
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -18,7 +18,7 @@ import { type FetchOutcome, readAll } from './fetch.ts';
 import { type FetchParams, type FetchTarget, isFollower } from './fetch-params.ts';
 import { boundOf, servingPartition } from './read-partition.ts';
 
-/** More than any segment holds: the whole of what there is gets counted. */
+/** Larger than any segment, so that all available bytes are counted. */
 const EVERYTHING = Number.MAX_SAFE_INTEGER;
 
 const isOnlyRemote = (log: PartitionLog, at: number): boolean =>
@@ -29,10 +29,10 @@ export class DelayedFetch implements DelayedOperation {
   readonly #replicas: ReplicaManager;
   readonly #params: FetchParams;
   readonly #targets: readonly FetchTarget[];
-  /** The bound of each partition when it was last looked at, and the bytes below it. */
+  /** The upper bound of each partition at the last check, and the bytes below it. */
   readonly #seen: { bound: number; bytes: number }[];
   readonly #answer: (outcome: FetchOutcome, now: Now) => void;
-  /** The first read, while it is still what a read would find. */
+  /** The result of the first read, as long as no partition has changed. */
   #found: FetchOutcome | undefined;
   #looks = 0;
 
@@ -81,7 +81,7 @@ export class DelayedFetch implements DelayedOperation {
     this.#answer(this.#found ?? readAll(this.#replicas, this.#params, this.#targets), now);
   }
 
-  /** Bytes that a read would find; `'changed'` when the log is no longer one in which the offset can wait. */
+  /** The bytes that a read would return; `'changed'` if the request must complete because the log was truncated or rolled. */
   #available(partition: Partition, target: FetchTarget, index: number): number | 'changed' {
     if (target.isHeldBack === true) return 0;
     const bound = boundOf(partition, this.#params);
@@ -93,7 +93,7 @@ export class DelayedFetch implements DelayedOperation {
     if (bound === target.fetchOffset) return 0;
     // Its remote read could not begin, because of the quota or the number of reads: the consumer asks again afterwards.
     if (isOnlyRemote(partition.log, target.fetchOffset) && !isFollower(this.#params)) return 0;
-    if (this.#params.minBytes <= 1) return 1; // One record is more than that: no need to look how long it is.
+    if (this.#params.minBytes <= 1) return 1; // Any record satisfies min_bytes, so its size is not needed.
     const read = partition.log.read(offset(target.fetchOffset), {
       maxBytes: EVERYTHING,
       minOneBatch: true,
@@ -102,7 +102,7 @@ export class DelayedFetch implements DelayedOperation {
     if (isLogError(read)) return 'changed';
     seen.bytes = read.region?.length ?? 0;
     read.region?.release();
-    // FET-030: a segment that others follow does not grow, so the client gets what there is and asks for the rest.
+    // FET-030: a closed segment does not grow, so the client gets the available bytes and fetches again.
     return read.moreFollows ? 'changed' : seen.bytes;
   }
 }

@@ -4,9 +4,8 @@
  * Shape   `downConversion(replicas, compression)` gives a function from an outcome and the version of the
  *         request to the outcome that is answered. Release 3.9 has one, release 4.3 serves no consumer that
  *         old.
- * Units   none of its own.
- * Errors  35 where conversion is switched off; 76 where zstd stands in the way; 6 where the disk fails, which
- *         so old a consumer knows no better name for; a partition in error shows −1 for every offset.
+ * Errors  UNSUPPORTED_VERSION if conversion is disabled; UNSUPPORTED_COMPRESSION_TYPE for zstd; NOT_LEADER_OR_FOLLOWER for a disk
+ *         failure, because these consumers do not know KAFKA_STORAGE_ERROR. A partition with an error has −1 for every offset.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest; KIP-283, KIP-110
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -22,10 +21,10 @@ import { type PartitionResult, releaseRecords, shownTo } from './read-partition.
 const BATCHES_SINCE_VERSION = 4;
 /** From this version on a consumer reads format 1. */
 const TIMESTAMPS_SINCE_VERSION = 2;
-/** From this version on a consumer unpacks zstd. */
+/** From this version on a consumer supports zstd. */
 const ZSTD_SINCE_VERSION = 10;
 
-/** Makes an outcome fit for the version of its request. */
+/** Converts an outcome for the version of its request. */
 export type DownConversion = (outcome: FetchOutcome, version: number) => FetchOutcome;
 
 export function downConversion(replicas: ReplicaManager, compression: Compression): DownConversion {
@@ -59,7 +58,7 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
   }
 }
 
-/** The partition in error; what was read for it is let go. */
+/** Releases the partition's records, and returns the error instead. */
 function refused(result: PartitionResult, errorCode: number): PartitionResult {
   releaseRecords(result);
   const nowhere = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };

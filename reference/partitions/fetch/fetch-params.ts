@@ -1,5 +1,5 @@
 /**
- * What a Fetch asks for, narrowed from the message: numbers in range, each partition once.
+ * The validated parameters of a Fetch: numbers are in range, and each partition occurs once.
  *
  * Shape   plain records and the functions that make them.
  * Units   offsets count records; limits are bytes; waits are milliseconds.
@@ -10,7 +10,7 @@ import { NO_LEADER_EPOCH } from '../../core/base/ids.ts';
 import type { FetchRequest } from '../../core/protocol/generated/FetchRequest.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 
-/** Up to where records are shown. */
+/** The isolation level, which limits the visible records. */
 export type Isolation = 'read_uncommitted' | 'read_committed';
 
 /** −1 for a consumer; −2 is a debugger, which is served like one. */
@@ -18,7 +18,7 @@ const CONSUMER_REPLICA_ID = -1;
 
 const NO_BROKER_EPOCH = -1;
 
-/** From this version on the replica speaks in a field of its own. */
+/** From this version on the replica id is in the field `replicaState`. */
 const REPLICA_STATE_SINCE_VERSION = 15;
 /** From this version on topics are named by id. */
 export const TOPIC_IDS_SINCE_VERSION = 13;
@@ -58,7 +58,7 @@ export interface AskedPartition {
 /** One whose topic has a name. */
 export interface FetchTarget extends AskedPartition {
   readonly topic: string;
-  /** The follower gets no records this time, because it copies too fast. */
+  /** The follower gets no records in this response, because it is throttled. */
   readonly isHeldBack?: boolean;
 }
 
@@ -66,7 +66,7 @@ export const hasTopic = (asked: AskedPartition): asked is FetchTarget => asked.t
 
 const ISOLATIONS: readonly (Isolation | undefined)[] = ['read_uncommitted', 'read_committed'];
 
-/** What the configuration of the broker says about Fetch. */
+/** The broker settings that affect Fetch. */
 export interface FetchSettings {
   readonly fetchMaxBytes: number;
   /** `replica.selector.class` sends consumers to the closest replica. */
@@ -98,7 +98,7 @@ export function paramsOf(
   };
 }
 
-/** True when a broker asks: it names itself by an id of its own. */
+/** True if the request has the replica id of a broker. */
 export const isFollower = (params: FetchParams): boolean => params.replicaId > CONSUMER_REPLICA_ID;
 
 /** From this version on consumers may read from a follower (KIP-392). */
@@ -146,5 +146,5 @@ export function targetsOf(
 export const partitionKey = (topic: { topic: string; topicId: string }, partition: number): string =>
   `${topic.topicId} ${topic.topic} ${partition}`;
 
-/** No log reaches beyond the safe integers, so what lies there is out of range like a negative offset. */
+/** No log reaches beyond the safe integers, so a larger offset is out of range like a negative one. */
 const narrowOffset = (value: Int64): number => (typeof value === 'number' ? value : -1);

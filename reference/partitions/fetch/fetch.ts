@@ -1,12 +1,11 @@
 /**
- * Fetch: reads the partitions in the order of the request until its limits are used up, and says whether the
- * answer may leave at once.
+ * Fetch: reads the partitions in the order of the request up to its size limits, and decides whether the response must be delayed.
  *
  * Shape   `sortTargets` sets aside the partitions that do not exist; `readAll` gives one result for each of
  *         the others; `mustWait` looks at those results.
  * Units   bytes.
- * Errors  an error of one partition is its result, and makes the answer immediate. A partition that does not
- *         exist has its error from the start and does not.
+ * Errors  an error of one partition is its result, and completes the request at once. The error of a partition that does not exist
+ *         does not complete it.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#fetchMessages, #readFromLog
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -15,7 +14,7 @@ import { type AskedPartition, type FetchParams, type FetchTarget, hasTopic } fro
 import { failed, type PartitionResult, readPartition, releaseRecords } from './read-partition.ts';
 import type { RemoteAnswer } from './remote-answer.ts';
 
-/** From this version on limits give way to one batch (KIP-74). */
+/** From this version on the first batch is returned even if it exceeds the limits (KIP-74). */
 const PROGRESS_SINCE_VERSION = 3;
 
 export interface FetchOutcome {
@@ -30,8 +29,8 @@ export interface SortedTargets {
 }
 
 /**
- * Kafka looks topics and partitions up in its metadata before it reads any log. An error found there ends no
- * wait, stays as it is even if the topic is created meanwhile, and comes last in the answer.
+ * Kafka looks up topics and partitions in its metadata before it reads any log. An error found there does not end the wait, remains
+ * even if the topic is created meanwhile, and comes last in the response.
  */
 export function sortTargets(
   replicas: ReplicaManager,
@@ -52,8 +51,8 @@ export function sortTargets(
 }
 
 /**
- * Reads everything that is asked for, within the limits. `note` is told each result at once. `remote` has what was read
- * from the remote tier for this request.
+ * Reads all targets within the limits. `note` is called with each result at once. `remote` has the data that was read from the
+ * remote tier for this request.
  */
 export function readAll(
   replicas: ReplicaManager,
@@ -72,16 +71,14 @@ export function readAll(
       minOneBatch: bytes === 0 && params.version >= PROGRESS_SINCE_VERSION,
     };
     const result = readPartition(replicas, target, params, limits, remote?.get(target));
-    bytes += result.records?.length ?? 0; // FET-015: the bytes of the segment go out as they lie there.
+    bytes += result.records?.length ?? 0; // FET-015: the bytes of the segment are sent unchanged.
     results.push(result);
     note?.(result);
   }
   return { results, bytes };
 }
 
-/**
- * True when the request should be parked until more is there.
- */
+/** True if the request must wait for more bytes. */
 export function mustWait(params: FetchParams, outcome: FetchOutcome): boolean {
   if (params.maxWaitMs <= 0 || outcome.results.length === 0) return false; // FET-023
   if (outcome.bytes >= params.minBytes) return false; // FET-007, PURG-005
@@ -91,7 +88,7 @@ export function mustWait(params: FetchParams, outcome: FetchOutcome): boolean {
   );
 }
 
-/** Lets go of the segments that the results hold. */
+/** Releases the segments that the results hold. */
 export function releaseAll(outcome: FetchOutcome): void {
   for (const result of outcome.results) releaseRecords(result);
 }

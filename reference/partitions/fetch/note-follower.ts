@@ -1,5 +1,5 @@
 /**
- * A Fetch of a follower tells the leader what the follower has: everything below the offset that it asks for.
+ * Records a follower's progress from its Fetch: it has all records below the fetch offset.
  *
  * Shape   called for each partition right after the first read: the response still has the high watermark from before, which
  *         is why a follower learns a new one with its next Fetch.
@@ -12,14 +12,14 @@ import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type FetchParams, hasTopic } from './fetch-params.ts';
 import type { PartitionResult } from './read-partition.ts';
 
-/** Answers whether the next read may find something else. @requirement REP-009 */
+/** True if a watermark has moved, so that a second read may differ. @requirement REP-009 */
 export function noteFollower(
   replicas: ReplicaManager,
   { replicaId, replicaEpoch: brokerEpoch }: FetchParams,
   { target, errorCode, diverging }: PartitionResult,
   now: Now,
 ): boolean {
-  // REP-010: where the logs differ, the follower does not have what lies below its offset.
+  // REP-010: a follower whose log diverges does not have the leader's records below its fetch offset.
   if (errorCode !== errorCodes.NONE || diverging !== undefined || !hasTopic(target)) return false;
   const partition = replicas.find(target.topic, target.partition);
   const { fetchOffset, logStartOffset } = target;

@@ -46,7 +46,7 @@ export interface PartitionResult {
   readonly isRemote?: boolean;
 }
 
-/** Lets go of the segment that a result holds. */
+/** Releases the segment that a result holds. */
 export function releaseRecords({ records }: PartitionResult): void {
   if (!(records instanceof Uint8Array)) records?.release();
 }
@@ -82,7 +82,7 @@ export function servingPartition(
   return unknown === errorCodes.NONE ? partition : failed(target, unknown);
 }
 
-/** A session or a waiting request keeps the name that the id once had. @requirement FSN-022 */
+/** A session or a delayed request keeps the name of a topic that may have been recreated with another id. @requirement FSN-022 */
 const isOfAnotherTopic = ({ log }: Partition, { topicId }: FetchTarget): boolean =>
   topicId !== ZERO_UUID && log.topicId !== undefined && log.topicId !== topicId;
 
@@ -141,7 +141,7 @@ export function readPartition(
     return { ...result, ...fields }; // TIR-021
   }
   if (read.firstBatchIncomplete) {
-    read.region?.release(); // FET-006: part of a first batch is no batch; the client comes back.
+    read.region?.release(); // FET-006: a partial first batch is not sent.
     return result;
   }
   result.records = read.region;
@@ -155,16 +155,13 @@ export function readPartition(
   return result;
 }
 
-/** Up to where this client may see. @requirement MARK-003 */
+/** The offset below which this client may read. @requirement MARK-003 */
 export function boundOf(partition: Partition, params: FetchParams): Offset {
   if (isFollower(params)) return partition.log.logEndOffset; // REP-008
   return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark; // MARK-004, GUA-015
 }
 
-/**
- * A client that knows the epoch of its last record learns where its log and this one part: `undefined` when
- * they do not.
- */
+/** Where the client's log diverges from this one, given the epoch of its last record; `undefined` if it does not. */
 function divergence(partition: Partition, target: FetchTarget): DivergingEpoch | number | undefined {
   if (target.lastFetchedEpoch < 0) return undefined;
   if (target.fetchOffset < partition.log.logStartOffset) return errorCodes.OFFSET_OUT_OF_RANGE; // FET-001
@@ -176,7 +173,7 @@ function divergence(partition: Partition, target: FetchTarget): DivergingEpoch |
   return undefined;
 }
 
-/** Old consumers do not know the storage error. */
+/** Old consumers do not know KAFKA_STORAGE_ERROR. */
 export const shownTo = (version: number, errorCode: number): number =>
   version <= 5 && errorCode === errorCodes.KAFKA_STORAGE_ERROR
     ? errorCodes.NOT_LEADER_OR_FOLLOWER

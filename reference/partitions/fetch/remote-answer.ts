@@ -1,5 +1,5 @@
 /**
- * What a remote read has brought for one partition of a Fetch, as the read at the end of the wait uses it.
+ * The result of a remote read for one partition of a Fetch, as the final read uses it.
  *
  * Shape   functions from the answer, which may be missing, to the records of the response.
  * Units   offsets count records; limits are bytes.
@@ -55,7 +55,7 @@ export function remoteFields(
 ): RemoteFields | number {
   const outcome = outcomeOf(partition, remote);
   if (outcome === undefined) return { isRemote: true }; // TIR-020, TIR-022, TIR-037
-  // Consumers do not expect error 7 for a partition of a Fetch.
+  // Consumers do not expect REQUEST_TIMED_OUT for a partition of a Fetch.
   if (isLogError(outcome))
     return outcome.error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : outcome.error; // TIR-036
   const { batches } = withinLimit(outcome.batches, limits); // TIR-023

@@ -1,5 +1,5 @@
 /**
- * Followers that copy too fast: their Fetch gets no records of throttled partitions until the leader may send more.
+ * Throttled followers: their Fetch gets no records of throttled partitions while the leader's quota is exceeded.
  *
  * Shape   called before the first read, and with the results that are sent.
  * Source  kafka 4.3.1: core/src/main/scala/kafka/server/ReplicaManager.scala#shouldLeaderThrottle, KafkaApis.scala#handleFetchRequest; KIP-73

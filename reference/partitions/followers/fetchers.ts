@@ -71,7 +71,7 @@ export class Fetchers implements Actor {
     this.follow(changed, now);
   }
 
-  /** Looks again who leads these partitions. */
+  /** Updates the fetchers after the leaders of these partitions may have changed. */
   follow(changed: Iterable<PartitionName>, now: Now): void {
     const truncated: PartitionLog[] = [];
     for (const { topic, partition } of changed) this.#update(topic, partition, truncated, now);
@@ -83,7 +83,7 @@ export class Fetchers implements Actor {
     if (truncated.length > 0) this.#options.replicas.logs.truncated(truncated, now);
   }
 
-  /** The partition is fetched no more, until it gets another leader epoch. */
+  /** Stops fetching the partition until it gets a new leader epoch. */
   stop(topic: string, partition: number): void {
     this.#forget(`${topic}-${partition}`);
   }
@@ -94,7 +94,7 @@ export class Fetchers implements Actor {
     this.#leaders.clear();
   }
 
-  /** A new leader epoch begins anew, also with the same leader: this follower may have missed another one. */
+  /** Restarts the fetch in each new leader epoch, even with the same leader: this follower may have missed another leader in between. */
   #update(topic: string, number: number, truncated: PartitionLog[], now: Now): void {
     const partition = this.#options.replicas.find(topic, number);
     const key = `${topic}-${number}`;

@@ -1,11 +1,10 @@
 /**
- * One partition that this node follows, for one leader epoch: what it asks its leader next, and what it does with the
- * answer.
+ * One partition that this node follows in one leader epoch: its next request to the leader, and the handling of the response.
  *
- * Shape   the log itself is the position: a follower always asks for its log end offset. A new leader epoch makes a new
- *         object, so that a late answer finds nobody.
+ * Shape   a follower always fetches from its log end offset, so there is no separate position. Each leader epoch gets a new object,
+ *         so that a late response is ignored.
  * Units   offsets count records; monotonic milliseconds.
- * Errors  a wrong answer is never more than a reason to wait and ask again. A broken invariant asserts.
+ * Errors  an invalid response only leads to a retry after a backoff. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#processFetchRequest,
  *         #getOffsetTruncationState, #fetchOffsetAndTruncate; ReplicaFetcherThread.scala#processPartitionData; KIP-101,
  *         KIP-279, KIP-595
@@ -23,10 +22,13 @@ import type { StateAfterSegment } from '../../storage/tiered/state-after-segment
 import type { Partition } from '../replication/partition.ts';
 import type { RemoteStart, StartStep } from './remote-start.ts';
 
-/** What an answer has done: the log was truncated, must wait before it asks again, or is not followed any more. */
+/**
+ * The effect of a response: the log has advanced, is unchanged or was truncated; or the partition must back off, or is no longer
+ * fetched.
+ */
 export type Effect = 'progress' | 'nothing-new' | 'truncated' | 'retry' | 'stopped';
 
-/** What a Fetch says of one partition. */
+/** The fields of one partition in a Fetch. */
 export interface Position {
   readonly partition: number;
   readonly currentLeaderEpoch: number;
@@ -43,11 +45,11 @@ const EARLIEST = -2;
 export class FollowedPartition {
   readonly partition: Partition;
   readonly epoch: LeaderEpoch;
-  /** Nothing is asked before. */
+  /** No request is sent before this time. */
   readyAt: MonotonicMs;
-  /** At the last Fetch this follower had everything that was committed. */
+  /** Whether this follower had reached the leader's high watermark at the last Fetch. */
   #isInSync = false;
-  /** The leader does not have the log end offset of this follower: which of its ends is asked for. */
+  /** After OFFSET_OUT_OF_RANGE: the end of the leader's log that ListOffsets asks for next. */
   #missing: typeof LATEST | typeof EARLIEST | undefined;
   /** The leader has the log end offset of this follower only in the remote tier. */
   #remoteStart: RemoteStart | undefined;
@@ -77,7 +79,7 @@ export class FollowedPartition {
     return this.#remoteStart?.step;
   }
 
-  /** The first thing that a follower of this epoch does. Without epochs in its log it can trust only what was committed. */
+  /** Prepares the log for this leader epoch. A log without epochs is truncated to its high watermark: only committed records are safe. */
   begin(now: Now): Effect {
     const { latestEpoch, highWatermark, logEndOffset } = this.#log;
     if (latestEpoch !== undefined || highWatermark === logEndOffset) return 'progress';
@@ -183,7 +185,7 @@ export class FollowedPartition {
     );
   }
 
-  /** Takes over high watermark and log start, as far as the log reaches. @requirement REP-012 */
+  /** Applies the leader's high watermark and log start offset, limited to the local log. @requirement REP-012 */
   #follow(highWatermark: Int64, logStartOffset: Int64): boolean {
     const log = this.#log;
     const before = log.highWatermark;
@@ -198,8 +200,8 @@ export class FollowedPartition {
   }
 
   /**
-   * The leader's last records of `epoch` or an earlier one end at `leaderEnd`. Where this log has no such epoch, it goes
-   * back to the end of the epoch before; the next Fetch finds out whether that is enough.
+   * The offset to truncate to, if the leader's records of `epoch` and earlier end at `leaderEnd`. If this log lacks that epoch, it
+   * is the end of the previous one, and the next Fetch shows whether that is enough.
    * @requirement REP-001
    */
   #commonEnd(epoch: number, leaderEnd: number): Offset {
@@ -215,7 +217,7 @@ export class FollowedPartition {
     const refused = this.#log.truncateTo(to, now);
     if (refused !== undefined) return 'stopped';
     const isSame = this.#log.logEndOffset === logEndOffset && this.#log.latestEpoch === latestEpoch;
-    return isSame ? 'retry' : 'truncated'; // A leader that is wrong could say the same for ever.
+    return isSame ? 'retry' : 'truncated'; // A faulty leader could repeat this response forever.
   }
 
   #failed(errorCode: number): Effect {
@@ -231,5 +233,5 @@ export class FollowedPartition {
   }
 }
 
-/** Answers of a wrong leader may contain any number. */
+/** A faulty leader may send any number. */
 const isOffset = (value: Int64): value is number => typeof value === 'number' && value >= 0;

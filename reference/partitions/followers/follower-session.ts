@@ -4,8 +4,8 @@
  *     const { fields, isFull, usesTopicIds } = session.next(ready, partitionMaxBytes);
  *     if (session.answered(response)) session.asked(key)?.position.fetchOffset;
  *
- * Shape   the partitions as the leader knows them. A leader says nothing twice, so `doubt` names each partition of which the follower did not
- *         take over what the leader said.
+ * Shape   mirrors the leader's copy of the session. A leader reports each change only once, so `doubt` marks a partition whose
+ *         response was not applied, which forces a full fetch.
  * Errors  every error of a whole response ends the session; the next request begins another one.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java; KIP-227
  */
@@ -17,7 +17,7 @@ import type { FollowedPartition, Position } from './followed-partition.ts';
 
 export const NO_SESSION = 0;
 
-/** A partition as the leader was told of it. */
+/** A partition as it was last sent to the leader. */
 export interface Asked {
   readonly followed: FollowedPartition;
   readonly position: Position;
@@ -41,7 +41,7 @@ export class FollowerSession {
   /** By the key of the partition. */
   readonly #asked = new Map<string, Asked>();
 
-  /** What the last request said of a partition, listed or not. */
+  /** The partition's state in the session, whether or not the last request listed it. */
   asked(key: string): Asked | undefined {
     return this.#asked.get(key);
   }
@@ -95,15 +95,15 @@ export class FollowerSession {
   }
 
   /**
-   * The partitions that the leader does not know as they are now; `undefined` if that takes a new session, because the leader has to forget
-   * one of them first, or topics have ids now.
+   * The partitions whose position differs from the leader's copy. `undefined` if a new session is needed, because the leader must
+   * forget a partition first, or because topics now have ids.
    */
   #changed(wanted: readonly FollowedPartition[]): FollowedPartition[] | undefined {
     const changed: FollowedPartition[] = [];
     let usesTopicIds = true;
     for (const followed of wanted) {
       const asked = this.#asked.get(followed.partition.key);
-      // Another object: a topic with the same name, or a replica that was away.
+      // A different object means a recreated topic, or a replica that was removed and added again.
       if (asked?.isDoubtful || (asked !== undefined && asked.followed.partition !== followed.partition))
         return undefined;
       if (asked?.followed !== followed || !followed.isAt(asked.position)) changed.push(followed);

@@ -1,6 +1,6 @@
 /**
- * How a follower begins after error 109: it takes the leader epochs and producers from a remote segment, and fetches
- * from the end of that segment.
+ * How a follower starts after OFFSET_MOVED_TO_TIERED_STORAGE: it takes the leader epochs and producers from a remote segment, and
+ * fetches from the end of that segment.
  *
  *     ListOffsets            the last offset that the follower can leave to the remote tier
  *     OffsetForLeaderEpoch   whether a segment with that offset has only records of the leader's log
@@ -24,7 +24,7 @@ export type StartStep =
   | { readonly asks: 'state'; readonly segment: RemoteSegment };
 
 export class RemoteStart {
-  /** Of the leader, from its response with error 109. */
+  /** The leader's, from its response with that error. */
   readonly logStartOffset: Offset;
   step: StartStep;
   readonly #segmentsWith: (at: Offset) => RemoteSegment[];

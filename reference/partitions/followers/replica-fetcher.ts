@@ -1,9 +1,9 @@
 /**
  * Fetches all partitions that one other broker leads.
  *
- * Shape   one request at a time: ListOffsets while a partition has lost its leader's log, OffsetForLeaderEpoch while one
- *         looks for its start in the remote tier, else a Fetch of all partitions
- *         that are ready, in a fetch session. A partition that got records goes behind the others, so that each gets its share of a response.
+ * Shape   one request at a time: ListOffsets while a partition is out of range, OffsetForLeaderEpoch while one looks for its start
+ *         in the remote tier, and otherwise a Fetch of all ready partitions in a fetch session. A partition that got records moves
+ *         to the end of the order, so that none starves.
  * Units   monotonic milliseconds.
  * Errors  a lost connection, and every error of a partition, is followed by a pause of `replica.fetch.backoff.ms`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#doWork; RemoteLeaderEndPoint.scala
@@ -115,7 +115,7 @@ export class ReplicaFetcher {
     else if (ready.length > 0) this.#fetch(ready, now);
   }
 
-  /** While this broker copies too fast, throttled replicas that are not in sync wait. @requirement RAS-007 */
+  /** While the follower quota is exceeded, delays the throttled replicas that are not in sync. @requirement RAS-007 */
   #holdBack(now: Now): void {
     const { throttle, config } = this.#options;
     if (!throttle.quota.isExceeded(now)) return;
@@ -168,14 +168,14 @@ export class ReplicaFetcher {
         for (const data of partitions) this.#take(`${name}-${data.partitionIndex}`, data, effects, now);
       }
     }
-    // A session that the leader has lost begins anew at once.
+    // A session that the leader has lost is replaced without a backoff.
     if (isFull || answer === undefined)
       for (const followed of this.#session.followed())
         if (!effects.has(followed)) effects.set(followed, 'retry');
     this.#apply(effects, now);
   }
 
-  /** Each partition is answered once, and only what was asked for counts. */
+  /** Applies the response for one partition. Duplicates and partitions that were not requested are ignored. */
   #take(key: string, data: PartitionData, effects: Map<FollowedPartition, Effect>, now: Now): void {
     const asked = this.#session.asked(key);
     if (asked === undefined || effects.has(asked.followed)) return;
@@ -221,7 +221,10 @@ export class ReplicaFetcher {
     );
   }
 
-  /** After error 109. A follower that does not know yet that the topic is tiered waits, as after other errors. */
+  /**
+   * Handles OFFSET_MOVED_TO_TIERED_STORAGE. A follower that does not know yet that the topic is tiered backs off, as after other
+   * errors.
+   */
   #remoteStartOf({ partition }: FollowedPartition, data: PartitionData): RemoteStart | undefined {
     const { errorCode, logStartOffset } = data;
     if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return undefined;
@@ -271,7 +274,7 @@ export class ReplicaFetcher {
     this.#downloads.set(partition.key, task);
   }
 
-  /** It may be followed in a later epoch, from another broker, or not at all since the request was sent. */
+  /** False if the partition got a new epoch or leader, or was removed, since the request was sent. */
   #isCurrent(followed: FollowedPartition): boolean {
     return this.#followed.get(followed.partition.key) === followed;
   }
@@ -297,7 +300,7 @@ export class ReplicaFetcher {
       }
     }
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);
-    replicas.logs.checkpointLogStarts(); // The leader answers DeleteRecords when the next request has them.
+    replicas.logs.checkpointLogStarts(); // The leader completes DeleteRecords when the next Fetch reports them.
     this.turn(now); // The next request goes out at once: acks=all waits for the offsets in it.
   }
 }

@@ -1,12 +1,12 @@
 /**
- * How far one follower is, as its leader sees it: a follower has what lies below the offset of its last Fetch.
+ * The leader's view of one follower: the follower has all records below the offset of its last Fetch.
  *
  * Shape   one object for each follower of a partition, from the election of the leader on.
  * Units   offsets count records; monotonic milliseconds. −1 is "not known yet".
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Replica.scala; KAFKA-1546
  */
 
-/** What a Fetch of a follower says about it. */
+/** The position that a follower reports in a Fetch. */
 export interface FollowerPosition {
   readonly fetchOffset: number;
   readonly logStartOffset: number;
@@ -26,7 +26,7 @@ export class FollowerProgress {
   #lastCaughtUpMs: number;
   #idle: IdleFetches | undefined;
 
-  /** A replica that is in sync at the election has until now been caught up. */
+  /** A replica that is in the ISR at the election counts as caught up at that time. */
   constructor(inSync: boolean, nowMs: number) {
     this.#lastCaughtUpMs = inSync ? nowMs : Number.NEGATIVE_INFINITY;
   }

@@ -1,9 +1,9 @@
 /**
- * The high watermark: the offset below which every record is on every replica that counts.
+ * The high watermark: the offset below which every in-sync replica has every record.
  *
- * Shape   one pure decision over a leader's view of one partition; `partition.ts` keeps the state.
+ * Shape   one pure function of a leader's view of one partition; `partition-leader.ts` keeps the state.
  * Units   offsets count records and every "end" is exclusive.
- * Errors  none: "stay" is the value `undefined`. A view that breaks an invariant asserts.
+ * Errors  a view that breaks an invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#maybeIncrementLeaderHW; KAFKA-15583
  */
 import { assert } from '../../core/base/assert.ts';
@@ -23,15 +23,13 @@ export interface LeaderView {
 /** The high watermark this leader may move to now, or `undefined` to stay where it is. */
 export function nextHighWatermark(leader: LeaderView): Offset | undefined {
   assert(leader.highWatermark <= leader.logEndOffset, 'a leader exposes only what it holds');
-  // KAFKA-15583: too few copies would be called committed.
+  // KAFKA-15583: otherwise records with too few copies would count as committed.
   if (leader.isrSize < leader.effectiveMinIsr) return undefined;
   let candidate = leader.logEndOffset;
   for (const end of leader.followerEndOffsets) if (end < candidate) candidate = end;
   return candidate > leader.highWatermark ? candidate : undefined;
 }
 
-/**
- * min.insync.replicas as far as the partition can obey it: three copies cannot be asked of one replica.
- */
+/** min.insync.replicas, capped by the number of replicas. */
 export const effectiveMinIsr = (minInsyncReplicas: number, replicas: number): number =>
   Math.min(minInsyncReplicas, replicas); // PRD-006

@@ -17,7 +17,7 @@ export interface IsrProposal {
   readonly partitionEpoch: number;
   /** Each replica with the broker epoch of its last Fetch; −1 if it never fetched from this leader. */
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[];
-  /** 0: the leader has all records that it will have. */
+  /** 0 is RECOVERED. */
   readonly recoveryState: 0;
 }
 

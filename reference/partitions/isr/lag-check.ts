@@ -1,7 +1,7 @@
 /**
- * Looks regularly for followers that are behind, so that their partitions do not wait for them.
+ * Periodically looks for lagging followers, so that they are removed from the ISR.
  *
- * Shape   an actor without a mailbox; a node without a controller to ask has nothing to do.
+ * Shape   an actor without a mailbox. It is idle in a single-node cluster.
  * Units   monotonic milliseconds.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#maybeShrinkIsr
  */
@@ -32,7 +32,7 @@ export class LagCheck implements Actor {
     return this.#options.lagTimeMaxMs() === undefined ? undefined : this.#nextMs;
   }
 
-  /** Twice in the time that a follower may be behind: it is removed after one and a half of it at most. @requirement ISR-001 */
+  /** Checks twice within `replica.lag.time.max.ms`, so a follower is removed after at most 1.5 times that limit. @requirement ISR-001 */
   turn(now: Now): void {
     const lagTimeMaxMs = this.#options.lagTimeMaxMs();
     if (lagTimeMaxMs === undefined || now.monotonicMs < this.#nextMs) return;

@@ -21,7 +21,7 @@ import { type FollowerPosition, FollowerProgress, type IdleFetches } from './fol
 import { effectiveMinIsr, nextHighWatermark } from './high-watermark.ts';
 import type { IsrAnswer, IsrPort, IsrProposal } from './isr-port.ts';
 
-/** The epoch of a broker that the metadata do not tell, as in ZooKeeper mode. */
+/** Used if the metadata has no broker epochs, as in ZooKeeper mode. */
 const UNKNOWN_EPOCH = -1;
 
 /** What a leader knows of its cluster. */
@@ -34,7 +34,7 @@ export interface LeaderContext {
   readonly isr?: IsrPort;
 }
 
-/** After these the controller has a newer state, which the metadata will bring. */
+/** After these errors the controller has a newer state, which will arrive with the metadata. */
 const WAIT_FOR_METADATA: ReadonlySet<number> = new Set([
   errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorCodes.UNKNOWN_TOPIC_ID,
@@ -52,7 +52,7 @@ export class PartitionLeader {
   #image: PartitionImage;
   #pending: IsrProposal | undefined;
   #maximalIsr: readonly number[];
-  /** The highest one that this leader has had. */
+  /** The highest high watermark of this leadership. */
   #highWatermark = 0;
 
   constructor(context: LeaderContext, image: PartitionImage, startOffset: Offset, nowMs: number) {
@@ -77,23 +77,23 @@ export class PartitionLeader {
     return this.#maximalIsr;
   }
 
-  /** The metadata bring a newer state of the same leadership. */
+  /** Applies a newer state of the same leader epoch from the metadata. */
   update(image: PartitionImage, now: Now): void {
-    if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The answer of the controller was faster.
+    if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The AlterPartition response has arrived first.
     this.#commit(image);
     this.#followReplicas(now.monotonicMs);
   }
 
-  /** Whether the broker may fetch as a replica: 0, or the error code. */
+  /** Whether the broker may fetch as a replica: NONE, or the error code. */
   checkFollower(replicaId: number, brokerEpoch: number, hasLeaderEpoch: boolean): number {
     if (!this.#followers.has(replicaId))
       return hasLeaderEpoch ? errorCodes.UNKNOWN_LEADER_EPOCH : errorCodes.NOT_LEADER_OR_FOLLOWER; // FET-028
-    // The position of an earlier process says nothing: the broker may have lost records since.
+    // A position from an earlier broker epoch is unreliable: the broker may have lost records since.
     const registered = this.#context.broker(replicaId)?.epoch ?? brokerEpoch;
     return errorCodes[fenced('Fetch.replicaEpoch', brokerEpoch, registered)]; // FEN-001
   }
 
-  /** A follower has fetched: it may belong into the ISR. */
+  /** Records a follower's Fetch, and proposes to add the follower to the ISR if it has caught up. */
   fetched(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): void {
     const follower = this.#followers.get(replicaId);
     if (follower === undefined) return;
@@ -105,7 +105,7 @@ export class PartitionLeader {
     if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009, GUA-064
   }
 
-  /** A follower that has everything and has said so before: true if its Fetch changes nothing but the time. */
+  /** Handles the Fetch of an in-sync follower whose position is unchanged: true if only its time had to be recorded. */
   fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
     const follower = this.#unchangedFollower(replicaId, position, log);
     follower?.fetched(position, log.logEndOffset, now.monotonicMs);
@@ -154,7 +154,7 @@ export class PartitionLeader {
   }
 
   answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
-    if (proposal !== this.#pending) return; // The metadata were faster, or this is an earlier leadership.
+    if (proposal !== this.#pending) return; // The metadata has arrived first, or the proposal is from an earlier leader epoch.
     const { errorCode, leaderEpoch, partitionEpoch, isr } = answer;
     if (errorCode === errorCodes.NONE) {
       const isNewer = partitionEpoch >= this.#image.partitionEpoch;
@@ -194,7 +194,7 @@ export class PartitionLeader {
     return effectiveMinIsr(log.config.minInsyncReplicas, this.#image.replicas.length);
   }
 
-  /** The greatest log start offset that the leader and all living followers have. @requirement DRC-007 */
+  /** The lowest log start offset of the leader and all live followers. @requirement DRC-007 */
   lowWatermark(log: PartitionLog): number {
     let lowest: number = log.logStartOffset;
     for (const [id, { logStartOffset }] of this.#followers) {
@@ -204,7 +204,10 @@ export class PartitionLeader {
     return lowest;
   }
 
-  /** A follower that has caught up and may join counts already: it must not miss a record when it does. */
+  /**
+   * The log end offsets that limit the high watermark. A caught-up follower that may join the ISR counts already, so that it lacks
+   * no committed record when it joins.
+   */
   #countedEnds(log: PartitionLog, nowMs: number): Offset[] {
     const ends: Offset[] = [];
     for (const [id, follower] of this.#followers) {
@@ -266,7 +269,7 @@ export class PartitionLeader {
     this.#maximalIsr = image.isr;
   }
 
-  /** New replicas begin without a position; what is known of the others stays. */
+  /** Starts tracking new replicas, and keeps the progress of the others. */
   #followReplicas(nowMs: number): void {
     const { replicas, isr } = this.#image;
     if (replicas.length === 1) {

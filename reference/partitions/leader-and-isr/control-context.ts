@@ -16,6 +16,6 @@ export interface ControlContext {
   readonly fetchers: Fetchers;
   /** Called after partitions of this broker, or the metadata, have changed. */
   readonly changed: (delta: MetadataDelta, now: Now) => void;
-  /** A broker that is about to stop fetches no more partitions. */
+  /** A broker that is shutting down starts no new fetchers. */
   readonly isStopping: () => boolean;
 }

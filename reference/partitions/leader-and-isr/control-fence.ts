@@ -1,9 +1,10 @@
 /**
- * Which controller a broker obeys in ZooKeeper mode, and in which of its own lives a request is meant for it.
+ * Fences control requests in ZooKeeper mode: rejects those of a stale controller, and those meant for an earlier broker epoch.
  *
- * Shape   one object for LeaderAndIsr, UpdateMetadata and StopReplica: what one of them teaches holds for all.
+ * Shape   one object for LeaderAndIsr, UpdateMetadata and StopReplica: a controller epoch that one of them raises applies to all.
  * Units   the broker epoch is the czxid of the broker's znode; the controller epoch counts elections.
- * Errors  77 before 11. OURS: 42 for a controller in KRaft mode, if this broker takes no part in a migration.
+ * Errors  STALE_BROKER_EPOCH takes precedence over STALE_CONTROLLER_EPOCH. OURS: INVALID_REQUEST for a KRaft controller, unless
+ *         this broker is migrating.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handleLeaderAndIsrRequest, ReplicaManager.scala#controllerEpoch;
  *         KIP-380
  */
@@ -37,7 +38,7 @@ export class ControlFence {
     return this.#controllerEpoch;
   }
 
-  /** 0, or why the request must not change anything. */
+  /** NONE, or the error with which the whole request is rejected. */
   check({ isKRaftController, controllerEpoch, brokerEpoch }: ControlRequest): number {
     const ownEpoch = isKRaftController ? this.#kraftEpoch : this.#brokerEpoch;
     if (ownEpoch === undefined) return errorCodes.INVALID_REQUEST;
@@ -49,7 +50,7 @@ export class ControlFence {
     return errorCodes[controller];
   }
 
-  /** A new controller, and one that meets a new life of this broker, repeat leader epochs on purpose. */
+  /** A controller repeats leader epochs on purpose after its election, and after this broker has registered again. */
   #accepted(epochs: string): void {
     if (epochs !== this.#lastEpochs) this.obeyed.clear();
     this.#lastEpochs = epochs;

@@ -2,8 +2,9 @@
  * LeaderAndIsr: the controller of ZooKeeper mode says which partitions this broker leads and which it follows.
  *
  * Shape   in slices of partitions. Each partition of a slice is checked first; then all leaders change, then all followers.
- * Errors  77 and 11 for the whole request, repeated for each partition. For one partition 56 offline directory, 103 another topic id,
- *         11 a leader epoch that is not newer, 3 not a replica.
+ * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, repeated for each partition. Per partition:
+ *         KAFKA_STORAGE_ERROR for an offline directory, INCONSISTENT_TOPIC_ID, STALE_CONTROLLER_EPOCH for a leader epoch that is
+ *         not newer, and UNKNOWN_TOPIC_OR_PARTITION if this broker is not a replica.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower, #makeLeaders, #makeFollowers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -52,7 +53,7 @@ export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'Leader
     }, received);
 }
 
-/** A partition that is named twice has the later state. @requirement CTL-016 */
+/** If a partition occurs twice, the later state wins. @requirement CTL-016 */
 function partitionsIn(
   { ungroupedPartitionStates, topicStates }: LeaderAndIsr,
   errorCode: number,
@@ -95,7 +96,7 @@ function becomeLeaderOrFollower(
   changed(delta, now);
 }
 
-/** Why the partition stays as it is; 0 also if only its topic id changes. `undefined`: the state is newer. */
+/** The error code if the state is not applied, which is NONE if only the topic id changes. `undefined` if the state is newer. */
 function validatePartitionState(
   { replicas, nodeId, fence }: ControlContext,
   assigned: Assigned,
@@ -112,7 +113,7 @@ function validatePartitionState(
   const hadId = knownId !== ZERO_UUID;
   if (hasId && hadId && topicId !== knownId) return errorCodes.INCONSISTENT_TOPIC_ID; // CTL-013
   const epoch = known?.leaderEpoch ?? fence.obeyed.of(topicId, partition);
-  // A KRaft controller repeats what the one before it has said.
+  // A KRaft controller repeats the leader epochs of its predecessor.
   if (state.leaderEpoch > epoch || (isKRaftController && state.leaderEpoch === epoch))
     return state.replicas.includes(nodeId) ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // CTL-014
   // A late request of an earlier epoch could make this broker a second leader.
@@ -125,7 +126,10 @@ function validatePartitionState(
   return !hasId && hadId && state.leader !== nodeId ? errorCodes.NONE : errorCodes.STALE_CONTROLLER_EPOCH;
 }
 
-/** The topics of other replicas were deleted while the cluster had no controller. @requirement MIG-016 */
+/**
+ * Marks replicas that the request omits as strays: their topics were deleted while the cluster had no controller.
+ * @requirement MIG-016
+ */
 function setAsideStrays(
   { replicas, fetchers }: ControlContext,
   assigned: readonly Assigned[],
@@ -140,7 +144,7 @@ function setAsideStrays(
   }
 }
 
-/** Takes over the state. A follower needs a leader that is alive, but has its log in any case. */
+/** Applies the state. A follower needs a live leader for that, but its log is created in any case. */
 function applyPartitionState(
   { replicas, cache, nodeId, fence }: ControlContext,
   assigned: Assigned,

@@ -1,5 +1,6 @@
 /**
- * What the controller has told this broker about the cluster by UpdateMetadata: clients see it, and followers find their leaders in it.
+ * The cluster metadata that this broker has received by UpdateMetadata. It serves Metadata requests, and followers find their
+ * leaders in it.
  *
  * Shape   an image of its own. It may differ for a while from the state in ZooKeeper and from what this broker leads.
  * Units   −1 is "none"; the topic id is zeros if the controller sends none.
@@ -35,7 +36,7 @@ export class MetadataCache {
     return this.#controllerId;
   }
 
-  /** The controller is in the metadata quorum, and no broker of this cluster. */
+  /** Whether the controller is a member of the metadata quorum instead of a broker. */
   get isKRaftController(): boolean {
     return this.#isKRaftController;
   }
@@ -137,7 +138,7 @@ function brokerOf({
   };
 }
 
-/** The partitions of a topic stand in the order of their numbers. */
+/** Keeps the partitions of a topic sorted by number. */
 function inOrder<Value>(partitions: ChangeableMap<number, Value>): void {
   const numbers = [...partitions.keys()];
   if (numbers.every((number, at) => at === 0 || numbers[at - 1]! < number)) return;

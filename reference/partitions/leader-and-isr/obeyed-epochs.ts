@@ -1,13 +1,15 @@
 /**
- * The latest leader epoch of each partition that one controller has sent to one life of this broker, also after the replica was deleted.
+ * The latest leader epoch of each partition that one controller has sent in one broker epoch. It is kept after the replica is
+ * deleted.
  *
- * Shape   a controller that gets no response sends its request again on a new connection, and the first copy can arrive much later. If the
- *         replica was deleted in between, that copy must not create it again: the next topic of its name would be refused for good.
+ * Shape   a controller that gets no response retries on a new connection, and the first copy of its request can arrive much later.
+ *         If the replica was deleted in between, that copy must not create it again: a new topic of the same name would be rejected
+ *         permanently.
  * Source  OURS. Apache Kafka forgets the leader epoch with the replica.
  */
 import { NO_LEADER_EPOCH, ZERO_UUID } from '../../core/base/ids.ts';
 
-/** Above this number the partitions that were named longest ago are forgotten. */
+/** Above this number the least recently named partitions are evicted. */
 const MOST_PARTITIONS = 100_000;
 
 export class ObeyedEpochs {

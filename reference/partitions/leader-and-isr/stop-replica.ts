@@ -1,8 +1,9 @@
 /**
- * StopReplica: this broker stops to fetch a partition, and deletes its log if the controller says so.
+ * StopReplica: stops fetching a partition, and deletes its log if the controller asks for that.
  *
- * Errors  77 and 11 for the whole request, without partitions. For one partition 56 offline directory, 74 an older leader epoch. A partition
- *         that is not here counts as stopped; a log that was left of it is deleted.
+ * Errors  STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH for the whole request, without partitions. Per partition:
+ *         KAFKA_STORAGE_ERROR for an offline directory, FENCED_LEADER_EPOCH for an older leader epoch. A partition that is not
+ *         hosted counts as stopped, and a leftover log of it is deleted.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#stopReplicas, #stopPartitions; KIP-570
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

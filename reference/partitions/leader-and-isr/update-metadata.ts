@@ -1,4 +1,4 @@
-/** UpdateMetadata: what clients of this broker see from now on. Errors: 77 and 11. */
+/** UpdateMetadata: updates the metadata that this broker serves. It is fenced with STALE_BROKER_EPOCH and STALE_CONTROLLER_EPOCH. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { ControlContext } from './control-context.ts';

@@ -1,9 +1,10 @@
 /**
- * A DeleteRecords that waits until every living replica begins at the new log start offset.
+ * A DeleteRecords that waits until every live replica has reached the new log start offset.
  *
  * Shape   an operation of the produce purgatory, watched by the keys of its partitions.
  * Units   monotonic milliseconds; offsets count records.
- * Errors  a partition that another broker leads gets 6; one that is not done at the deadline gets 7.
+ * Errors  a partition that another broker leads gets NOT_LEADER_OR_FOLLOWER; one that is not done at the deadline gets
+ *         REQUEST_TIMED_OUT.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -12,7 +13,7 @@ import type { DelayedOperation } from '../../core/purgatory/purgatory.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 
-/** What one partition answers. */
+/** The result of one partition. */
 export interface DeletionAnswer {
   readonly errorCode: number;
   readonly lowWatermark: number;

@@ -4,7 +4,7 @@
  * Shape   an operation of the fetch purgatory. Each lookup completes its own answer, in the turn in which it ends:
  *         the search goes on in the local segments before another one can be deleted.
  * Units   monotonic milliseconds.
- * Errors  7 for each lookup that has not ended at the deadline.
+ * Errors  REQUEST_TIMED_OUT for each lookup that has not ended at the deadline.
  * Source  kafka 4.3.1: storage/src/main/java/org/apache/kafka/server/purgatory/DelayedRemoteListOffsets.java; KIP-1075
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

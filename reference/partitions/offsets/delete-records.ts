@@ -1,8 +1,7 @@
 /**
- * DeleteRecords: a partition begins later from now on. Nothing is erased here; retention removes the segments
- * that lie below.
+ * DeleteRecords: advances the log start offset of a partition. Retention later deletes the segments below it.
  *
- * Shape   one function for one partition. Who has followers waits for them: `delayed-delete.ts`.
+ * Shape   one function for one partition. A leader with followers waits for them in `delayed-delete.ts`.
  * Units   offsets count records; −1 stands for the high watermark.
  * Errors  error codes as values; with an error the low watermark is −1.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#deleteRecordsOnLocalLog,
@@ -18,7 +17,7 @@ import type { DeletionAnswer, PendingDeletion } from './delayed-delete.ts';
 
 const HIGH_WATERMARK = -1;
 
-/** Up to where one partition's records shall go. */
+/** The offset below which the records of one partition are deleted. */
 export interface DeletionTarget {
   readonly topic: string;
   readonly partition: number;

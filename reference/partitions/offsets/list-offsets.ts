@@ -1,5 +1,5 @@
 /**
- * ListOffsets: where a partition begins and ends, and which record is the first of a time.
+ * ListOffsets: the first and last offsets of a partition, and the first offset at or after a timestamp.
  *
  * Shape   one function for one partition; the special timestamps are a table of versions. A lookup by time in
  *         a log with remote records is left to the caller, who continues with `afterRemoteLookup`.
@@ -105,7 +105,7 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
     case LATEST_TIERED_TIMESTAMP:
     case EARLIEST_PENDING_UPLOAD_TIMESTAMP:
       if (partition.log.config.tiered) return copiedBoundary(partition, query);
-      return NOTHING; // LOF-012: no record lies in a remote storage, and none is to go there.
+      return NOTHING; // LOF-012: the log is not tiered.
     default: {
       const { logStartOffset, localLogStartOffset } = partition.log;
       return logStartOffset < localLogStartOffset ? { partition, query } : recordByTime(partition, query); // TIR-031
@@ -161,7 +161,7 @@ function recordAnswer(
 }
 
 /**
- * A new leader may know a lower high watermark than its predecessor had told clients, until its followers have fetched.
+ * A new leader's high watermark may be lower than one that clients have already seen, until its followers have fetched.
  * @requirement LOF-016
  */
 const isUncertain = (partition: Partition, { replicaId }: OffsetQuery): boolean =>
@@ -174,7 +174,7 @@ const notAvailable = ({ version }: OffsetQuery): OffsetAnswer =>
       : errorCodes.LEADER_NOT_AVAILABLE,
   );
 
-/** Up to where the asker may see. @requirement LOF-018 */
+/** The offset below which this client may read. @requirement LOF-018 */
 function boundOf(partition: Partition, query: OffsetQuery): number {
   if (query.replicaId !== CONSUMER_REPLICA_ID) return partition.log.logEndOffset;
   return query.readCommitted ? partition.lastStableOffset : partition.highWatermark;

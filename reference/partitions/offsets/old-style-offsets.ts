@@ -1,8 +1,8 @@
 /**
- * ListOffsets of version 0: beginnings of segments instead of records, newest first.
+ * ListOffsets version 0: returns the base offsets of segments, newest first.
  *
- * Shape   one function for one partition; segments are dated by their files, as they were before records had
- *         times.
+ * Shape   one function for one partition. Segments are dated by the modification times of their files, as before records had
+ *         timestamps.
  * Units   offsets count records; times are wall milliseconds.
  * Errors  error codes as values, with an empty list.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#legacyFetchOffsetsBefore,
@@ -58,7 +58,7 @@ interface DatedOffset {
   readonly atMs: number;
 }
 
-/** Where each segment begins and when it was last written; at last the end of the log, now. */
+/** The base offset and modification time of each segment, followed by the log end offset with the current time. */
 function datedOffsets({ log }: Partition, wallMs: number): DatedOffset[] {
   const { segments, logStartOffset, logEndOffset } = log;
   const dated = segments.map((segment, index) => ({
@@ -70,14 +70,14 @@ function datedOffsets({ log }: Partition, wallMs: number): DatedOffset[] {
   return dated;
 }
 
-/** The place of the last offset that is not younger than the timestamp; −1 for none. */
+/** The index of the last offset that is not newer than the timestamp; −1 for none. */
 function lastNotAfter(dated: readonly DatedOffset[], timestamp: Int64): number {
   if (timestamp === LATEST_TIMESTAMP) return dated.length - 1;
   if (timestamp === EARLIEST_TIMESTAMP) return 0;
   return dated.findLastIndex(({ atMs }) => atMs <= timestamp);
 }
 
-/** A consumer sees the high watermark in the place of whatever lies above it. */
+/** For a consumer, replaces the offsets above the high watermark by the high watermark. */
 function visible(offsets: readonly number[], partition: Partition, replicaId: number): readonly number[] {
   const { highWatermark } = partition;
   if (replicaId !== CONSUMER_REPLICA_ID || offsets.every((offset) => offset <= highWatermark)) return offsets;

@@ -1,8 +1,7 @@
 /**
- * The partitions of one Produce request: each once, found and looked at before any of them is appended to.
+ * Removes duplicate partitions from a Produce request, and validates each entry before any append.
  *
  * Shape   `lastWins` keeps the last entry of each partition; `checkEntry` is the checks that need no log.
- * Units   none.
  * Errors  a refusal is a `Verdict`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest,
  *         clients/src/main/java/org/apache/kafka/common/requests/ProduceRequest.java#validateRecords
@@ -13,7 +12,7 @@ import { batchSizeAt, CORRUPT_BATCH, END_OF_BATCHES } from '../../core/records/b
 import { compressionOf, magic } from '../../core/records/batch-header.ts';
 import { refused, type Verdict } from './verdict.ts';
 
-/** Before this version records were a set of messages, of any format and number; the log looks at them. */
+/** Before this version the records are a message set of any format and length, which the log validates. */
 const ONE_BATCH_SINCE_VERSION = 3;
 /** zstd is refused from clients that could not read it back (KIP-110). */
 const ZSTD_SINCE_VERSION = 7;
@@ -38,7 +37,7 @@ export function lastWins(topics: readonly TopicProduceData[]): readonly TopicPro
     .filter((topic) => topic.partitionData.length > 0);
 }
 
-/** True without any doubt when there is one topic and its partitions rise, as clients write them. */
+/** A quick check for the usual request: one topic, with partitions in ascending order. */
 function isPlainlyDistinct(topics: readonly TopicProduceData[]): boolean {
   if (topics.length !== 1) return topics.length === 0;
   const entries = topics[0]!.partitionData;
@@ -61,7 +60,7 @@ export function checkEntry(entry: PartitionProduceData, version: number): Verdic
     return refused(index, errorCodes.UNSUPPORTED_COMPRESSION_TYPE); // PRD-014
   }
   const second = batchSizeAt(records, size);
-  if (second === END_OF_BATCHES) return undefined; // PRD-012: a cut tail is not seen.
+  if (second === END_OF_BATCHES) return undefined; // PRD-012: a truncated tail is ignored.
   // PRD-012, PRD-024
   return refused(index, second === CORRUPT_BATCH ? errorCodes.CORRUPT_MESSAGE : errorCodes.INVALID_RECORD);
 }

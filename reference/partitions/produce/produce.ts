@@ -1,5 +1,6 @@
 /**
- * Produce: what wins when several things are wrong, and one verdict for each partition.
+ * Produce: validates and appends the records of each partition. The order of the checks decides which of several errors is
+ * returned.
  *
  *     const outcome = produce(replicas, command, now);
  *     // acks=−1: outcome.waiting is watched by `DelayedProduce`; afterwards every key of outcome.touched is woken.
@@ -33,7 +34,7 @@ export interface ProduceCommand {
   readonly acks: number;
   readonly topics: readonly TopicProduceData[];
   readonly mayWrite: (topic: string) => boolean;
-  /** What the coordinator of the transaction has refused. */
+  /** The partitions that the transaction coordinator has rejected. */
   readonly refusals: Refusals;
 }
 
@@ -41,7 +42,7 @@ export interface ProduceCommand {
 export interface Waiting {
   readonly partition: Partition;
   readonly requiredOffset: Offset;
-  /** Changed when the wait ends otherwise than well. */
+  /** Its error code is changed if the wait fails. */
   readonly verdict: { errorCode: number };
 }
 
@@ -59,7 +60,7 @@ export interface ProduceOutcome {
   readonly touched: readonly Partition[];
 }
 
-/** One partition entry that has passed the checks so far, and where its verdict belongs. */
+/** A partition entry that has passed the checks so far, and the position of its result. */
 interface Entry {
   readonly topic: string;
   readonly index: number;
@@ -84,7 +85,7 @@ export function produce(replicas: ReplicaManager, command: ProduceCommand, now: 
   const answers: TopicVerdicts[] = [];
   const entries: Entry[] = [];
   for (const topic of topics) answers.push(sortTopic(replicas, command, topic, entries));
-  if (entries.length === 0) return outcomeOf(answers, [], []); // Bad acks are then not reported.
+  if (entries.length === 0) return outcomeOf(answers, [], []); // Invalid acks are then not reported.
   const producers = producersOf(entries.map((entry) => entry.records));
   if (producers !== undefined) return allRefused(command.topics, producers);
   const waiting: Waiting[] = [];
@@ -93,9 +94,7 @@ export function produce(replicas: ReplicaManager, command: ProduceCommand, now: 
   return outcomeOf(answers, waiting, touched);
 }
 
-/**
- * Puts the partitions of one topic that pass the first checks into `entries`; the others have their verdict.
- */
+/** Adds the partitions of one topic that pass the first checks to `entries`. The others get their error. */
 function sortTopic(
   replicas: ReplicaManager,
   { version, mayWrite }: ProduceCommand,
@@ -123,7 +122,7 @@ function sortTopic(
   return { name: topic.name, topicId: topic.topicId, partitionResponses: verdicts };
 }
 
-/** Stands in the place of a verdict until it is known; never answered. */
+/** A placeholder until the result is known. It is never sent. */
 const PENDING: Verdict = refused(-1, errorCodes.UNKNOWN_SERVER_ERROR);
 
 function settle(entry: Entry, verdict: Verdict): Verdict {
@@ -160,7 +159,7 @@ function appendEntry(
     return;
   }
   if (isEmptySet(records)) {
-    settle(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: 0 where it leads, and no offset.
+    settle(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: NONE on the leader, without an offset.
     return;
   }
   if (isMissingBeginning(partition, records, command.version)) {

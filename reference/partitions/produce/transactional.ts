@@ -1,9 +1,10 @@
 /**
- * Whether transactional batches may be offered to their partitions: their coordinator is asked whether the partitions belong to the
- * transaction, unless it is open there already, or the broker was told not to ask (KIP-890).
+ * Transaction verification (KIP-890): before an append, the coordinator is asked whether the partition belongs to the transaction.
+ * This is skipped if the transaction is already open in the partition, or if verification is disabled.
  *
- * Shape   `admissionFor` is what has to be asked before the append; the node provides the `TransactionGate` that asks it.
- * Errors  48, or 120 for clients that know it, for a partition that is not in the transaction; others come from the gate.
+ * Shape   `admissionFor` returns the request for the coordinator; the node provides the `TransactionGate` that sends it.
+ * Errors  INVALID_TXN_STATE, or TRANSACTION_ABORTABLE for clients that know it, for a partition that is not in the transaction;
+ *         others come from the gate.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#maybeStartTransactionVerificationForPartition;
  *         KIP-890; the versions as Apache Kafka 4.3.1 answers
  */
@@ -43,11 +44,11 @@ interface ProducerName {
 interface AskedPartition extends PartitionName {
   /** The sequence of the batch, if the partition has none of this producer yet. */
   readonly firstSequence?: number | undefined;
-  /** Whether the partition has got a marker of this producer since the question was asked. */
+  /** Whether a marker of this producer was appended to the partition since the verification began. */
   readonly hasEnded?: () => boolean;
 }
 
-/** The question to the coordinator of a transaction. */
+/** A verification request to the transaction coordinator. */
 export interface Admission extends ProducerName {
   readonly partitions: readonly AskedPartition[];
   /** Whether the partitions are to be added; otherwise they must have been. */
@@ -123,13 +124,13 @@ function toBeAsked(
   };
 }
 
-/** Tells later whether the last thing that the producer has here is a marker that it did not have now. */
+/** Returns a function that tells whether the producer's last entry in this log is a marker that was appended after this call. */
 export function watchForMarker(log: PartitionLog, producerId: Int64, epoch: number): () => boolean {
   const { coordinatorEpoch, lastTimestampMs } = log.producers.entry(producerId) ?? {};
   return () => {
     const entry = log.producers.entry(producerId);
     if (entry === undefined || entry.currentTxnFirstOffset !== undefined) return false;
-    if (entry.producerEpoch > epoch) return false; // The log refuses the batch, and says that it is fenced.
+    if (entry.producerEpoch > epoch) return false; // The log will reject the batch as fenced.
     return entry.coordinatorEpoch !== coordinatorEpoch || entry.lastTimestampMs !== lastTimestampMs;
   };
 }

@@ -1,10 +1,9 @@
 /**
- * What one partition of a Produce request came to, in the shape of its answer.
+ * The result of one partition of a Produce request, in the shape of its response.
  *
  * Shape   a record with every field of the answer, so that all verdicts share one hidden class. `errorCode`
  *         alone may still change while replication is waited for.
  * Units   offsets count records; times are wall milliseconds; −1 is "none".
- * Errors  none.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/ProduceResponse.java#PartitionResponse
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -26,10 +25,7 @@ export interface Verdict {
 
 const NO_RECORD_ERRORS: Verdict['recordErrors'] = [];
 
-/**
- * Errors after which Kafka does not say where the log starts: either it is unknown, or the batch was never
- * looked at.
- */
+/** Errors with which Kafka returns no log start offset: it is unknown, or the batch was never validated. */
 const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
   errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorCodes.NOT_LEADER_OR_FOLLOWER,
@@ -50,7 +46,7 @@ export const appended = (index: number, info: AppendInfo): Verdict => ({
   errorMessage: null,
 });
 
-/** Refused before any log was asked. */
+/** Rejected before it has reached a log. */
 export const refused = (index: number, errorCode: number, errorMessage: string | null = null): Verdict => ({
   index,
   errorCode,

@@ -1,8 +1,7 @@
 /**
- * What makes a whole Produce request fail, however good its other partitions are: a first batch that cannot
- * be read, and transactions.
+ * The checks that fail a whole Produce request: an unreadable first batch, and errors of transactions.
  *
- * Shape   two pure functions over the bytes of the request, for the two moments at which Kafka looks.
+ * Shape   two pure functions over the bytes of the request, for the two points at which Kafka checks it.
  * Units   bytes.
  * Errors  `WholeRequestError`: one code for every partition.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestUtils.java#hasTransactionalRecords,
@@ -27,10 +26,7 @@ export interface WholeRequestError {
   readonly errorMessage: string | null;
 }
 
-/**
- * Before anything else the first batch of every partition is looked at, to see whether it is transactional.
- * @requirement PRD-024 PRD-035
- */
+/** The first check: reads the first batch of every partition to see whether it is transactional. @requirement PRD-024 PRD-035 */
 export function firstLook(
   topics: readonly TopicProduceData[],
   transactionalId: string | null,

@@ -2,7 +2,6 @@
  * The remote segments of all partitions whose records are in one partition of `__remote_log_metadata`.
  *
  * Shape   a map from topic id and partition to `RemoteSegments`.
- * Errors  none.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/RemotePartitionMetadataStore.java
  */
 import type { RemotePartition } from '../../storage/tiered/remote-segment.ts';

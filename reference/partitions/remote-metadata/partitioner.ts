@@ -2,7 +2,6 @@
  * Which partition of `__remote_log_metadata` has the records about a partition.
  *
  * Shape   pure functions on 32-bit numbers, which wrap as in Java.
- * Errors  none.
  * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/RemoteLogMetadataTopicPartitioner.java
  */
 import { readInt32 } from '../../core/protocol/int64.ts';

@@ -1,10 +1,10 @@
 /**
  * The state of one partition on this broker: leader, leader epoch and high watermark.
  *
- * Shape   one class around one log. The metadata log decides the leader. What only a leader knows is in `leadership.ts`;
- *         a follower's log grows by its fetcher.
+ * Shape   one class around one log. The controller decides the leader. The state of a leader is in `isr/partition-leader.ts`; a
+ *         follower's fetcher appends to its log.
  * Units   offsets count records and ends are exclusive.
- * Errors  Kafka's error codes as values; 0 is "fine". A broken invariant asserts.
+ * Errors  Kafka's error codes as values. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -30,14 +30,14 @@ import { type LeaderContext, PartitionLeader } from '../isr/partition-leader.ts'
 export class Partition {
   readonly topic: string;
   readonly partition: number;
-  /** What purgatories watch the partition by. */
+  /** The key under which purgatories watch the partition. */
   readonly key: string;
   #log: PartitionLog;
   readonly #context: LeaderContext;
   #leader = -1;
   #leaderEpoch: LeaderEpoch = NO_LEADER_EPOCH;
   #partitionEpoch: PartitionEpoch = partitionEpoch(-1);
-  /** Set by the coordinator whose records this partition holds: it follows each marker at once. */
+  /** Set by the coordinator that stores its records in this partition, which applies each marker at once. */
   markerAppended: ((marker: MarkerRequest, endOffset: number) => void) | undefined;
   /** While this replica leads. */
   #leadership: PartitionLeader | undefined;
@@ -55,12 +55,12 @@ export class Partition {
     return this.#log.topicId ?? ZERO_UUID;
   }
 
-  /** Its records; after a move to another log directory another object than before. */
+  /** A move to another log directory replaces this object. */
   get log(): PartitionLog {
     return this.#log;
   }
 
-  /** The replica has moved; it holds what the old one held. */
+  /** Switches to the copy of the log in another directory. */
   replaceLog(log: PartitionLog): void {
     assert(
       log.logEndOffset === this.#log.logEndOffset,
@@ -101,10 +101,7 @@ export class Partition {
     return this.#leadership === undefined || this.highWatermark >= this.#leadership.startOffset;
   }
 
-  /**
-   * Takes over what the metadata log says. A new leader epoch is noted in the log before anything is appended
-   * in it.
-   */
+  /** Applies a new state from the controller. A new leader epoch is recorded in the log before anything is appended in it. */
   update(image: PartitionImage, now: Now): LogError | undefined {
     assert(image.leaderEpoch >= this.#leaderEpoch, 'the leader epoch of a replica never goes back');
     const sameEpoch = image.leaderEpoch === this.#leaderEpoch;
@@ -127,8 +124,8 @@ export class Partition {
   }
 
   /**
-   * Whether this replica is the leader of the partition: 0, 56, 6, 74 or 75. A request without an epoch is not
-   * fenced.
+   * NONE if this replica is the leader; otherwise KAFKA_STORAGE_ERROR, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or
+   * NOT_LEADER_OR_FOLLOWER. A request without an epoch is not fenced.
    */
   checkLeader(currentLeaderEpoch: number): number {
     if (this.log.offline) return errorCodes.KAFKA_STORAGE_ERROR; // DIR-005
@@ -137,7 +134,7 @@ export class Partition {
     return this.isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER; // GUA-004
   }
 
-  /** Whether the broker may fetch from this leader as a replica: 0, or the error code. */
+  /** Whether the broker may fetch from this leader as a replica: NONE, or the error code. */
   checkFollower(replicaId: number, brokerEpoch: number, hasLeaderEpoch: boolean): number {
     return (
       this.#leadership?.checkFollower(replicaId, brokerEpoch, hasLeaderEpoch) ??
@@ -155,7 +152,7 @@ export class Partition {
     return this.#leadership?.closestReplica(clientRack, fetchOffset);
   }
 
-  /** A follower has fetched; answers whether requests may wait for what follows from it. */
+  /** Records a follower's Fetch. True if a watermark has moved, so that delayed requests must be checked. */
   fetched(replicaId: number, position: FollowerPosition, now: Now): boolean {
     const leadership = this.#leadership;
     if (leadership === undefined || leadership.fetchedAgain(replicaId, position, this.log, now)) return false;
@@ -178,10 +175,10 @@ export class Partition {
   /** The answer of the controller to a proposed ISR. */
   isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     this.#leadership?.answered(proposal, answer, now);
-    this.#leadership?.advanceHighWatermark(this.log, now); // One replica less to wait for.
+    this.#leadership?.advanceHighWatermark(this.log, now); // A smaller ISR may let it advance.
   }
 
-  /** Where the log begins on every living replica; −1 if this replica does not lead. */
+  /** The lowest log start offset of all live replicas; −1 if this replica does not lead. */
   get lowWatermark(): number {
     return this.#leadership?.lowWatermark(this.log) ?? -1;
   }
@@ -195,14 +192,14 @@ export class Partition {
     );
   }
 
-  /** Appends records that a coordinator of this node has made; they are to be on all in-sync replicas. */
+  /** Appends records of a coordinator on this node, as with acks=−1. */
   appendRecords(records: Uint8Array, now: Now): AppendInfo | LogError {
     return this.#append(-1, now, () =>
       this.log.appendAsLeader(records, { leaderEpoch: this.#leaderEpoch, now, origin: 'coordinator' }),
     );
   }
 
-  /** Appends a transaction marker, which is worth nothing before all in-sync replicas have it. */
+  /** Appends a transaction marker, as with acks=−1. */
   appendMarker(marker: MarkerRequest, now: Now): AppendInfo | LogError {
     const info = this.#append(-1, now, () =>
       this.log.appendMarker(marker, { leaderEpoch: this.#leaderEpoch, now }),
@@ -221,7 +218,7 @@ export class Partition {
         'this replica does not lead the partition',
       );
     if (acks === -1 && leadership.isr.length < leadership.minIsr(this.log)) {
-      // ISR-021: before the append, so that nothing is to be taken back.
+      // ISR-021: checked before the append, so that a rejected batch is not in the log.
       return logError(errorCodes.NOT_ENOUGH_REPLICAS, 'fewer in-sync replicas than min.insync.replicas');
     }
     const info = append();
@@ -230,15 +227,13 @@ export class Partition {
     return info;
   }
 
-  /**
-   * What an append with acks=−1 that ends at `requiredOffset` has come to; `undefined` while it must wait.
-   */
+  /** The result of an append with acks=−1 that ends at `requiredOffset`; `undefined` while it must wait. */
   replicated(requiredOffset: Offset): number | undefined {
     if (this.log.offline) return errorCodes.KAFKA_STORAGE_ERROR;
     const leadership = this.#leadership;
     if (leadership === undefined) return errorCodes.NOT_LEADER_OR_FOLLOWER; // GUA-017
     if (this.highWatermark < requiredOffset) return undefined; // ISR-020, GUA-016
-    // It is on all replicas that are left, and they are fewer than was promised.
+    // The ISR has the records, but it may have shrunk below min.insync.replicas.
     const isEnough = leadership.maximalIsr.length >= leadership.minIsr(this.log);
     return isEnough ? errorCodes.NONE : errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
   }

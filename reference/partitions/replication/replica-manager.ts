@@ -3,8 +3,8 @@
  *
  * Shape   `publish` follows the metadata log; Produce, Fetch and ListOffsets look partitions up here and
  *         complete the requests that wait for them.
- * Units   none of its own.
- * Errors  a partition that cannot be had is an error code: 3 unknown, 6 not here, 56 its directory failed.
+ * Errors  a partition that is not available is an error code: UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER if it is hosted
+ *         elsewhere, KAFKA_STORAGE_ERROR if its directory has failed.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#getPartitionOrError,
  *         #applyDelta
  */
@@ -31,7 +31,7 @@ export interface ReplicaManagerOptions {
   /** Requests that wait for replication, and requests that wait for records. */
   readonly produces: Purgatory;
   readonly fetches: Purgatory;
-  /** Asks the controller for another ISR; a node that is alone has none. */
+  /** Proposes ISR changes to the controller; absent in a single-node cluster. */
   readonly isr?: IsrPort;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs?: () => number;
@@ -43,12 +43,12 @@ export const ANY_PARTITION = '*';
 /** The default of Kafka. */
 const LAG_TIME_MAX_MS = 30_000;
 
-/** Which topic it is. The id is zeros if there is none, as before Kafka 2.8. */
+/** The name and id of a topic. The id is zeros if there is none, as before Kafka 2.8. */
 export type TopicIdentity = Pick<TopicImage, 'name' | 'id'>;
 
-/** Does work for partitions in turns of its own. */
+/** Is notified of changes to partitions, and handles them in its own turns. */
 export interface ReplicaWatcher {
-  /** Its leader or its configuration may be another one at the end of this turn. */
+  /** The leader or the configuration of the partition may change in this turn. */
   changed(partition: Partition): void;
   /** The log is about to be deleted with its topic, and so on all replicas. */
   topicDeleted(log: PartitionLog, wasLeader: boolean): void;
@@ -149,7 +149,7 @@ export class ReplicaManager {
     return this.#published && this.topicName(topicId) === undefined;
   }
 
-  /** Defaults of the broker changed: every log obeys the new ones. */
+  /** Applies changed broker defaults to every log. */
   reconfigure(): void {
     for (const topic of this.#byName.keys()) this.#reconfigure(topic);
   }
@@ -168,14 +168,14 @@ export class ReplicaManager {
     for (const topic of delta.deletedTopics) this.#delete(topic, now);
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId);
-      if (topic === undefined) continue; // Changed and deleted in one stretch of the log.
+      if (topic === undefined) continue; // Changed and then deleted within one delta.
       for (const number of numbers) this.#update(topic, topic.partitions.get(number)!, now);
     }
     for (const topic of delta.changedTopicConfigs) this.#reconfigure(topic);
     this.#published = true;
   }
 
-  /** A replica moved to another log directory: its partition goes on there. */
+  /** Called after a replica has moved to another log directory. */
   moved(log: PartitionLog, now: Now): void {
     const partition = this.find(log.topic, log.partition);
     if (!(partition instanceof Partition)) return;
@@ -183,9 +183,7 @@ export class ReplicaManager {
     this.wake(partition.key, now);
   }
 
-  /**
-   * The partition, with a log if its directory works. `isNew`: no directory can have its log.
-   */
+  /** Opens the partition; `undefined` if its directory is offline. `isNew`: its log cannot exist in any directory yet. */
   open(topic: TopicIdentity, number: number, now: Now, isNew: boolean): Partition | undefined {
     const { partitions } = this.#host(topic);
     const known = partitions.get(number);
@@ -198,7 +196,7 @@ export class ReplicaManager {
     return partition;
   }
 
-  /** The topic of this partition is being deleted. Call it before the log goes. */
+  /** Notifies the watchers that the topic is being deleted. Call it before the log is deleted. */
   announceDeletion(topic: string, number: number): void {
     const log = this.#options.logs.get(topic, number);
     if (log === undefined) return;
@@ -207,7 +205,7 @@ export class ReplicaManager {
     for (const watcher of this.#watchers) watcher.topicDeleted(log, wasLeader);
   }
 
-  /** The partition is not of this node any more. Its log is deleted, or kept under another name as a stray one. */
+  /** Stops hosting the partition. Its log is deleted, or renamed as a stray. */
   drop(topic: string, number: number, now: Now, isStray = false): void {
     const hosted = this.#byName.get(topic);
     const known = hosted?.partitions.get(number);
@@ -233,7 +231,7 @@ export class ReplicaManager {
       this.#remove(topic, image.partition, now);
       return;
     }
-    // What the first publication names may have been made by an earlier process; what comes later is new.
+    // Partitions in the first publication may have logs from an earlier process. Later ones are new.
     const partition = this.open(topic, image.partition, now, this.#published);
     if (partition === undefined) return;
     partition.update(image, now);
@@ -255,8 +253,8 @@ export class ReplicaManager {
   }
 
   /**
-   * Opens or makes the log. One that this topic does not own is set aside first: it may belong to an earlier
-   * topic of the same name, or to an unknown one.
+   * Opens or creates the log. A log with another topic id is first renamed as a stray: it belongs to an earlier topic of the same
+   * name, or to an unknown one.
    */
   #open(topic: TopicIdentity, partition: number, now: Now, isNew: boolean): Partition | 'offline' {
     const { logs, configOf } = this.#options;

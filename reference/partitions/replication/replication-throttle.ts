@@ -1,9 +1,8 @@
 /**
- * Throttled replicas of this broker: how fast they are copied, and which they are.
+ * Replication throttling: which replicas are throttled, and the rate at which they are copied.
  *
  * Shape   one object for the replicas that others copy from this broker, one for those that this broker copies.
  * Units   bytes.
- * Errors  none.
  * Source  kafka 4.3.1: core/src/main/java/kafka/server/ReplicationQuotaManager.java,
  *         core/src/main/scala/kafka/server/ConfigHandler.scala#parseThrottledPartitions; KIP-73
  */

@@ -3,7 +3,6 @@
  *
  * Shape   decisions only; `RemoteLogManager` carries them out. None is made before the broker has read what earlier leaders wrote.
  * Units   ends are exclusive.
- * Errors  none.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask; KIP-405, KIP-950
  */
 import type { Now } from '../../core/base/actor.ts';

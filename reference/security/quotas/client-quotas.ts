@@ -5,7 +5,6 @@
  *
  * Shape   each method records a use and returns the throttle time; 0 for a client without a quota. Every broker measures by itself.
  * Units   bytes; throttle times are milliseconds.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ClientQuotaManager.scala, ClientRequestQuotaManager.scala; KIP-13, KIP-124
  */
 import type { Now } from '../../core/base/actor.ts';

@@ -3,7 +3,6 @@
  *
  * Shape   `opened` says how long a new connection waits, and whether it is served or closed afterwards. The limits are read each time.
  * Units   connections per second; a wait is at most one window longer than that of the connection before.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/SocketServer.scala#ConnectionQuotas; KIP-612
  */
 import type { Now } from '../../core/base/actor.ts';

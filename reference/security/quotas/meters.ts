@@ -3,7 +3,6 @@
  *
  * Shape   a meter is made at its first use. Under a default quota clients choose how many there are, so idle ones are removed whenever
  *         their number has doubled.
- * Errors  none.
  * Source  OURS: Kafka removes a sensor that was not used for an hour. An idle meter gives the same answers as a new one.
  */
 

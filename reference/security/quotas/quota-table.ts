@@ -3,7 +3,6 @@
  *
  * Shape   a map by `entityKey`. An entry is replaced, never modified, and an entity without values has none.
  * Units   bytes, partitions or connections per second; `request_percentage` in percent of one thread.
- * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ClientQuotasImage.java; KIP-546
  */
 

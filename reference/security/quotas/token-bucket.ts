@@ -3,7 +3,6 @@
  *
  * Shape   the rate is given with each call, so that a change holds at once. A new bucket is full.
  * Units   a rate is per second; times are monotonic milliseconds.
- * Errors  none.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/TokenBucket.java; KIP-599
  */
 import { LONGEST_THROTTLE_MS, type Windows } from './sampled-rate.ts';

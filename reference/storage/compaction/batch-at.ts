@@ -4,10 +4,9 @@
  * Shape   a view of bytes, and where in them the batch begins; it is valid until the next read into the same
  *         buffer.
  * Units   bytes.
- * Errors  none.
  */
 
-/** One batch where it lies. */
+/** A view of one batch in a buffer. */
 export interface BatchAt {
   readonly bytes: Uint8Array;
   readonly at: number;

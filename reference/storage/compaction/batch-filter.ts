@@ -1,10 +1,10 @@
 /**
- * What cleaning makes of one batch: nothing, the same bytes, a smaller batch in the same frame, or a bare header.
+ * Cleans one batch: removes it, keeps it unchanged, rewrites it with fewer records, or keeps only its header.
  *
- * Shape   `BatchFilter` is made for one round and asked batch by batch, in the order of the log. It answers
- *         bytes (a view of what it was given when nothing changed) or `undefined` when the batch goes.
+ * Shape   a `BatchFilter` is created for one round and gets the batches in the order of the log. It returns the bytes to write (a
+ *         view of its input if nothing changed), or `undefined` if the batch is removed.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  `CannotClean` for bytes that make no sense: it ends the round, and the log is set aside.
+ * Errors  `CannotClean` for corrupt bytes: it ends the round, and the log is marked as uncleanable.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo,
  *         core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto, #shouldRetainRecord; KIP-534
  */
@@ -22,19 +22,19 @@ import { filterLegacy, type LegacyRules } from './legacy-filter.ts';
 import type { OffsetMap } from './offset-map.ts';
 import { emptiedBatch, type KeptRecords, rewrittenBatch } from './rewrite-batch.ts';
 
-/** What the cleaner knows of the last batch of a producer that is still remembered. */
+/** The last batch of a producer that is still in the producer state. */
 export interface LastOfProducer {
   /** Its last data, or `undefined` when it has only written markers here. */
   readonly lastDataOffset: number | undefined;
   readonly producerEpoch: number;
 }
 
-/** What a round goes by. */
+/** The parameters of one round of cleaning. */
 export interface RoundRules {
   readonly map: OffsetMap;
-  /** The map speaks of everything below. */
+  /** The offset map covers the offsets below this one. */
   readonly mapEnd: number;
-  /** First offset that the round leaves alone. */
+  /** The first offset that the round does not clean. */
   readonly upperEnd: number;
   readonly nowMs: number;
   readonly deleteRetentionMs: number;
@@ -52,7 +52,7 @@ export class BatchFilter {
   readonly #rules: RoundRules;
   readonly #ports: BatchPorts;
   readonly #legacyRules: LegacyRules;
-  /** Numbers of the records that stay, of the batch in hand. */
+  /** The indexes of the retained records of the current batch. */
   #kept = new Int32Array(256);
 
   constructor(rules: RoundRules, ports: BatchPorts) {
@@ -65,7 +65,7 @@ export class BatchFilter {
     };
   }
 
-  /** The batch as it goes into the new segment. @requirement CMP-016 */
+  /** The bytes to write to the new segment. @requirement CMP-016 */
   filter(batch: BatchAt): Uint8Array | undefined {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return filterLegacy(batch, this.#ports, this.#legacyRules);
@@ -81,7 +81,7 @@ export class BatchFilter {
     return this.#mustLeaveHeader(bytes, at, isMarker) ? emptiedBatch(batch, this.#ports.digest) : undefined;
   }
 
-  /** Tells the transactions; true for data of an aborted one, and for a marker that has no data left. */
+  /** Updates the transaction state. True for data of an aborted transaction, and for a marker whose data is gone. */
   #isVoid({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): boolean {
     const { transactions } = this.#rules;
     const id = header.exactProducerId(bytes, at);
@@ -94,10 +94,10 @@ export class BatchFilter {
     return header.hasDeleteHorizon(bytes, at) && header.baseTimestamp(bytes, at) <= this.#rules.nowMs;
   }
 
-  /** Walks the records and notes those that stay. */
+  /** Iterates over the records and notes those that are retained. */
   #choose({ bytes, at, sizeBytes }: BatchAt, isMarker: boolean): KeptRecords {
     openRecords(cursor, bytes, at, sizeBytes, this.#ports.compression);
-    // A record takes bytes: a count that lies is damage, and must not be believed before the walk has told.
+    // Limits the allocation: a corrupt count is detected only during the iteration.
     const most = Math.min(cursor.count, cursor.bytes.length);
     if (this.#kept.length < most) this.#kept = new Int32Array(most * 2);
     const base = header.baseOffset(bytes, at);
@@ -113,16 +113,16 @@ export class BatchFilter {
     return { count, indexes: this.#kept, hasTombstone, cursor };
   }
 
-  /** Whether the cursor's record stays. */
+  /** The rule of compaction: whether the cursor's record is retained. */
   #keeps(offset: number, keepsTombstones: boolean): boolean {
     const { map, mapEnd } = this.#rules;
-    if (offset >= mapEnd) return true; // CMP-013: the map knows nothing of it.
+    if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
     if (cursor.keyLength < 0) return false; // CMP-021
     if (offset < map.get(cursor.bytes, cursor.keyStart, cursor.keyLength)) return false; // CMP-001
     return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
   }
 
-  /** Whether an old message's record stays; nothing need stand for the last of a round. @requirement CMP-030 */
+  /** The same for a record of format 0 or 1. These formats need no empty batch at the end of a round. @requirement CMP-030 */
   #keepsOld({ offset, key, value }: OldRecord): boolean {
     const { map, mapEnd } = this.#rules;
     if (offset >= mapEnd) return true;
@@ -140,7 +140,7 @@ export class BatchFilter {
   }
 
   #mustLeaveHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
-    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // Or the end of the round is lost.
+    if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // It preserves the last offset of the round.
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));
     if (last === undefined) return false;
     return last.lastDataOffset === undefined
@@ -157,7 +157,7 @@ interface OldRecord {
 
 const NOTHING: KeptRecords = { count: 0, indexes: new Int32Array(0), hasTombstone: false, cursor };
 
-/** What the first record of a control batch says. */
+/** The type of the marker in a control batch. */
 export function markerKind({ bytes, at, sizeBytes }: BatchAt, { compression }: BatchPorts): MarkerKind {
   openRecords(cursor, bytes, at, sizeBytes, compression);
   if (!cursor.next()) {

@@ -1,6 +1,6 @@
 /**
- * The end of a round over bytes that make no sense, or do not fit. It is thrown, because it is met deep
- * inside a batch, and caught in one place: the round, which sets the log aside.
+ * Ends a round of cleaning that has found corrupt or oversized data. It is thrown from deep inside a batch and caught only by the
+ * round, which marks the log as uncleanable.
  */
 export class CannotClean extends Error {
   override readonly name = 'CannotClean';

@@ -1,7 +1,7 @@
 /**
  * Which log is cleaned next, and how far.
  *
- * Shape   `cleanableRange` looks at one log; `filthiest` picks among the looked at. Pure decisions over views.
+ * Shape   `cleanableRange` examines one log; `filthiest` chooses among the results. Both are pure functions of views.
  * Units   offsets count records, the upper end is exclusive; sizes are bytes; times are wall milliseconds.
  * Errors  none: nothing to clean is `undefined`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala#grabFilthiestCompactedLog,
@@ -9,7 +9,7 @@
  */
 import type { Offset } from '../../core/base/ids.ts';
 
-/** What the choice wants to know of a segment. */
+/** The properties of a segment that the choice needs. */
 export interface SegmentView {
   readonly baseOffset: Offset;
   readonly sizeBytes: number;
@@ -31,17 +31,17 @@ export interface LogView {
   readonly minCleanableDirtyRatio: number;
 }
 
-/** What a round would do. */
+/** The range that a round would clean. */
 export interface CleanableRange {
   readonly firstDirtyOffset: Offset;
-  /** First offset that the round leaves alone: the base of a segment. */
+  /** The first uncleanable offset, which is the base offset of a segment. */
   readonly upperEnd: Offset;
   readonly cleanableBytes: number;
   readonly dirtyRatio: number;
   readonly isDue: boolean;
 }
 
-/** The first offset behind the last round, as far as it can be believed. */
+/** The end of the last round, unless its checkpoint is outside the log. */
 export function firstDirtyOffset({ checkpoint, logStartOffset, logEndOffset }: LogView): Offset {
   const isInside = checkpoint !== undefined && checkpoint >= logStartOffset && checkpoint <= logEndOffset;
   return isInside ? checkpoint : logStartOffset; // CMP-020
@@ -63,7 +63,7 @@ export function cleanableRange(log: LogView, nowMs: number): CleanableRange {
   return { firstDirtyOffset: firstDirty, upperEnd, cleanableBytes, dirtyRatio, isDue };
 }
 
-/** Number of the first segment that is left alone. */
+/** The index of the first uncleanable segment. */
 function upperSegment(log: LogView, firstDirty: Offset, nowMs: number): number {
   const { segments, minCompactionLagMs, lastStableOffset } = log;
   const active = segments.length - 1;
@@ -75,7 +75,7 @@ function upperSegment(log: LogView, firstDirty: Offset, nowMs: number): number {
   return Math.max(from, Math.min(active, unstable, young < 0 ? active : from + young)); // CMP-003
 }
 
-/** True when the dirty part holds, in a closed segment, a record that waited too long. */
+/** True if a closed dirty segment has a record older than max.compaction.lag.ms. */
 function isPastMaxLag({ segments, maxCompactionLagMs }: LogView, firstDirty: Offset, nowMs: number): boolean {
   return segments
     .slice(containing(segments, firstDirty), -1)

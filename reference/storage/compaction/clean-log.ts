@@ -1,13 +1,12 @@
 /**
- * One round: the dirty part into the map, then the log, group of segments by group, into new segments that
- * take the place of the old ones.
+ * One round of cleaning: builds the offset map from the dirty part, then copies each group of segments into a new segment that
+ * replaces them.
  *
- * Shape   a generator: each step does a slice of the work, yields its cost and is given the time of the next
- *         turn. It returns the end of the round, or `undefined` when the log changed under it. Given up early
- *         (`return()`), it takes its unfinished segment along.
+ * Shape   a generator: each step does a slice of the work, yields its cost and receives the time of the next turn. It returns the
+ *         end offset of the round, or `undefined` if the log has changed meanwhile. If it is aborted (`return()`), it deletes its
+ *         unfinished segment.
  * Units   offsets count records; a cost is bytes; times are those of `Now`.
- * Errors  `CannotClean` for bytes that make no sense, and for more than a segment can hold; `DiskFault` from
- *         the disk.
+ * Errors  `CannotClean` for corrupt bytes, and for more than a segment can hold; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#doClean, #cleanSegments
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -93,9 +92,7 @@ class Copy {
       lastClean === undefined ? 0 : lastClean.modifiedAtMs - log.config.deleteRetentionMs;
   }
 
-  /**
-   * Cleans neighbouring segments into one; false when the log is not what it was.
-   */
+  /** Cleans adjacent segments into one; false if the log has changed meanwhile. */
   *group(group: readonly LogSegment[]): Generator<number, boolean, Now> {
     const { log } = this.#tools;
     const made = { config: log.config, nowMs: this.#now.wallMs, rollJitterMs: 0 };
@@ -128,7 +125,7 @@ class Copy {
       const kept = this.#filter.filter(batch);
       cost += costOf(batch) + (kept?.length ?? 0);
       if (kept !== undefined) {
-        // Old messages grow when they are renewed.
+        // Old messages grow when they are converted to format 2.
         if (cleaned.sizeBytes + kept.length > LARGEST_SEGMENT_BYTES) throw new CannotClean(OUTGROWN);
         cleaned.append(appendOf(kept));
       }
@@ -143,7 +140,7 @@ class Copy {
 
 const OUTGROWN = 'what is left of the segments does not fit one';
 
-/** What a segment wants to know of a batch. */
+/** The offsets and the timestamp that `LogSegment.append` needs. */
 function appendOf(bytes: Uint8Array): AppendedBatch {
   if (header.magic(bytes, 0) === 2) {
     return {

@@ -1,19 +1,16 @@
 /**
- * Transactions as the cleaner meets them on its way through a log: whose data may go at once, and which
- * marker has no data left to speak for.
+ * Tracks transactions while the cleaner reads a log: which data was aborted, and which markers have no data left.
  *
- * Shape   fed with the aborted ranges of the segments to come, then with every batch in the order of the log;
- *         one for the reading of the map, one for the copying. What is kept of the transaction index is in
- *         `retained`.
+ * Shape   gets the aborted transactions of the next segments, then every batch in the order of the log. A round uses one object to
+ *         build the offset map and one to copy. `retained` collects the entries for the new transaction index.
  * Units   offsets count records.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanedTransactionMetadata
  */
 
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { AbortedTransaction } from '../markers/aborted-transaction.ts';
 
-/** What a control batch says; an emptied one says nothing any more. */
+/** The type of a marker, which a control batch without records no longer has. */
 export type MarkerKind = 'commit' | 'abort' | 'emptied' | 'other';
 
 interface OngoingAbort {
@@ -29,7 +26,7 @@ export class CleanedTransactions {
   /** By first offset, the next one first. */
   #ahead: AbortedTransaction[] = [];
 
-  /** Ranges that touch the segment to come. A transaction over several segments may be told more than once. */
+  /** Adds the aborted transactions that overlap the next segment. One that spans several segments may be added repeatedly. */
   expect(aborted: readonly AbortedTransaction[]): void {
     if (aborted.length === 0) return;
     this.#ahead = [...this.#ahead, ...aborted].sort((a, b) => a.firstOffset - b.firstOffset);
@@ -45,10 +42,10 @@ export class CleanedTransactions {
       return false;
     }
     ongoing.hasData = true;
-    return true; // CMP-006: nobody may ever read it.
+    return true; // CMP-006: aborted data is removed.
   }
 
-  /** True when no batch of the marker's transaction was met: the marker has nothing to say. */
+  /** True if no batch of the marker's transaction was found, so that the marker can be removed. */
   onMarker(producerId: Int64, lastOffset: number, kind: MarkerKind): boolean {
     this.#begin(lastOffset);
     if (kind === 'emptied') return true;

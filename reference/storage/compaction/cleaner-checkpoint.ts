@@ -4,8 +4,8 @@
  * Shape   a directory's file is read once, for the logs that are there then: a log that is made later is
  *         dirty from its start, whatever an earlier log by its name had reached.
  * Units   offsets count records.
- * Errors  `DiskFault` from the disk, or for a malformed file, as for every checkpoint; the caller stands in
- *         the guard.
+ * Errors  `DiskFault` from the disk, or for a malformed file, as for every checkpoint. The caller runs inside the directory's
+ *         guard.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleanerManager.scala#allCleanerCheckpoints, #updateCheckpoints
  */
 import type { Offset } from '../../core/base/ids.ts';
@@ -22,7 +22,7 @@ export class CleanerCheckpoint {
     this.#logDir = logDir;
   }
 
-  /** Reads the file, for the logs that are there now; lines of others go. */
+  /** Reads the entries of these logs, and drops all others. */
   load(logs: readonly PartitionLog[]): void {
     const rows = readOffsets(this.#logDir.disk, this.#logDir.at(CLEANER_OFFSETS));
     for (const log of logs) {
@@ -43,7 +43,7 @@ export class CleanerCheckpoint {
     this.#write();
   }
 
-  /** The log is not here any more: its line goes. */
+  /** Removes the entry of a log that has left the directory. */
   forget(log: PartitionLog): void {
     if (this.#ends.delete(log)) this.#write(); // CMP-027, CMP-028
   }

@@ -1,9 +1,8 @@
 /**
- * Which neighbouring segments are cleaned into one, so that cleaning does not leave a heap of tiny files.
+ * Groups adjacent segments that are cleaned into one, so that cleaning does not leave many tiny files.
  *
  * Shape   one pure function over sizes.
  * Units   sizes are bytes; offsets count records.
- * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#groupSegmentsBySize; KAFKA-6264, KAFKA-12889
  */
 import type { Offset } from '../../core/base/ids.ts';

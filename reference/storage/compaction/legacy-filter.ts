@@ -1,12 +1,11 @@
 /**
- * What cleaning makes of a message of an old format: one record, which stays or goes, or a wrapper around
- * several, which is packed anew when it loses some. Release 3.9 leaves the formats as they are; release 4
- * makes a batch of format 2 of whatever it copies. A message has no frame: its offset is that of its last
- * record.
+ * Cleans a message of format 0 or 1: a single record is kept or removed, and a compressed wrapper is rebuilt if it loses records.
+ * Release 3.9 keeps the formats; release 4 converts everything that it copies to format 2. A message has no batch header: its
+ * offset is that of its last record.
  *
  * Shape   `filterLegacy` over the batch and a verdict on each record.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  `CannotClean` for a message that makes no sense.
+ * Errors  `CannotClean` for a corrupt message.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#filterTo; KIP-724,
  *         KAFKA-13093
  */
@@ -19,7 +18,7 @@ import { messageSet } from '../legacy/write-messages.ts';
 import type { BatchAt } from './batch-at.ts';
 import { CannotClean } from './cannot-clean.ts';
 
-/** An old message or wrapper that makes sense. */
+/** Parses and validates an old message or wrapper. */
 export function legacyBatch({ bytes, at, sizeBytes }: BatchAt, { compression }: BatchPorts): LegacyBatch {
   if (!isIntactLegacy(bytes, at, sizeBytes)) throw new CannotClean('an old message has a wrong checksum');
   const batch = readLegacy(bytes, at, sizeBytes, compression);
@@ -31,7 +30,7 @@ export function legacyBatch({ bytes, at, sizeBytes }: BatchAt, { compression }: 
 export interface LegacyRules {
   /** Into format 2: releases from 4.0 on. */
   readonly renewsOldFormats: boolean;
-  /** When the tombstones of a renewed batch may go. */
+  /** The delete horizon for the tombstones of a converted batch. */
   readonly deleteHorizonMs: number;
   readonly keeps: (record: StoredRecord) => boolean;
 }

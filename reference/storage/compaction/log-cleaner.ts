@@ -1,13 +1,12 @@
 /**
- * The cleaner: it chooses the dirtiest log, cleans it slice by slice, and looks again.
+ * The log cleaner: repeatedly chooses the dirtiest log and cleans it in slices.
  *
  *     const cleaner = new LogCleaner({ logs, config: () => brokerConfig, ports });   // one more actor of the node
  *
- * Shape   an actor without a mailbox. A turn does one slice, so that the node serves others in between; a
- *         bound on I/O moves the next turn back. One log is cleaned at a time.
+ * Shape   an actor without a mailbox. A turn cleans one slice, so that requests are served in between; the I/O throttle delays the
+ *         next turn. One log is cleaned at a time.
  * Units   times are those of `Now`; a slice's cost is bytes.
- * Errors  a log whose bytes make no sense is set aside until the next start; a failing disk is the
- *         directory's affair.
+ * Errors  a corrupt log is uncleanable until the next start. A disk failure takes the directory offline.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#CleanerThread, LogCleanerManager.scala
  */
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -24,13 +23,13 @@ import { cleanLog, type Round } from './clean-log.ts';
 import { CleanerCheckpoint } from './cleaner-checkpoint.ts';
 import { mostKeysIn, OffsetMap } from './offset-map.ts';
 
-/** What the cleaner wants of the node's logs; `LogManager` has it. */
+/** The cleaner's interface to the node's logs; `LogManager` implements it. */
 export interface CleanableLogs {
   /** False until the logs of the last start are open. */
   readonly isLoaded: boolean;
   logs(): Iterable<PartitionLog>;
   directories(): Iterable<Pick<DirectoryState, 'directory' | 'logs'>>;
-  /** Tells of logs that go and logs that take their place. */
+  /** Reports logs that are deleted, moved or truncated. */
   watch(watcher: LogWatcher): void;
 }
 
@@ -43,7 +42,7 @@ export interface LogCleanerOptions {
 
 /** A larger read buffer would make a turn longer. */
 const LARGEST_BUFFER_BYTES = 256 * 1024;
-/** Of a compressed record with a short value. */
+/** The size of a compressed record with a short value. */
 const LIKELY_RECORD_BYTES = 32;
 
 interface Running {
@@ -83,12 +82,12 @@ export class LogCleaner implements Actor, LogWatcher {
     else this.#goOn(this.#running, now);
   }
 
-  /** The node stops: an unfinished segment goes. */
+  /** Aborts the current round, and deletes its unfinished segment. */
   close(): void {
     this.#giveUp();
   }
 
-  /** How far it was cleaned stays true in the other directory. */
+  /** Carries the checkpoint over to the new log directory. */
   moved(from: PartitionLog, to: PartitionLog): void {
     if (!this.#started) this.#start();
     if (this.#uncleanable.has(from)) this.#uncleanable.add(to);
@@ -98,7 +97,7 @@ export class LogCleaner implements Actor, LogWatcher {
     this.gone(from);
   }
 
-  /** Some of what was cleaned, or is being cleaned, is gone. @requirement REP-003 */
+  /** Called after a truncation, which may have removed cleaned records or those of the current round. @requirement REP-003 */
   truncated(log: PartitionLog): void {
     if (this.#running?.log === log) this.#giveUp();
     if (!this.#started) this.#start();
@@ -134,7 +133,7 @@ export class LogCleaner implements Actor, LogWatcher {
     };
   }
 
-  /** Believes the checkpoints about the logs that are there now, and only about those. */
+  /** Loads the checkpoints of the logs that exist now. */
   #start(): void {
     this.#started = true;
     for (const { directory: logDir, logs } of this.#options.logs.directories()) {
@@ -150,7 +149,7 @@ export class LogCleaner implements Actor, LogWatcher {
       (log) => isCleanable(log) && !this.#uncleanable.has(log), // CMP-015, CMP-022
     );
     const looked = candidates.flatMap((log) => {
-      log.applyRetention(now); // CMP-024: of a compacted log it is the cleaner's, so that the two never meet.
+      log.applyRetention(now); // CMP-024: the cleaner applies retention to compacted logs, so that the two never overlap.
       const range = log.logDir.guard(() => this.#look(log, now));
       return isLogError(range) ? [] : [{ log, range }];
     });
@@ -186,7 +185,7 @@ export class LogCleaner implements Actor, LogWatcher {
     );
   }
 
-  /** One slice. A round that failed is followed by a pause, as one that had nothing to do. */
+  /** Cleans one slice. A failed round is followed by a backoff, like one that found nothing to clean. */
   #goOn({ log, round }: Running, now: Now): void {
     const step = log.logDir.guard(() => {
       try {
@@ -214,13 +213,13 @@ export class LogCleaner implements Actor, LogWatcher {
     return plus(now, Math.max(1, this.#options.config().number('log.cleaner.backoff.ms')));
   }
 
-  /** As long as so many bytes may take. */
+  /** The time that the I/O throttle allows for this many bytes. */
   #throttleMs(bytes: number): number {
     const perSecond = this.#options.config().number('log.cleaner.io.max.bytes.per.second');
     return Math.floor((bytes / perSecond) * 1000);
   }
 
-  /** OURS: what was cleaned so far is not worth more than the files it takes. */
+  /** Aborts the current round. OURS: its unfinished work is discarded. */
   #giveUp(): void {
     const running = this.#running;
     this.#running = undefined;

@@ -1,11 +1,10 @@
 /**
- * MD5, as the offset map names keys by it. Not for secrets.
+ * MD5, with which the offset map hashes keys. Not for secrets.
  *
  * Shape   `md5(bytes, start, length, into)` writes the digest as four words; nothing is allocated. It lives
  *         here and not behind a port because a key is a few dozen bytes: crossing to a library costs more
  *         than the digest.
  * Units   lengths are bytes, at most 2^29; a word is 32 bits, the digest's bytes stand in it lowest first.
- * Errors  none.
  * Source  RFC 1321; kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/SkimpyOffsetMap.java
  */
 

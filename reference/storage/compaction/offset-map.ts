@@ -17,7 +17,7 @@ import { md5 } from './md5.ts';
 export const SLOT_BYTES = 24;
 const SLOT_WORDS = SLOT_BYTES / 4;
 const FIRST_SLOTS = 1024;
-/** From here on probes go from slot to slot: the hash has no more bytes to begin at. */
+/** After this many probes the hash has no more bytes to use, and probing becomes linear. */
 const HASH_PROBES = 12;
 const OFFSET_HIGH = 4;
 const OFFSET_LOW = 5;
@@ -44,7 +44,7 @@ export class OffsetMap {
   #tableSlots: number;
   #size = 0;
 
-  /** `expectedKeys` spares the table its growth, which holds up a turn. */
+  /** `expectedKeys` sizes the table in advance, because growing it stalls a turn. */
   constructor(memoryBytes: number, loadFactor: number, expectedKeys = 0) {
     this.slots = slotsIn(memoryBytes);
     this.#mostKeys = mostKeysIn(memoryBytes, loadFactor);
@@ -62,7 +62,7 @@ export class OffsetMap {
     return this.#size >= this.#mostKeys; // CMP-013
   }
 
-  /** Notes the offset of a key, over the one that was there. */
+  /** Stores the offset of a key, and replaces an earlier one. */
   put(bytes: Uint8Array, start: number, length: number, offset: number): void {
     assert(!this.isFull, 'nothing is put into a full map');
     if (this.#tableSlots < this.slots && this.#size * 2 >= this.#tableSlots) this.#grow();
@@ -91,7 +91,7 @@ export class OffsetMap {
     return this.#table[at + OFFSET_HIGH]! * WORD + (this.#table[at + OFFSET_LOW]! >>> 0);
   }
 
-  /** Where the hash stands, or the empty slot where it belongs, or `NOWHERE` when all slots have others. */
+  /** The slot with this hash, or the empty slot for it; `NOWHERE` if all slots have other hashes. */
   #find(): number {
     // Twice the slots: probes that rise through zero meet the same slots on the way down and up.
     const most = HASH_PROBES + 2 * this.#tableSlots;
@@ -114,7 +114,7 @@ export class OffsetMap {
 
   #isEmpty(at: number): boolean {
     const table = this.#table;
-    if (table[at] !== 0) return false; // Nearly always the answer where there is a key.
+    if (table[at] !== 0) return false; // This decides nearly every occupied slot.
     for (let word = 1; word < SLOT_WORDS; word++) if (table[at + word] !== 0) return false;
     return true;
   }

@@ -1,9 +1,9 @@
 /**
- * The first half of a round: the dirty part is read, and the map learns where each of its keys stands last.
+ * The first half of a round: reads the dirty part, and stores the last offset of each key in the offset map.
  *
- * Shape   a generator that yields what a slice of the work cost and returns the end of what the map speaks of.
+ * Shape   a generator that yields the cost of each slice, and returns the end offset of the range that the map covers.
  * Units   offsets count records; a cost is bytes.
- * Errors  `CannotClean` for bytes that make no sense; `DiskFault` from the disk.
+ * Errors  `CannotClean` for corrupt bytes; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#buildOffsetMap, #buildOffsetMapForSegment
  */
 import { isIntact } from '../../core/records/batch-cursor.ts';
@@ -39,7 +39,7 @@ export function* readDirtyPart(tools: RoundTools): Generator<number, number, unk
       yield cost;
       cost = 0;
     }
-    reader.end = Math.max(reader.end, next); // A gap at the end of a segment says nothing about any key.
+    reader.end = Math.max(reader.end, next); // A gap at the end of a segment contains no keys.
   }
   if (cost > 0) yield cost;
   return reader.end;
@@ -47,7 +47,7 @@ export function* readDirtyPart(tools: RoundTools): Generator<number, number, unk
 
 class DirtyReader {
   readonly transactions = new CleanedTransactions();
-  /** The map speaks of everything below. */
+  /** The offset map covers the offsets below this one. */
   end: number;
   readonly #tools: RoundTools;
 
@@ -56,7 +56,7 @@ class DirtyReader {
     this.end = tools.range.firstDirtyOffset;
   }
 
-  /** False when the map was full in front of one of the batch's records. @requirement CMP-006 */
+  /** False if the map became full before the end of the batch. @requirement CMP-006 */
   note(batch: BatchAt): boolean {
     const { bytes, at, sizeBytes } = batch;
     if (header.magic(bytes, at) < 2) return this.#noteLegacy(batch);
@@ -69,7 +69,7 @@ class DirtyReader {
     return true;
   }
 
-  /** CMP-006: neither a marker nor what an abort took back says anything about a key. */
+  /** CMP-006: markers and aborted records do not enter the offset map. */
   #isAside(batch: BatchAt, last: number): boolean {
     const { bytes, at } = batch;
     const id = header.exactProducerId(bytes, at);

@@ -1,8 +1,8 @@
 /**
- * A batch without some of its records, in the frame it had.
+ * Rewrites a batch without some of its records, and preserves its offsets and producer fields.
  *
- * Shape   `rewrittenBatch` copies the records that stay as they lie there when their deltas still hold, and
- *         writes them anew when the base of their times moves; `emptiedBatch` is the header alone.
+ * Shape   `rewrittenBatch` copies the retained records unchanged if their deltas are still valid, and encodes them again if the
+ *         base timestamp changes; `emptiedBatch` returns only the header.
  * Units   times are wall milliseconds; sizes are bytes.
  * Errors  none: the batch was walked before.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecords.java#buildRetainedRecordsInto,
@@ -18,7 +18,7 @@ import type { RecordCursor } from '../../core/records/record-cursor.ts';
 import { int64Plus } from '../../core/records/varint.ts';
 import type { BatchAt } from './batch-at.ts';
 
-/** The records that stay; `cursor` still has the batch's records, unpacked. */
+/** The retained records. `cursor` still has all records of the batch, decompressed. */
 export interface KeptRecords {
   readonly count: number;
   /** Their numbers, `count` of them, ascending. */
@@ -84,7 +84,7 @@ function draftsOf({ bytes, at }: BatchAt, { cursor, count, indexes }: KeptRecord
   return drafts;
 }
 
-/** Bits of the attributes that outlive the records: timestamp type, transactional and control. */
+/** The attribute bits that an empty batch keeps: timestamp type, transactional and control. */
 const LASTING = header.TIMESTAMP_TYPE_MASK | header.TRANSACTIONAL_MASK | header.CONTROL_MASK;
 
 /** The header of a batch whose records are all gone. */

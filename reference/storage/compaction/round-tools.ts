@@ -1,10 +1,9 @@
 /**
- * What one round of cleaning works with, and how its work is cut into turns.
+ * The dependencies of one round of cleaning, and the cost by which its work is divided into turns.
  *
  * Shape   `RoundTools` is made by the cleaner for each round.
  * Units   a cost is bytes: those of the batch, and some for each record, so that a batch that unpacks to many
  *         small records counts for the time it takes.
- * Errors  none.
  * Source  OURS: Kafka gives a round a thread of its own.
  */
 
@@ -17,7 +16,7 @@ import type { BatchAt } from './batch-at.ts';
 import type { CleanableRange } from './choose-log.ts';
 import type { OffsetMap } from './offset-map.ts';
 
-/** One turn does about so much: a few milliseconds. */
+/** The work of one turn, which takes a few milliseconds. */
 export const SLICE_COST = 256 * 1024;
 const RECORD_COST = 48;
 

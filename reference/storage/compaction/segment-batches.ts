@@ -1,5 +1,5 @@
 /**
- * The batches of a closed segment, one after another, through a buffer that is used again and again.
+ * Iterates over the batches of a closed segment, with one reused buffer.
  *
  * Shape   `for (const batch of segmentBatches(segment, position, buffer))`; a batch is a view of the buffer
  *         and valid until the next one. A batch that does not fit gets a buffer of its own.

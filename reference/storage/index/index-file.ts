@@ -16,9 +16,9 @@ export class IndexFile {
   readonly entryBytes: number;
   readonly #disk: Disk;
   #path: string;
-  /** Entries of ours that the file holds from its beginning. */
+  /** The number of valid entries at the beginning of the file. */
   #writtenCount = 0;
-  /** What lies behind them is not ours: a preallocated tail of zeros, or entries cut off by a truncation. */
+  /** Invalid bytes follow them: preallocated zeros, or entries that a truncation has removed. */
   #hasForeignTail = false;
   #unsynced = false;
 

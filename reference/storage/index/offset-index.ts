@@ -4,8 +4,7 @@
  * Shape   entries live in two flat arrays; loaded at first use, written by `write` (roll, flush, close).
  * Units   an entry is 8 bytes: i32 offset − base, i32 byte position. The offset is the last one of the append
  *         that began at the position.
- * Errors  an append out of order is a broken invariant; a file whose entries make no sense answers `isSane()
- *         === false` and is rebuilt.
+ * Errors  an append out of order is a broken invariant. A file with invalid entries fails `isSane()` and is rebuilt.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/OffsetIndex.java
  */
 import { assert } from '../../core/base/assert.ts';
@@ -14,9 +13,9 @@ import type { Disk } from '../../core/ports/disk.ts';
 import { grown, IndexFile } from './index-file.ts';
 
 const ENTRY_BYTES = 8;
-/** As far from its base a segment may reach: entries hold an offset in four bytes. */
+/** The largest offset relative to the base offset: an entry stores it in four bytes. */
 export const LARGEST_RELATIVE_OFFSET = 0x7fffffff;
-/** And so large a segment may be: positions have four bytes too. */
+/** The largest size of a segment: positions have four bytes too. */
 export const LARGEST_SEGMENT_BYTES = 0x7fffffff;
 
 export interface OffsetPosition {
@@ -92,7 +91,7 @@ export class OffsetIndex {
     this.file.truncated(this.#count);
   }
 
-  /** Forgets everything, unread: a rebuild follows. */
+  /** Discards all entries without parsing them, before a rebuild. */
   reset(): void {
     this.#loaded = true;
     this.#count = 0;
@@ -127,8 +126,7 @@ export class OffsetIndex {
     const bytes = this.file.load();
     const view = new DataView(bytes.buffer);
     let count = bytes.length / ENTRY_BYTES;
-    // A preallocated file ends in zeros. No real entry is (0, 0): the first is written behind more than one
-    // batch.
+    // A preallocated file ends in zeros. No real entry is (0, 0), because the first batch never gets one.
     while (count > 0 && view.getInt32((count - 1) * 8) === 0 && view.getInt32((count - 1) * 8 + 4) === 0)
       count--;
     this.#offsets = new Int32Array(count);

@@ -1,12 +1,10 @@
 /**
- * The time index of a segment: sparse, timestamp → offset. An entry says: no record up to this offset is
- * younger than this timestamp.
+ * The time index of a segment: sparse, timestamp → offset. No record up to an entry's offset has a larger timestamp than the entry.
  *
  * Shape   entries live in two flat arrays; loaded at first use, written by `write` (roll, flush, close).
  * Units   an entry is 12 bytes: i64 timestamp in milliseconds, i32 offset − base. Timestamps are doubles
  *         inside: beyond 2^53 they lose their last digits, which no lookup can notice before the year 287396.
- * Errors  an append with a smaller offset is a broken invariant; a file that makes no sense answers `isSane()
- *         === false` and is rebuilt.
+ * Errors  an append with a smaller offset is a broken invariant. A file with invalid entries fails `isSane()` and is rebuilt.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/TimeIndex.java
  */
 import { assert } from '../../core/base/assert.ts';
@@ -60,7 +58,7 @@ export class TimeIndex {
     return { timestampMs: this.#timestamps[at]!, offset: offset(this.baseOffset + this.#offsets[at]!) };
   }
 
-  /** Adds an entry when the timestamp is larger than the last one's; otherwise there is nothing to say. */
+  /** Adds an entry if the timestamp is larger than that of the last one. */
   maybeAppend(timestampMs: number, upTo: Offset): void {
     const { timestampMs: lastMs, offset: lastOffset } = this.last;
     if (timestampMs <= lastMs) return;
@@ -92,7 +90,7 @@ export class TimeIndex {
     this.file.truncated(this.#count);
   }
 
-  /** Forgets everything, unread: a rebuild follows. */
+  /** Discards all entries without parsing them, before a rebuild. */
   reset(): void {
     this.#loaded = true;
     this.#count = 0;
@@ -100,10 +98,7 @@ export class TimeIndex {
     this.file.truncated(0);
   }
 
-  /**
-   * True when neither column ever goes back and no offset lies at or behind `end`. OURS: see
-   * OffsetIndex.isSane.
-   */
+  /** True if neither column decreases and all offsets are below `end`. OURS: see OffsetIndex.isSane. */
   isSane(end: Offset): boolean {
     this.#load();
     for (let at = 0; at < this.#count; at++) {
@@ -154,9 +149,7 @@ function isZero(bytes: Uint8Array, at: number): boolean {
   return true;
 }
 
-/**
- * A double that was an int64 once, as an int64 again: the largest one rounds up to 2^63, which does not fit.
- */
+/** Converts a timestamp back to an int64. The largest one was rounded up to 2^63, which does not fit. */
 function int64(value: number): bigint {
   return value >= 2 ** 63 ? 2n ** 63n - 1n : BigInt(value);
 }

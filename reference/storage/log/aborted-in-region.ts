@@ -1,5 +1,5 @@
 /**
- * The aborted transactions that a reader of committed records must know for the bytes it is given.
+ * Finds the aborted transactions that a read_committed consumer needs for the bytes of one read.
  *
  * Shape   one function over the segments of a log and the result of a read.
  * Units   offsets count records, ends are exclusive; positions are bytes.
@@ -30,10 +30,7 @@ export function abortedIn(
   return abortedBetween(indexes, from, upTo);
 }
 
-/**
- * An offset that no batch before this position reaches, as the sparse index tells; `undefined` when it does
- * not.
- */
+/** An upper bound for the offsets before this position, from the sparse index; `undefined` if it has none. */
 function offsetBehind({ offsetIndex }: LogSegment, position: number): Offset | undefined {
   let low = 0;
   let high = offsetIndex.count;

@@ -1,5 +1,5 @@
 /**
- * Records that a leader sent to this follower: checked, then appended as they are.
+ * Validates the records that a follower has fetched, and appends them unchanged.
  *
  * Shape   `soundPart` decides how much of the bytes may be appended; nothing is written before that.
  * Units   offsets count records; sizes are bytes.
@@ -26,7 +26,7 @@ import { type LogError, logError } from './log-results.ts';
 import type { LogState } from './log-state.ts';
 import { restartAt } from './truncate.ts';
 
-/** Appends what `records`, fetched while the partition had this leader epoch, hold behind the log end. */
+/** Appends the records that were fetched in this leader epoch and lie at or above the log end offset. */
 export function appendFetched(
   state: LogState,
   records: Uint8Array,
@@ -47,10 +47,7 @@ export function appendFetched(
   return refused;
 }
 
-/**
- * An empty log that begins inside a batch, as DeleteRecords leaves it on the leader, gets this batch whole: answers
- * where it begins.
- */
+/** After DeleteRecords an empty log may start inside a batch. It then gets the whole batch, whose base offset is returned. */
 function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8Array): number | undefined {
   if (logStartOffset !== logEndOffset || batchesIn(records).positions.length === 0) return undefined;
   const first = baseOffset(records, 0);
@@ -59,8 +56,7 @@ function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8A
 }
 
 /**
- * How many bytes may be appended behind `end`: whole batches with a sound checksum, in order. The first of a later
- * epoch ends them.
+ * The number of bytes that may be appended at `end`: whole batches with a valid CRC, in order, up to the first of a later epoch.
  * @requirement REP-004
  */
 function soundPart(records: Uint8Array, end: number, epoch: LeaderEpoch, digest: Digest): number | LogError {

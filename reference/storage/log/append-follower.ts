@@ -1,9 +1,9 @@
 /**
- * Batches of a log that is led elsewhere: they have their offsets and epochs, and keep them.
+ * Appends batches of another log, which keep their offsets and leader epochs.
  *
  * Shape   `appendFollower` takes whole batches off the front of a slice and answers how many bytes they were.
  * Units   offsets count records; sizes are bytes.
- * Errors  a slice that goes back behind the end of the log is a broken invariant; `DiskFault` from the disk.
+ * Errors  a slice that begins below the log end offset is a broken invariant; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -48,9 +48,7 @@ function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | u
   return refused;
 }
 
-/**
- * A message of format 0 or 1 knows no producer and no epoch, and only the offset of its last record.
- */
+/** A message of format 0 or 1 has no producer and no epoch, and only the offset of its last record. */
 function appendOld(state: LogState, bytes: Uint8Array, now: Now): LogError | undefined {
   const last = offset(baseOffset(bytes, 0));
   assert(last >= state.logEndOffset, 'a message ends behind all others');

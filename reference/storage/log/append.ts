@@ -1,8 +1,8 @@
 /**
- * The path of a batch into a log: checked, given its offsets, a new segment where one is due, written, noted.
+ * Appends a batch as leader: validates it, assigns offsets, rolls the segment if needed, writes it and updates the producer state.
  *
- * Shape   `appendBatches` on the log's state; nothing is noted of a batch that is refused but what Kafka
- *         keeps too (epoch, roll).
+ * Shape   `appendBatches` on the log's state. As in Kafka, a rejected batch may still begin a leader epoch or roll the segment; it
+ *         changes nothing else.
  * Units   offsets count records; times are wall milliseconds; sizes are bytes.
  * Errors  refusals are `LogError` values; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append
@@ -46,12 +46,12 @@ export function appendBatches(
   if (refused !== undefined) return refused;
   const verdict = state.transactions.producers.check(batch.bytes, 0);
   if (verdict === undefined) return write(state, batch, now);
-  if ('error' in verdict) return logError(verdict.error, verdict.reason); // PRD-021: nothing was noted.
+  if ('error' in verdict) return logError(verdict.error, verdict.reason); // PRD-021: the producer state is unchanged.
   const { firstOffset, lastOffset, timestampMs } = verdict.duplicate; // IDM-001, IDM-016
   return appended(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
 }
 
-/** Batches of this node's own making: they get their offsets and nothing is doubted. */
+/** Appends batches that this broker created, without validation. */
 function appendTrusted(state: LogState, records: Uint8Array, context: AppendContext): AppendInfo | LogError {
   const { leaderEpoch, now } = context;
   const batches = assignTrusted(records, state.logEndOffset, leaderEpoch);
@@ -70,8 +70,8 @@ function appendTrusted(state: LogState, records: Uint8Array, context: AppendCont
 }
 
 /**
- * Row 19 and 20 of Kafka's order: size of a segment, epoch cache, roll. What they change stays, whatever
- * becomes of the batch.
+ * The steps before the producer's sequence is checked: compares the batch with segment.bytes, updates the leader epoch cache, and
+ * rolls. Their effects remain if the batch is rejected later.
  */
 export function prepare(
   state: LogState,
@@ -91,10 +91,10 @@ export function prepare(
   return undefined;
 }
 
-/** A batch at its place. `logAppendTimeMs` is the broker's clock under LogAppendTime. */
+/** A batch with its offsets. `logAppendTimeMs` is the broker's clock under LogAppendTime. */
 type PlacedBatch = AssignedBatch & { readonly logAppendTimeMs?: number };
 
-/** Puts a batch behind all others; compaction may have left a gap before it. */
+/** Writes a batch at the end of the log. Compaction may have left a gap before it. */
 export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo {
   const { bytes, firstOffset, lastOffset } = batch;
   assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others'); // LOG-002
@@ -105,7 +105,7 @@ export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo
   return appended(state, batch, batch.logAppendTimeMs ?? -1, false, bytes.length);
 }
 
-/** The log ends behind this offset from now on. */
+/** Advances the log end offset past `lastOffset`. */
 export function endBehind(state: LogState, lastOffset: Offset, now: Now): void {
   state.logEndOffset = offset(lastOffset + 1);
   state.logDir.changes += 1;

@@ -1,15 +1,14 @@
 /**
- * A walk from batch header to batch header through a log file, for lookups and replay: records are skipped,
- * not read.
+ * Scans the batch headers of a log file, for lookups and replay. Records are skipped.
  *
  *     batchScanner.open(file, position, end);
  *     while (batchScanner.next()) { … batchScanner.position, batchScanner.lastOffset … }
  *
- * Shape   one scanner for everybody (turns are synchronous and a walk ends before the next begins); it reads
- *         8 KiB at a time, because a read costs a microsecond whatever its size, and allocates nothing.
+ * Shape   one shared scanner, because turns are synchronous and scans do not overlap. It reads 8 KiB at a time, which costs no more
+ *         than a smaller read, and allocates nothing.
  * Units   positions and sizes are bytes; timestamps are wall milliseconds; offsets count records.
- * Errors  the walk ends at the first bytes that are no whole batch, and `corrupt` tells whether they ever
- *         could be; `DiskFault` from the disk.
+ * Errors  the scan ends at the first bytes that are not a whole batch; `corrupt` tells an invalid header from a truncated one.
+ *         `DiskFault` from the disk.
  * Source
  *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/FileLogInputStream.java#nextBatch
  */
@@ -19,7 +18,7 @@ import * as header from '../../core/records/batch-header.ts';
 import { legacyTimestamp } from '../../core/records/legacy.ts';
 
 const CHUNK_BYTES = 8192;
-/** Up to the end of its timestamp a message of format 1 is needed here; one of format 0 is never shorter. */
+/** The end of the timestamp in a message of format 1. A message of format 0 is never shorter. */
 const LEGACY_TIMESTAMP_END = 26;
 
 export class BatchScanner {
@@ -42,7 +41,7 @@ export class BatchScanner {
   #chunkStart = 0;
   #chunkEnd = 0;
 
-  /** Begins a walk at `position`; no batch that passes `end` is given. */
+  /** Begins a scan at `position`. It returns no batch that extends beyond `end`. */
   open(file: DiskFile, position: number, end: number): void {
     this.#file = file;
     this.#end = end;

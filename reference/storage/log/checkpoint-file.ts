@@ -1,12 +1,11 @@
 /**
  * Checkpoint files: a version line, a count line, then one line an entry.
  *
- * Shape   lines against rows of fields; `readOffsets` and `writeOffsets` know the form `topic partition
- *         offset`.
+ * Shape   converts between lines and rows of fields; `readOffsets` reads the form `topic partition offset`.
  * Units   offsets count records.
- * Errors  a file of another version, with another count or with a malformed line is a `DiskFault`: the
- *         directory goes offline, as in Kafka. Fields that should be numbers and are not, or do not fit
- *         their 32 or 64 bits, make the file count as absent.
+ * Errors  a file of another version, with another count or with a malformed line is a `DiskFault`: the directory goes offline, as
+ *         in Kafka. Fields that should be numbers and are not, or do not fit their INVALID_TIMESTAMP or
+ *         DELEGATION_TOKEN_REQUEST_NOT_ALLOWED bits, make the file count as absent.
  * Source  kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/CheckpointFile.java;
  *         storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/OffsetCheckpointFile.java
  */
@@ -50,7 +49,7 @@ export function readOffsets(disk: Disk, path: string): Map<string, Offset> {
   const rows = readRows(disk, path, 3);
   const isNumeric = rows.every(([, partition, at]) => isInt32(partition!) && isInt64(at!));
   if (!isNumeric) return new Map();
-  // OURS: such an offset is a number to Kafka. To guess another could cut a whole log off.
+  // OURS: Kafka can represent such an offset. Guessing another one could truncate a whole log.
   if (!rows.every(([, , at]) => isCountable(at!)))
     throw new DiskFault('EIO', path, 'the checkpoint names an offset that this broker does not count to');
   return new Map(

@@ -1,11 +1,10 @@
 /**
- * Files that were taken out of service and wait to be removed: deletion is done in two steps, so that a slow
- * reader finishes and a mistake can be undone by hand.
+ * Files that were renamed for deletion and wait to be removed. The delay lets slow readers finish, and lets an operator undo a
+ * mistake.
  *
- * Shape   one queue per log directory; the manager asks when the next is due. An owner that goes takes its
- *         entries along.
+ * Shape   one queue per log directory, whose next deadline the manager polls. The entries of a closed log are dropped.
  * Units   monotonic milliseconds.
- * Errors  `DiskFault` from the removal; the caller stands in the directory's guard.
+ * Errors  `DiskFault` from the removal; the caller runs inside the directory's guard.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala#deleteSegmentFiles
  */
 import type { MonotonicMs } from '../../core/base/ids.ts';
@@ -15,10 +14,10 @@ interface Deferred {
   readonly remove: () => void;
 }
 
-/** What waits to be removed in one log directory. */
+/** The pending removals of one log directory. */
 export class DeferredRemovals {
   readonly #waiting = new Map<object, Deferred[]>();
-  /** The earliest of all, which is asked for after every turn of the node; `'unknown'` until it is asked for again. */
+  /** The earliest deadline, cached because it is read after every turn; `'unknown'` if it must be computed again. */
   #next: MonotonicMs | undefined | 'unknown';
 
   /** Calls `remove` when `dueAt` has come. @requirement LOG-010 */

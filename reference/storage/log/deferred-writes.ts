@@ -3,7 +3,7 @@
  *
  * Shape   one queue per log directory. Each file costs a sync, so the manager writes those of one log in a turn, and requests and
  *         heartbeats come in between.
- * Errors  none: the work itself stands in the directory's guard.
+ * Errors  the writes run inside the directory's guard.
  */
 export class DeferredWrites {
   readonly #waiting = new Map<object, () => void>();

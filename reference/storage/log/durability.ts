@@ -1,9 +1,8 @@
 /**
  * Flushes a log and keeps its recovery point.
  *
- * Shape   one object per log; the log reports each write to it. A
- *         file's bytes are synced before the names in its directory, so a name never promises bytes that are
- *         not there.
+ * Shape   one object per log, to which the log reports each write. A file is synced before its directory, so that a directory entry
+ *         never refers to lost bytes.
  * Units   the recovery point is an offset: everything below it was flushed.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LocalLog.scala#flush, #markFlushed
@@ -19,7 +18,7 @@ export class Durability {
   #recoveryPoint: Offset;
   /** Closed segments that were found above the recovery point: an earlier process may not have flushed them. */
   #doubtful: readonly LogSegment[];
-  /** Names were made in the directories since they were last synced, perhaps by an earlier process. */
+  /** Files were created since the directories were last synced, perhaps by an earlier process. */
   #namesUnsynced = true;
   /** Nothing has changed since a clean stop made everything durable. */
   #isAsFound: boolean;
@@ -51,19 +50,19 @@ export class Durability {
     return this.#lastFlushMs;
   }
 
-  /** A segment's files were made. */
+  /** Called after the files of a segment were created. */
   namesMade(): void {
     this.#isAsFound = false;
     this.#namesUnsynced = true;
   }
 
-  /** The log begins here now: what lies below needs no recovery. */
+  /** Raises the recovery point to a new log start offset. */
   nothingBelow(logStartOffset: Offset): void {
     this.#isAsFound = false;
     if (this.#recoveryPoint < logStartOffset) this.#recoveryPoint = logStartOffset;
   }
 
-  /** The log ends here now: what was flushed behind it is gone. */
+  /** Lowers the recovery point to a new log end offset. */
   nothingAbove(logEndOffset: Offset): void {
     this.#isAsFound = false;
     if (this.#recoveryPoint > logEndOffset) this.#recoveryPoint = logEndOffset;

@@ -31,7 +31,7 @@ export interface SearchedFile {
  */
 export function findBatch(segment: SearchedFile, target: Offset, start: number): BatchPosition | undefined {
   const found = scanFor(segment, target, start);
-  // An index entry that points at no batch, or behind the target, is never allowed to hide records (IDX-005).
+  // A wrong index entry must not hide records (IDX-005).
   const again = found === 'astray' ? scanFor(segment, target, 0) : found;
   return again === 'astray' ? undefined : again;
 }

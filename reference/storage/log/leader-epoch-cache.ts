@@ -1,5 +1,5 @@
 /**
- * Where each leader epoch of a partition began: the list that lets a replica say up to where two logs agree.
+ * The start offset of each leader epoch of a partition, with which replicas find the point where their logs diverge.
  *
  * Shape   entries strictly increasing in both columns; every change answers whether there was one.
  *         `LeaderEpochStore` writes the file.
@@ -48,7 +48,7 @@ export class LeaderEpochCache {
     return this.#entries.findLast((entry) => entry.startOffset <= at)?.epoch;
   }
 
-  /** An epoch begins. What contradicts it, a later epoch or a later start, was never committed and goes. */
+  /** Begins an epoch. Entries with a later epoch or a later start offset were never committed, and are removed. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     assert(epoch >= 0 && startOffset >= 0, 'an epoch that begins has a number and an offset');
     const { latest } = this;
@@ -58,13 +58,13 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** The log now ends here. */
+  /** Removes the epochs that begin at or above the new log end offset. */
   truncateFromEnd(endOffset: Offset): boolean {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
     return this.#replace(kept);
   }
 
-  /** The log now begins here: the last epoch that began at or before this offset begins at it. */
+  /** Removes the epochs below the new log start offset. The last one that began at or before it now begins there. */
   truncateFromStart(startOffset: Offset): boolean {
     const straddling = this.#entries.findLast((entry) => entry.startOffset <= startOffset);
     if (straddling === undefined || straddling.startOffset === startOffset) {
@@ -137,14 +137,14 @@ export class LeaderEpochStore {
     return isSame(this.cache.entries, this.#written);
   }
 
-  /** Writes the file, unless it says the same already. */
+  /** Writes the file, unless it is up to date. */
   write(): undefined {
     if (this.isWritten) return;
     writeLeaderEpochs(this.#disk, this.#directory, this.cache); // CKP-006
     this.#written = this.cache.entries;
   }
 
-  /** An older epoch than the latest has nothing to say any more. */
+  /** Ignores an epoch that is older than the latest one. */
   begin(epoch: LeaderEpoch, start: Offset): undefined {
     const { latest } = this.cache;
     if (latest !== undefined && epoch < latest.epoch) return;
@@ -158,12 +158,12 @@ export class LeaderEpochStore {
     this.changed();
   }
 
-  /** The log ends earlier than before: epochs that began behind its end are not part of it. */
+  /** Called after a truncation: removes the epochs that begin at or above the new end. */
   truncateFromEnd(end: Offset): undefined {
     if (this.cache.truncateFromEnd(end)) this.changed();
   }
 
-  /** The log begins later than before. */
+  /** Called after the log start offset has advanced. */
   truncateFromStart(start: Offset): undefined {
     if (this.cache.truncateFromStart(start)) this.changed();
   }

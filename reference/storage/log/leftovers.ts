@@ -1,6 +1,5 @@
 /**
- * What an interrupted deletion, compaction or split left in a partition's directory, brought to one of its
- * two ends: as if it had never begun, or as if it had been finished.
+ * Completes or rolls back a deletion, compaction or split that a crash has interrupted.
  *
  * Shape   `completeReplacements` is called before any segment is opened.
  * Errors  `DiskFault` from the disk.
@@ -18,13 +17,12 @@ interface NamedFile extends SegmentFileName {
 
 export function completeReplacements(disk: Disk, directory: string): void {
   for (const name of namesIn(disk, directory)) {
-    if (name.endsWith('.deleted')) disk.remove(`${directory}/${name}`); // RCV-004: row "before unlink".
+    if (name.endsWith('.deleted')) disk.remove(`${directory}/${name}`); // RCV-004: the deletion was interrupted after the rename.
   }
   const cleaned = filesIn(disk, directory).filter((file) => file.stage === 'cleaned');
   const firstCleaned = Math.min(...cleaned.map((file) => file.base));
   for (const file of filesIn(disk, directory)) {
-    // RCV-004: renames to .swap go from the highest base down, so a .cleaned file means that none of them
-    // counts.
+    // RCV-004: files are renamed to .swap from the highest base offset down, so a remaining .cleaned file invalidates the swap.
     const isVoid = file.stage === 'cleaned' || (file.stage === 'swap' && file.base >= firstCleaned);
     if (isVoid) disk.remove(`${directory}/${file.name}`);
   }
@@ -32,7 +30,7 @@ export function completeReplacements(disk: Disk, directory: string): void {
   if (swapped.length > 0) finishSwap(disk, directory, swapped);
 }
 
-/** The new segments are complete: what they replace goes, then they take their names. */
+/** The new segments are complete: removes the old ones, then gives the new ones their final names. */
 function finishSwap(disk: Disk, directory: string, swapped: readonly NamedFile[]): void {
   const logs = swapped.filter((file) => file.suffix === 'log');
   const start = Math.min(...logs.map((file) => file.base));
@@ -56,14 +54,14 @@ function endOfLog(disk: Disk, path: string, base: Offset): number {
   return end;
 }
 
-/** An index whose log is gone says nothing. */
+/** Removes the indexes that have no log file. */
 export function removeOrphanIndexes(disk: Disk, directory: string): void {
   const files = filesIn(disk, directory).filter((file) => file.stage === '');
   const logs = new Set<number>(files.filter((file) => file.suffix === 'log').map((file) => file.base));
   for (const file of files) if (!logs.has(file.base)) disk.remove(`${directory}/${file.name}`); // RCV-005
 }
 
-/** Base offsets of the segments in force, ascending. */
+/** The base offsets of the live segments, ascending. */
 export function segmentBases(disk: Disk, directory: string): Offset[] {
   return filesIn(disk, directory)
     .filter((file) => file.stage === '' && file.suffix === 'log')

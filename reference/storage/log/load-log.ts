@@ -1,6 +1,5 @@
 /**
- * From a directory to a log that can be appended to, in Kafka's order: leftovers, segments, recovery, log
- * start, leader epochs, producers.
+ * Loads a log from its directory, in Kafka's order: leftover files, segments, recovery, log start offset, leader epochs, producers.
  *
  * Shape   `loadSegments` and its helpers are steps of `loadLog`, which answers plain parts; `PartitionLog` is
  *         made from them.
@@ -41,7 +40,7 @@ export interface LoadOptions {
   readonly clean: boolean;
   /** Everything below was flushed once. */
   readonly recoveryPoint: Offset;
-  /** From the log-start checkpoint, 0 where it says nothing. */
+  /** From the log start offset checkpoint; 0 without an entry. */
   readonly logStartOffset: Offset;
   readonly now: Now;
   /** Idle producers older than that are not loaded; without it all are. */
@@ -77,7 +76,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
   const isTrusted = options.clean && !options.config.tiered; // A segment cannot be copied without its epochs.
   const epochs = isTrusted ? cached : learnMissingEpochs(cached, segments, logStartOffset);
   epochs.truncateFromStart(logStartOffset);
-  epochs.truncateFromEnd(logEndOffset); // What began where the log now both begins and ends has no record either.
+  epochs.truncateFromEnd(logEndOffset); // An epoch that begins in a log without records has none either.
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   removeStraySnapshots(
     logDir,
@@ -163,16 +162,15 @@ function newSegment({ ports, directory, config, now }: LoadOptions, base: Offset
   return LogSegment.create(ports.disk, directory, base, { config, nowMs: now.wallMs, rollJitterMs });
 }
 
-/** So that many segments of one age do not roll at once. */
+/** Keeps segments of the same age from rolling all at once. */
 export function rollJitter(config: LogConfig, random: Random): number {
   const boundMs = Math.min(config.segmentJitterMs, config.segmentMs, 0x7fffffff);
   return boundMs > 0 ? random.draw('segment-jitter', boundMs) : 0; // LOG-016
 }
 
 /**
- * OURS: bytes behind the last whole batch would be in the way of the next append, so they go here too. But
- * batches that the segment cannot hold are records: the answer is `undefined` then, and they are a matter for
- * recovery.
+ * Resumes after a clean shutdown. OURS: bytes after the last whole batch are truncated here too, because they would precede the
+ * next append. Returns `undefined` if there are batches that the segment cannot hold, which need recovery.
  */
 function resumeClean(segments: readonly LogSegment[]): Offset | undefined {
   const active = segments.at(-1)!;
@@ -201,7 +199,7 @@ function recover(
       expected,
       options.ports.digest,
       (batch) => {
-        // CKP-003: epochs behind the checkpoint's last are learnt here; where it knows none, afterwards.
+        // CKP-003: epochs after the checkpoint's last one are learned here. With an empty checkpoint they are learned later.
         const isNewer = epochs.latest !== undefined && batch.leaderEpoch > epochs.latest.epoch;
         if (isNewer) epochs.assign(leaderEpoch(batch.leaderEpoch), batch.baseOffset);
       },
@@ -231,9 +229,7 @@ function splitInTwo(
   return bases.map((base) => openSegment(options, base));
 }
 
-/**
- * A log that ends below its start has nothing left that counts: it begins anew at the start.
- */
+/** A log that ends below its start offset has no visible records, so it restarts empty at that offset. */
 function restartIfBelow(options: LoadOptions, loaded: LoadedSegments): LoadedSegments {
   if (loaded.logEndOffset >= loaded.logStartOffset) return loaded; // RCV-023
   for (const segment of loaded.segments) segment.remove();

@@ -1,6 +1,6 @@
 /**
- * Producer state at the end of a log: the newest snapshot that can be read, and the batches behind it. The replay
- * also rebuilds transaction indexes that cannot be trusted.
+ * Loads the producer state at the end of a log: from the latest readable snapshot and the batches after it. The replay also
+ * rebuilds the transaction indexes that cannot be trusted.
  *
  * Shape   `loadProducers` reads files and segments; `writeSnapshot` and `readSnapshotFile` are the files.
  * Units   offsets count records; a snapshot covers everything below the offset in its name.
@@ -25,7 +25,7 @@ import { PartitionTransactions } from '../markers/partition-transactions.ts';
 import { batchScanner, readBatch } from './batch-scanner.ts';
 import type { LogSegment } from './segment.ts';
 
-/** Where a log lies, as far as snapshots are concerned. */
+/** The directory of a log's producer snapshots. */
 export interface SnapshotDirectory {
   readonly disk: Disk;
   readonly directory: string;
@@ -52,8 +52,8 @@ export interface LoadedProducers {
 }
 
 /**
- * Transaction indexes of recovered segments are rebuilt, and so are those that make no sense. A transaction that
- * ends there may have begun before, so the replay starts no later than they do.
+ * Rebuilds the transaction indexes of recovered segments, and invalid ones. A transaction that ends in such a segment may have
+ * begun earlier, so the replay starts no later than the segment.
  * @requirement IDM-007
  */
 export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): LoadedProducers {
@@ -82,9 +82,7 @@ function nobodyAt(end: Offset): LoadedProducers {
   return { transactions: new PartitionTransactions(new ProducerStateManager()), lastSnapshotOffset: end };
 }
 
-/**
- * Snapshots that belong to no segment go, but the newest one, taken at a stop, stays.
- */
+/** Removes the snapshots that belong to no segment, except the latest one, which a shutdown has written. */
 export function removeStraySnapshots(
   { disk, directory }: SnapshotDirectory,
   bases: readonly Offset[],
@@ -205,7 +203,7 @@ function replay(
   const start = from > segment.baseOffset ? (segment.find(from)?.position ?? segment.sizeBytes) : 0;
   let next: number = segment.baseOffset;
   batchScanner.open(segment.file, start, segment.sizeBytes);
-  // Below the recovery point nobody has checked the headers: one that cannot stand there ends the replay.
+  // Headers below the recovery point were not validated, so an invalid one ends the replay.
   while (batchScanner.next() && segment.canFollow(next, batchScanner)) {
     next = batchScanner.lastOffset + 1;
     const { chunk, headerAt, baseOffset, lastOffset, position, sizeBytes, magic } = batchScanner;

@@ -7,7 +7,7 @@
  * Shape   functions on the log's state, called inside the directory's guard. Leader epochs and producers keep
  *         what they know about remote offsets.
  * Units   offsets count records; the highest copied offset is inclusive.
- * Errors  2 CORRUPT_MESSAGE for a snapshot that cannot be read; `DiskFault` from the disk.
+ * Errors  CORRUPT_MESSAGE for a snapshot that cannot be read; `DiskFault` from the disk.
  * Source  kafka 3.9: core/src/main/scala/kafka/log/UnifiedLog.scala#deletableSegments,
  *         core/src/main/java/kafka/server/TierStateMachine.java#buildRemoteLogAuxState; KIP-405
  */
@@ -54,8 +54,8 @@ export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Ar
     : snapshotAt(snapshotsOf(state), state.segments, baseOffset);
 
 /**
- * Takes the lost snapshot back, and rebuilds all that was derived without it: later snapshots, and transaction indexes. The file is
- * written last, so that after a crash the log still lacks it.
+ * Restores the lost snapshot, and rebuilds what was derived without it: later snapshots and transaction indexes. The file is
+ * written last, so that a crash repeats the restoration.
  */
 export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Array, now: Now): undefined {
   if (!lacksProducers(state) || at !== state.lostSnapshotOffset) return;
@@ -79,7 +79,7 @@ export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Arr
   state.lostSnapshotOffset = undefined;
 }
 
-/** Deletes the segments that have outlived local retention and are copied; the answer is how many they were. */
+/** Deletes the copied segments that exceed local retention, and returns their number. */
 export function applyLocalRetention(state: LogState, now: Now): number {
   if (lacksProducers(state)) return 0; // The snapshot at the next local start would be wrong.
   const { config, segments } = state;
@@ -115,8 +115,8 @@ function deleteOldest(state: LogState, now: Now): void {
 }
 
 /**
- * All local records go, and the log continues at the local start. Its segment is made last: after a crash before
- * that, the log is empty at its log start and the follower begins again.
+ * Deletes all local records, and continues the log at the local start offset. The new segment is created last: after an earlier
+ * crash the log is empty at its log start offset, and the follower starts again.
  */
 export function restartAtLocalStart(state: LogState, start: LocalStart, now: Now): LogError | undefined {
   const { logStartOffset, localLogStartOffset, producerSnapshot } = start;

@@ -1,9 +1,8 @@
 /**
  * One entry of log.dirs, and the one place where a failing disk is caught.
  *
- * Shape   `guard(work)` runs whatever touches the disk; the first `DiskFault` takes the directory offline for
- *         good.
- * Errors  an offline directory answers 56 KAFKA_STORAGE_ERROR without trying again.
+ * Shape   `guard(work)` wraps every disk access. The first `DiskFault` takes the directory offline until the broker restarts.
+ * Errors  an offline directory answers KAFKA_STORAGE_ERROR without trying again.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogDirFailureChannel.java;
  *         KIP-112
@@ -44,10 +43,7 @@ export class LogDirectory {
     return this.#failure !== undefined;
   }
 
-  /**
-   * As `guard`, for a log that is being made: when the process has no file handles left, that is no word
-   * against the disk, and only this log cannot be had.
-   */
+  /** Like `guard`, for a new log: running out of file handles is not a disk failure, so only this log fails. */
   guardMaking<T>(work: () => T): T | LogError {
     return this.guard(() => {
       try {

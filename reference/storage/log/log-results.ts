@@ -14,10 +14,7 @@ import type { FileRegion } from '../../core/ports/network.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { RecordError } from '../validation/rejection.ts';
 
-/**
- * A refusal by the log. `message` and `recordErrors` are what Produce v8+ carries; `reason` is for people and
- * always there.
- */
+/** An error of the log. Produce v8+ returns `message` and `recordErrors`; `reason` is a description for diagnostics. */
 export interface LogError {
   readonly error: number;
   readonly reason: string;
@@ -26,7 +23,7 @@ export interface LogError {
   readonly recordErrors: readonly RecordError[];
 }
 
-/** Tells a refusal from an answer. */
+/** Distinguishes an error from a result. */
 export function isLogError(result: object): result is LogError {
   return 'error' in result;
 }
@@ -36,7 +33,7 @@ export function logError(error: number, reason: string): LogError {
   return { error, reason, message: null, recordErrors: [] };
 }
 
-/** What an append did. For a duplicate nothing was written and the offsets are those of the first time. */
+/** The result of an append. For a duplicate nothing was written, and the offsets are those of the original batch. */
 export interface AppendInfo {
   readonly firstOffset: Offset;
   readonly lastOffset: Offset;

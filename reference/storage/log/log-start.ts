@@ -1,11 +1,10 @@
 /**
- * The beginning of a log: it only moves forward, by retention or because a client asks, and what lies below
- * it goes.
+ * The log start offset: retention and DeleteRecords advance it, and the segments below it are deleted.
  *
- * Shape   functions on the log's state, called inside the directory's guard. The start moves first and files
- *         follow: a reader never meets an offset that is promised and gone.
+ * Shape   functions on the log's state, called inside the directory's guard. The offset moves before files are deleted, so a reader
+ *         never finds a valid offset whose segment is gone.
  * Units   offsets count records; times are those of `Now`.
- * Errors  1 OFFSET_OUT_OF_RANGE for a start above the high watermark; `DiskFault` from the disk.
+ * Errors  OFFSET_OUT_OF_RANGE for a start above the high watermark; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#maybeIncrementLogStartOffset, #deleteSegments
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -21,8 +20,8 @@ import { flushAll, roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
- * The log begins at `to` from now on, unless it begins later already. Producers keep their state. The
- * checkpoint of log starts says so at its next interval, or at a clean stop; for a tiered log at once.
+ * Advances the log start offset to `to`, unless it is higher already. The producer state is kept. The offset is checkpointed at the
+ * next interval or at a clean shutdown, and for a tiered log at once.
  * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
@@ -48,10 +47,7 @@ export function switchTiers(state: LogState, next: LogConfig): void {
   state.logDir.hasMovedLogStart = true; // The name of the first segment does not tell the start of a tiered log.
 }
 
-/**
- * Deletes what has outlived retention; the answer is how many segments that were.
- * @requirement RET-001 LOG-010
- */
+/** Deletes the segments that exceed retention, and returns their number. @requirement RET-001 LOG-010 */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
   // TIR-017: without copying, local segments expire like those of any log, but not before the remote ones.
@@ -65,8 +61,8 @@ export function applyRetention(state: LogState, now: Now): number {
   const count = expiredSegments(state, limits, now.wallMs);
   if (count === 0) return 0;
   if (count === segments.length) {
-    roll(state, state.logEndOffset, now); // RET-006: the active segment may go too.
-    // OURS: the new name is on the disk before the old ones go. A directory without any would begin again at offset 0.
+    roll(state, state.logEndOffset, now); // RET-006: the active segment may be deleted too.
+    // OURS: the new segment is durable before the old ones are deleted. A directory without segments would restart at offset 0.
     flushAll(state, now.wallMs);
   }
   const refused = raiseLogStart(state, segments[count]!.baseOffset);

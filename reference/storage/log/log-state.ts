@@ -38,7 +38,7 @@ export interface LogState {
   highWatermark: Offset;
   logEndOffset: Offset;
   lastSnapshotOffset: Offset;
-  /** The local start of a tiered log that was opened without a sound snapshot there. */
+  /** Set if a tiered log was opened without a valid producer snapshot at its local start offset. */
   lostSnapshotOffset: Offset | undefined;
   /** All local records up to it are in the remote tier, too. It is not stored: the remote metadata says it. */
   highestCopiedOffset: number;
@@ -88,7 +88,7 @@ export const lacksProducers = (state: LogState): boolean =>
   state.lostSnapshotOffset === state.segments[0]!.baseOffset &&
   state.lostSnapshotOffset > state.logStartOffset;
 
-/** Clients try again. @requirement TIR-060 */
+/** A retriable error. @requirement TIR-060 */
 export const unknownProducers = ({ topicPartition }: LogState): LogError =>
   logError(
     errorCodes.REPLICA_NOT_AVAILABLE,

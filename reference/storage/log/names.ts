@@ -1,5 +1,5 @@
 /**
- * Names of files and directories in a log directory, and back.
+ * Builds and parses the names of files and directories in a log directory.
  *
  * Shape   pure functions.
  * Units   a segment's files are named by its base offset, 20 digits.
@@ -12,7 +12,7 @@ import { type Offset, offset } from '../../core/base/ids.ts';
 /** The files of a segment; the log comes first wherever all of them are renamed. */
 export const SEGMENT_SUFFIXES = ['log', 'index', 'timeindex', 'txnindex'] as const;
 export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];
-/** '' for a file in force; the others are written behind the suffix. */
+/** '' for a live file. The other stages are appended to the suffix. */
 export type SegmentStage = '' | 'deleted' | 'cleaned' | 'swap';
 export const PARTITION_METADATA = 'partition.metadata';
 export const REMOTE_INDEX_CACHE = 'remote-log-index-cache';

@@ -10,13 +10,13 @@ import type { LogConfig } from '../../core/config/topic-config.ts';
 import type { LogPorts } from './load-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 
-/** How a log that lies in a directory, or shall lie there, is opened. */
+/** The options for opening or creating a log. */
 export interface OpenLog {
   readonly ports: LogPorts;
   readonly logDir: LogDirectory;
   readonly topic: string;
   readonly partition: number;
-  /** Where it is not the name of the partition: a replica that moves in from another log directory. */
+  /** Set if the directory is not named after the partition: for a replica that moves in from another log directory. */
   readonly directoryName?: string;
   readonly config: LogConfig;
   /** Known from partition.metadata, or to be written there before the first batch. */
@@ -24,7 +24,7 @@ export interface OpenLog {
   /** partition.metadata is on the disk already. */
   readonly metadataWritten: boolean;
   readonly clean: boolean;
-  /** No earlier process made it: there is nothing to be lost when it cannot be opened. */
+  /** No earlier process has created it, so no data is lost if it cannot be opened. */
   readonly isNew?: boolean;
   readonly recoveryPoint: Offset;
   readonly logStartOffset: Offset;

@@ -11,10 +11,9 @@
  *     const read = log.read(offset, { maxBytes, minOneBatch: true, upperBoundOffset: log.highWatermark });
  *     if (!isLogError(read) && read.region) parts.push(read.region);            // region.release() when sent
  *
- * Shape   the manager opens and owns it, `PartitionLog.open` opens one outside a manager (the
- *         metadata log). What happens behind it lies in `append.ts`, `append-follower.ts`, `append-marker.ts`,
- *         `roll.ts`, `log-start.ts`, `local-start.ts`, `segment-replacement.ts`, `read-region.ts`,
- *         `aborted-in-region.ts` and `timestamp-lookup.ts`, over the one `LogState`.
+ * Shape   the manager opens and owns it; `PartitionLog.open` opens one without a manager (the metadata log). The operations are
+ *         implemented in `append.ts`, `append-follower.ts`, `append-marker.ts`, `roll.ts`, `log-start.ts`, `local-start.ts`,
+ *         `segment-replacement.ts`, `read-region.ts`, `aborted-in-region.ts` and `timestamp-lookup.ts`, on one `LogState`.
  * Units   offsets count records, ends are exclusive; times are wall milliseconds; sizes are bytes.
  * Errors  protocol errors are `LogError` values; a `DiskFault` is caught by the log directory's guard, which
  *         goes offline (56).
@@ -144,7 +143,7 @@ export class PartitionLog {
     return this.#state.highWatermark;
   }
 
-  /** Everything below is decided: no transaction that is open, or whose marker could still be lost, begins there. */
+  /** Every transaction below it is decided: none is open or has a marker that could still be lost. */
   get lastStableOffset(): Offset {
     const { transactions, highWatermark, logStartOffset } = this.#state;
     return transactions.lastStableOffset(highWatermark, logStartOffset);
@@ -180,7 +179,7 @@ export class PartitionLog {
     return this.#state.epochs.cache.epochAt(at);
   }
 
-  /** True when the directory failed: every call answers 56. */
+  /** True if the directory has failed. Every call then returns KAFKA_STORAGE_ERROR. */
   get offline(): boolean {
     return this.logDir.offline;
   }
@@ -210,10 +209,7 @@ export class PartitionLog {
     return this.logDir.guard(() => appendBatches(this.#state, records, context));
   }
 
-  /**
-   * Ends a transaction of a producer, or refuses: 47 for an old epoch of the producer, 52 for one of the
-   * coordinator.
-   */
+  /** Ends a producer's transaction. Returns INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED for an old epoch. */
   appendMarker(
     marker: MarkerRequest,
     context: { readonly leaderEpoch: LeaderEpoch; readonly now: Now },
@@ -251,7 +247,7 @@ export class PartitionLog {
     return this.logDir.guard(() => appendFollower(this.#state, slice, now));
   }
 
-  /** Appends what the leader sent, after checking it; 2 when it is damaged or does not follow, and nothing changed. */
+  /** Validates and appends fetched records. Returns CORRUPT_MESSAGE and changes nothing if they are damaged or out of order. */
   appendFetched(records: Uint8Array, leaderEpoch: LeaderEpoch, now: Now): LogError | undefined {
     return this.logDir.guard(() => appendFetched(this.#state, records, leaderEpoch, now));
   }
@@ -261,14 +257,14 @@ export class PartitionLog {
     return this.logDir.guard(() => truncateTo(this.#state, target, now));
   }
 
-  /** All records go, and the log begins at `start`. Tell the manager afterwards: `LogManager.truncated`. */
+  /** Deletes all records, and restarts the log at `start`. Call `LogManager.truncated` afterwards. */
   restartAt(start: Offset, now: Now): LogError | undefined {
     return this.logDir.guard(() => restartAt(this.#state, start, now));
   }
 
   /**
-   * All local records go, and a tiered log continues at the local start; 2 for a damaged snapshot, and nothing
-   * changed. Tell the manager afterwards: `LogManager.truncated`.
+   * Deletes all local records, and continues a tiered log at the local start offset. Returns CORRUPT_MESSAGE and changes nothing if
+   * the snapshot is damaged. Call `LogManager.truncated` afterwards.
    */
   restartAtLocalStart(start: LocalStart, now: Now): LogError | undefined {
     return this.logDir.guard(() => restartAtLocalStart(this.#state, start, now));
@@ -281,7 +277,7 @@ export class PartitionLog {
     this.#state.epochs.truncateFromStart(this.logStartOffset);
   }
 
-  /** The snapshot at the local start is lost. Until it is restored, calls that need the producers answer 9. */
+  /** The snapshot at the local start offset is lost. Until it is restored, calls that need the producers return REPLICA_NOT_AVAILABLE. */
   get lacksProducers(): boolean {
     return lacksProducers(this.#state);
   }
@@ -296,7 +292,10 @@ export class PartitionLog {
     return this.logDir.guard(() => producerSnapshotAt(this.#state, baseOffset));
   }
 
-  /** 1 when the offset is outside [log start, log end], 109 when it is only remote. @requirement FET-001 */
+  /**
+   * Returns OFFSET_OUT_OF_RANGE outside [log start, log end], and OFFSET_MOVED_TO_TIERED_STORAGE for an offset that is only remote.
+   * @requirement FET-001
+   */
   read(from: Offset, limits: ReadLimits): ReadResult | LogError {
     const { logStartOffset, logEndOffset, segments, topicPartition } = this.#state;
     if (from < logStartOffset || from > logEndOffset) {
@@ -340,12 +339,12 @@ export class PartitionLog {
     this.#state.transactions.settle(this.#state.highWatermark);
   }
 
-  /** The log begins at `to` from now on; 1 above the high watermark, nothing when it begins later already. */
+  /** Advances the log start offset to `to`, unless it is higher already. Returns OFFSET_OUT_OF_RANGE above the high watermark. */
   raiseLogStartOffset(to: Offset): LogError | undefined {
     return this.logDir.guard(() => raiseLogStart(this.#state, to));
   }
 
-  /** Deletes the segments that have outlived retention and answers how many they were. */
+  /** Deletes the segments that exceed retention, and returns their number. */
   applyRetention(now: Now): number | LogError {
     return this.logDir.guard(() => applyRetention(this.#state, now));
   }
@@ -378,7 +377,7 @@ export class PartitionLog {
     return this.segments.reduce((sum, segment) => sum + segment.sizeBytes, 0);
   }
 
-  /** Writes partition.metadata and leader-epoch-checkpoint if they are due: with a thousand new partitions not at once. */
+  /** Writes partition.metadata and leader-epoch-checkpoint if they have changed. They are deferred, because each costs a sync. */
   writeSmallFiles(): LogError | undefined {
     return this.logDir.guard(() => {
       writeMetadata(this.#state);
@@ -413,7 +412,7 @@ export class PartitionLog {
     });
   }
 
-  /** Lets go of all files; those that are being sent close when they were. */
+  /** Closes all files. A file that a response is still sending is closed when it was sent. */
   closeFiles(): void {
     this.logDir.removals.forget(this.#state);
     this.logDir.writes.forget(this);

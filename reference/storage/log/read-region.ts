@@ -1,5 +1,5 @@
 /**
- * From an offset to bytes of one segment file that can be sent as they lie there.
+ * Finds the region of one segment file that is sent for a fetch offset.
  *
  * Shape   `readRegion(segments, from, limits)`; a region never crosses a segment and never shows a batch at
  *         or above the upper bound.
@@ -27,7 +27,7 @@ export function readRegion(
     moreFollows: false,
   };
   if (from >= limits.upperBoundOffset) return nothing;
-  // Compaction leaves gaps: where a segment has nothing at or after the offset, the next one is asked.
+  // Compaction leaves gaps: if a segment has no batch at or after the offset, the search continues in the next one.
   for (let at = floorSegment(segments, from); at < segments.length; at++) {
     const segment = segments[at]!;
     const first = segment.find(from);

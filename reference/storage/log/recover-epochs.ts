@@ -1,5 +1,5 @@
 /**
- * Leader epochs that only the batches still know.
+ * Recovers leader epochs that are missing from the checkpoint, from the batches.
  *
  * Shape   `learnMissingEpochs` is called after recovery, on what is left of the checkpoint.
  * Units   offsets count records.

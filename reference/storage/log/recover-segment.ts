@@ -1,10 +1,10 @@
 /**
- * Recovery of one segment after an unclean stop: every batch is read and checked, indexes are made anew, the
- * first bad byte ends the log.
+ * Recovers one segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates at the first invalid
+ * byte.
  *
  * Shape   `recoverSegment(segment, expected, digest, visit)`; `visit` sees each good batch once, in order.
  * Units   positions and sizes are bytes; offsets count records.
- * Errors  none but `DiskFault`: what is damaged is cut off, and the answer says so.
+ * Errors  `DiskFault` from the disk. Damage is truncated, and reported in the result.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#recover
  */
 import { type Offset, offset } from '../../core/base/ids.ts';
@@ -20,7 +20,7 @@ export interface RecoveredSegment {
   readonly endOffset: Offset;
   /** True when bytes were cut off: later segments no longer follow. */
   readonly truncated: boolean;
-  /** A sound batch that this segment cannot hold; it was not looked at what follows. */
+  /** A valid batch whose offsets this segment cannot hold. Later batches were not read. */
   readonly overflow: { readonly position: number; readonly baseOffset: Offset } | undefined;
 }
 
@@ -48,8 +48,7 @@ export function recoverSegment(
   batchScanner.open(segment.file, 0, segment.sizeBytes);
   while (batchScanner.next()) {
     const { position, sizeBytes, baseOffset, lastOffset, maxTimestampMs, leaderEpoch } = batchScanner;
-    // RCV-009, LOG-002: a file under another's name, or batches out of order, are no continuation of this
-    // log.
+    // RCV-009, LOG-002: a file with the wrong base offset, or a batch out of order, does not continue this log.
     const isInOrder = baseOffset >= next && lastOffset >= baseOffset && lastOffset < Number.MAX_SAFE_INTEGER;
     if (!isInOrder || !isSound(segment, position, sizeBytes, batchScanner.magic, digest)) break; // RCV-003
     if (lastOffset - segment.baseOffset > LARGEST_RELATIVE_OFFSET) {
@@ -61,13 +60,13 @@ export function recoverSegment(
     validBytes = position + sizeBytes;
     next = lastOffset + 1;
   }
-  // RCV-002, RCV-006: a cut or zero-filled tail is no batch. OLD-027: nor is what has an unknown format.
+  // RCV-002, RCV-006: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown format.
   const truncated = validBytes < segment.sizeBytes;
   if (truncated) segment.truncateFile(validBytes);
   return { endOffset: offset(next), truncated, overflow: undefined };
 }
 
-/** By the checksum of its own format, whatever stands before it. */
+/** Validates a batch by the checksum of its own format, independently of earlier batches. */
 function isSound(
   segment: LogSegment,
   position: number,

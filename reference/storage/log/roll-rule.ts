@@ -1,5 +1,5 @@
 /**
- * When a segment is closed and the next one begun: before a batch that it must not take any more.
+ * Decides whether the active segment must roll before a batch is appended.
  *
  * Shape   one pure decision over what is known of the active segment and the batch.
  * Units   sizes are bytes; timestamps are wall milliseconds; offsets count records.
@@ -8,7 +8,7 @@
 import type { LogConfig } from '../../core/config/topic-config.ts';
 import { LARGEST_RELATIVE_OFFSET } from '../index/offset-index.ts';
 
-/** What the rule looks at. */
+/** The input of the rule. */
 export interface RollView {
   readonly baseOffset: number;
   readonly sizeBytes: number;
@@ -25,8 +25,8 @@ export interface RollView {
 }
 
 /**
- * Whether the segment must be closed before the batch may enter. An empty one only when the batch lies too
- * far behind its base: any other roll would make the same file again.
+ * Whether the segment must roll before this batch. An empty one rolls only if the relative offset would overflow: any other roll
+ * would create the same file again.
  */
 export function mustRoll(view: RollView, config: LogConfig, nowMs: number): boolean {
   const { incoming } = view;
@@ -37,7 +37,7 @@ export function mustRoll(view: RollView, config: LogConfig, nowMs: number): bool
   return view.indexesAreFull; // LOG-013, LOG-018
 }
 
-/** Since when the segment has waited, by the clock of its records where they have one. */
+/** The age of the segment, by the timestamps of its records if they have any. */
 function waitedMs({ firstBatchTimestampMs, incoming, createdAtMs }: RollView, nowMs: number): number {
   // LOG-005
   return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs; // LOG-020

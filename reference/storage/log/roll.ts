@@ -1,6 +1,5 @@
 /**
- * The end of a log between two appends: another segment begins, what was written becomes durable, producers
- * go into a snapshot.
+ * Rolls and flushes a log, and takes producer snapshots.
  *
  * Shape   functions on the log's state, called inside the directory's guard.
  * Units   offsets count records; times are wall milliseconds.
@@ -37,7 +36,10 @@ export function flushAll(state: LogState, nowMs: number): undefined {
   state.durability.flush(activeSegment(state), state.logEndOffset, nowMs);
 }
 
-/** Producer state at the log end offset; false if nothing came since the last one. @requirement IDM-007 RCV-035 */
+/**
+ * Writes the producer state at the log end offset; false if nothing was appended since the last snapshot.
+ * @requirement IDM-007 RCV-035
+ */
 export function takeSnapshot(state: LogState, durable: boolean): boolean {
   if (state.logEndOffset <= state.lastSnapshotOffset) return false;
   const { ports, directory } = state;

@@ -1,8 +1,7 @@
 /**
- * The files of one segment and the stage they are in: in force, being made by compaction, being swapped in, or
- * waiting to be removed.
+ * The files of one segment and their stage: live, being written by compaction, being swapped in, or waiting for removal.
  *
- * Shape   `SegmentFiles` knows the paths; whoever holds a file open is told by its owner, the segment.
+ * Shape   `SegmentFiles` knows only the paths. The segment, which owns it, updates the open files.
  * Units   a segment's files are named by its base offset.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#changeFileSuffixes
@@ -34,7 +33,7 @@ export class SegmentFiles {
     this.#stage = stage;
   }
 
-  /** '' for a segment in force. */
+  /** '' for a live segment. */
   get stage(): SegmentStage {
     return this.#stage;
   }
@@ -45,7 +44,7 @@ export class SegmentFiles {
     return `${this.directory}/${segmentFile(this.baseOffset, suffix)}${staged}`;
   }
 
-  /** Renames the files that exist, the log first: a crash in between leaves files without a log, which say nothing. */
+  /** Renames the existing files, the log file first: a crash in between leaves orphaned indexes, which loading removes. */
   moveTo(stage: SegmentStage): void {
     const from = SEGMENT_SUFFIXES.map((suffix) => this.path(suffix));
     this.#stage = stage;

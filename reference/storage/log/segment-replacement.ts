@@ -1,7 +1,7 @@
 /**
- * Segments leave service, and others take their place, so that a crash at any step leads back to the old ones
- * or on to the new ones. Where nothing was left of the last of the old ones, such a one may stay beside the
- * new, as it may in Kafka: all it holds has been superseded, and the next round takes it.
+ * Replaces segments so that recovery after a crash at any step ends with either the old or the new ones. As in Kafka, a last old
+ * segment of which no record was kept may remain beside the new ones: all its records are superseded, and the next cleaning removes
+ * it.
  *
  *     .cleaned files complete and durable
  *       → renamed to .swap, from the highest base down   (a .cleaned file left over: nothing has happened yet)
@@ -34,10 +34,7 @@ export function retire(state: LogState, gone: readonly LogSegment[], now: Now): 
   }
 }
 
-/**
- * Puts `cleaned` in the place of `old`, which are neighbours of the log and not its active segment. An old
- * segment that retention took meanwhile is not there any more, and that is no reason to stop.
- */
+/** Replaces `old`, which are adjacent closed segments, by `cleaned`. It is no error if retention has deleted one of them meanwhile. */
 export function replace(
   state: LogState,
   cleaned: readonly LogSegment[],
@@ -64,7 +61,7 @@ export function replace(
   );
 }
 
-/** What producers had done up to the base of a segment is of no use without the segment. */
+/** Removes the producer snapshots at the base offsets of deleted segments. */
 export function removeSnapshots({ ports, directory }: LogState, gone: readonly LogSegment[]): void {
   for (const { baseOffset } of gone) {
     const path = `${directory}/${snapshotName(baseOffset)}`;

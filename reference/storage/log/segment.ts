@@ -38,7 +38,7 @@ export class LogSegment {
   /** An earlier process has written its files. */
   readonly wasLoaded: boolean;
   readonly rollJitterMs: number;
-  /** As much is written between two index entries. */
+  /** The number of bytes between two index entries. */
   indexIntervalBytes: number;
   readonly #files: SegmentFiles;
   #sizeBytes: number;
@@ -82,14 +82,14 @@ export class LogSegment {
 
   /** A new, empty segment; its files exist when this returns. */
   static create(disk: Disk, directory: string, base: Offset, made: MadeSegment): LogSegment {
-    // What an earlier segment by this name said about transactions is not said about this one.
+    // The transaction index of an earlier segment with this name does not apply to this one.
     const txnIndex = new SegmentFiles(disk, directory, base, made.stage ?? '').path('txnindex');
     if (disk.exists(txnIndex)) disk.remove(txnIndex);
     const segment = new LogSegment(disk, directory, base, { ...made, fresh: true });
     try {
       segment.#begin(made.config);
     } catch (fault) {
-      segment.close(); // A handle that nobody knows of would never be given back.
+      segment.close(); // Otherwise its file handle would leak.
       throw fault;
     }
     return segment;
@@ -121,7 +121,7 @@ export class LogSegment {
     return this.#sizeBytes;
   }
 
-  /** '' for a segment in force. */
+  /** '' for a live segment. */
   get stage(): SegmentStage {
     return this.#files.stage;
   }
@@ -170,8 +170,8 @@ export class LogSegment {
   }
 
   /**
-   * Loads the indexes at their first use, and makes them anew from the file when what was loaded makes no
-   * sense. OURS: Apache Kafka trusts them; here an invalid index must not change the result (IDX-005).
+   * Loads the indexes at their first use, and rebuilds them from the log file if they are invalid. OURS: Apache Kafka trusts them;
+   * here an invalid index must not change the result (IDX-005).
    */
   checkIndexes(): void {
     if (this.#indexesChecked) return;
@@ -182,8 +182,8 @@ export class LogSegment {
   }
 
   /**
-   * Makes the indexes anew from the headers in the file, without looking at a CRC. A header that cannot stand
-   * there ends them: in a part of the log that is trusted a damaged one is met here first.
+   * Rebuilds the indexes from the batch headers, without checking CRCs. It stops at an invalid header: below the recovery point
+   * this is the first code that reads it.
    * @requirement IDX-004
    */
   rebuildIndexes(): void {
@@ -197,7 +197,7 @@ export class LogSegment {
     }
   }
 
-  /** Whether a batch with these offsets may stand in this segment behind everything below `next`. */
+  /** Whether a batch with these offsets may follow the offsets below `next` in this segment. */
   canFollow(next: number, { baseOffset, lastOffset }: Offsets): boolean {
     const isInOrder = baseOffset >= next && lastOffset >= baseOffset;
     return isInOrder && lastOffset - this.baseOffset <= LARGEST_RELATIVE_OFFSET;
@@ -283,7 +283,7 @@ export class LogSegment {
     return this.#walkTail() ?? { endOffset: this.baseOffset, endPosition: 0 };
   }
 
-  /** An entry beyond the records would stand in the way of the next one. */
+  /** An index entry beyond the last record would conflict with the next append. */
   #indexesEndBefore(endOffset: Offset): boolean {
     const { offsetIndex, timeIndex } = this;
     const offsets = offsetIndex.count === 0 || offsetIndex.entry(offsetIndex.count - 1).offset < endOffset;
@@ -311,13 +311,13 @@ export class LogSegment {
     return { endOffset: offset(end), endPosition: upTo };
   }
 
-  /** A batch begins here whose offsets are too far from the base. */
+  /** Whether the batch at this position overflows the relative offsets of the segment. */
   isOverflowedAt(position: number): boolean {
     batchScanner.open(this.file, position, this.#sizeBytes);
     return batchScanner.next() && batchScanner.lastOffset - this.baseOffset > LARGEST_RELATIVE_OFFSET;
   }
 
-  /** Before a rebuild: nothing is known. */
+  /** Clears the indexes and the derived state before a rebuild. */
   forget(): void {
     this.offsetIndex.reset();
     this.timeIndex.reset();
@@ -333,9 +333,7 @@ export class LogSegment {
     this.#sizeBytes = sizeBytes;
   }
 
-  /**
-   * The segment will not grow any more: its last time index entry says how young it got.
-   */
+  /** Called when the segment stops growing: adds its largest timestamp to the time index. */
   becomeInactive(): void {
     if (this.maxTimestampMs >= 0) this.timeIndex.maybeAppend(this.maxTimestampMs, this.#offsetOfMaxTimestamp);
     this.writeIndexes(); // LOG-007
@@ -343,7 +341,7 @@ export class LogSegment {
     this.#preallocated = false;
   }
 
-  /** Room for a whole segment; the zeros behind the records are not part of it. */
+  /** Extends the file to the segment size. The zeros after the records are not part of the segment. */
   #preallocate(segmentBytes: number): void {
     this.file.truncate(segmentBytes); // LOG-014
     this.#preallocated = true;

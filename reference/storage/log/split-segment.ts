@@ -1,6 +1,5 @@
 /**
- * A segment that spans more offsets than its indexes can hold, as brokers before 1.1 could leave behind, is
- * cut in two when recovery meets it.
+ * Splits a segment whose offsets overflow its indexes, during recovery. Brokers before 1.1 could create such segments.
  *
  * Shape   `splitSegment` leaves two `.log` files in the place of one; the caller opens and recovers them,
  *         and may find that the second is to be cut again. The steps are those of every replacement of
@@ -17,9 +16,8 @@ import { SegmentFiles } from './segment-files.ts';
 const CHUNK_BYTES = 1 << 20;
 
 /**
- * Cuts the segment before the batch at `position`, which begins with `tailBase`; answers the base offsets of
- * the two. The first keeps the name of the old one, even when nothing is left in it: a crash then never
- * leaves the old one beside the new.
+ * Splits the segment before the batch at `position`, whose base offset is `tailBase`, and returns the base offsets of both parts.
+ * The first keeps the old name even if it is empty, so that a crash never leaves the old segment beside the new ones.
  * @requirement RCV-024
  */
 export function splitSegment(

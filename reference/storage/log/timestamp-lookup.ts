@@ -1,6 +1,5 @@
 /**
- * From a timestamp to a record: first by segment, then by index, then batch by batch, at last record by
- * record inside one batch.
+ * Finds a record by its timestamp: first the segment, then the index entry, then the batch, and finally the record.
  *
  * Shape   functions over the segments of a log; a batch is read whole, and unpacked, only when it may hold
  *         the answer.
@@ -65,7 +64,7 @@ export function findMaxTimestamp(
   return findFrom(youngest, from, maxTimestampMs, wanted, compression);
 }
 
-/** Where the batch with this offset begins, found in a way that a wrong index entry cannot mislead. */
+/** The position of the batch with this offset. A wrong index entry does not change the result. */
 function positionOf(segment: LogSegment, at: Offset): number {
   return segment.find(at)?.position ?? 0;
 }

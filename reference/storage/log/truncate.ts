@@ -1,11 +1,10 @@
 /**
- * Removes records from the end of a log, because the leader of the partition does not have them, or all of them,
- * because the leader begins later.
+ * Truncates a log: removes records that the leader does not have, or all records if the leader's log starts later.
  *
- * Shape   segments, indexes, producers, open transactions, epochs, recovery point and high watermark go back
- *         together. Files go from the last segment down: a crash in between leaves a log that is only less
- *         truncated, and the follower truncates it again. Everything is durable when a function returns, or a
- *         power failure could bring old records back behind new ones.
+ * Shape   segments, indexes, producers, open transactions, epochs, recovery point and high watermark are truncated together.
+ *         Segments are deleted from the last one down, so a crash leaves a partly truncated log, which the follower truncates
+ *         again. Everything is durable when a function returns: otherwise a power failure could bring back old records after new
+ *         ones.
  * Units   offsets count records, ends are exclusive.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo, #truncateFullyAndStartAt
@@ -18,14 +17,11 @@ import { clamp, type LogState, localStartOf, NOTHING_COPIED } from './log-state.
 import { LogSegment } from './segment.ts';
 import { retire } from './segment-replacement.ts';
 
-/**
- * The log ends at `target` at most. A batch that would be cut in two goes whole.
- * @requirement REP-001
- */
+/** Truncates the log to at most `target`. A batch that contains the target is removed whole. @requirement REP-001 */
 export function truncateTo(state: LogState, target: Offset, now: Now): undefined {
   const { segments, logStartOffset, logEndOffset } = state;
   if (target >= logEndOffset) {
-    state.epochs.truncateFromEnd(logEndOffset); // An epoch in which nothing was appended may still be the leader's no more.
+    state.epochs.truncateFromEnd(logEndOffset); // The leader may lack an epoch without records, too.
     return;
   }
   const at = segments.findLastIndex(({ baseOffset }) => baseOffset <= target);
@@ -41,7 +37,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
   state.durability.nothingAbove(end);
   const behind = segments.splice(at + 1).reverse();
   retire(state, behind, now);
-  // Before the file is cut, or a power failure could leave a hole between it and a segment behind it.
+  // Sync before the file is truncated, or a power failure could leave a gap between it and a later segment.
   if (behind.length > 0) state.ports.disk.syncDirectory(state.directory);
   last.truncateFile(cut?.position ?? last.sizeBytes);
   last.rebuildIndexes();
@@ -75,7 +71,7 @@ export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
   state.durability.namesMade();
 }
 
-/** What the log knows about records behind its new end goes as well. */
+/** Sets the log end offset, and discards all state that refers to later records. */
 export function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
   const { ports, directory, segments, logStartOffset } = state;
   state.logEndOffset = end;
@@ -92,7 +88,7 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
   state.epochs.write(); // Recovery adds epochs to the file, and removes none that began before the end of the log.
   const loaded = loadProducers(logDir, {
     segments,
-    recovered: new Set(changed), // Their transaction indexes are made anew.
+    recovered: new Set(changed), // Their transaction indexes are rebuilt.
     logStartOffset,
     logEndOffset: end,
     nowMs: now.wallMs,

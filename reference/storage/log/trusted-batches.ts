@@ -12,7 +12,7 @@ import { batchesIn } from '../../core/records/batch-cursor.ts';
 import { lastOffsetDelta, maxTimestamp, sizeInBytes } from '../../core/records/batch-header.ts';
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../core/records/patch.ts';
 
-/** A batch at its place in the log. */
+/** A batch with its offsets assigned. */
 export interface AssignedBatch {
   readonly bytes: Uint8Array;
   readonly firstOffset: Offset;

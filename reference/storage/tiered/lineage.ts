@@ -3,7 +3,6 @@
  *
  * Shape   pure functions. Two logs with the same leader epoch at one offset have the same records up to that offset.
  * Units   ends are exclusive.
- * Errors  none.
  * Source  KIP-405; kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#isRemoteSegmentWithinLeaderEpochs
  */
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';

@@ -3,7 +3,6 @@
  *
  * Shape   a remote segment never changes, so nothing here becomes wrong. The oldest positions are forgotten.
  * Units   positions are bytes.
- * Errors  none.
  * Source  OURS
  */
 import type { RemoteSegment } from './remote-segment.ts';

@@ -4,7 +4,6 @@
  * Shape   pure functions of a log and its remote segments. Only segments that exist now count, and only as far as they have the
  *         records of this log.
  * Units   ends are exclusive; the highest copied offset is inclusive.
- * Errors  none.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#findLogStartOffset, #findHighestRemoteOffset.
  *         OURS: Kafka also counts deleted segments as copied.
  */

@@ -3,7 +3,6 @@
  *
  * Shape   values and pure functions.
  * Units   `endOffset` is exclusive; the record in `__remote_log_metadata` has it inclusive. Ids are 32 hex digits.
- * Errors  none.
  * Source  KIP-405; kafka@3.9:storage/api/src/main/java/org/apache/kafka/server/log/remote/storage/RemoteLogSegmentState.java.
  *         The names are those of Kafka's `LocalTieredStorage`, so that both brokers can open one directory.
  */

@@ -5,7 +5,6 @@
  *         After a removal they may be too large, which only makes a search begin earlier. The timestamps are then computed again when they
  *         are needed, because one from the future would make every later search begin at the start.
  * Units   ends are exclusive.
- * Errors  none.
  * Source  OURS
  */
 import type { Offset } from '../../core/base/ids.ts';

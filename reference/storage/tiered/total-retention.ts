@@ -4,7 +4,6 @@
  * Shape   one object for each leadership. It keeps the remote segments of the log in a queue with the sum of their sizes, so that a
  *         check looks only at those that were copied or have expired since the last one.
  * Units   ends are exclusive; sizes are bytes; timestamps are wall milliseconds.
- * Errors  none.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#cleanupExpiredRemoteLogSegments; KAFKA-15352, KAFKA-15479
  */
 import { type Offset, offset } from '../../core/base/ids.ts';

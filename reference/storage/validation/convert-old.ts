@@ -1,11 +1,11 @@
 /**
- * Messages of format 0 and 1 from an old client: checked, and made into the one batch of format 2 that is stored.
+ * Validates messages of format 0 and 1 from an old client, and converts them into one batch of format 2.
  *
  * Shape   `convertOldMessages(records, context)` gives what `validateClientBatch` gives: the bytes to write,
  *         or why not. The bytes are always new.
  * Units   offsets count records; timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection`: the faults of the set, then 87 INVALID_RECORD and 32 INVALID_TIMESTAMP of its records,
- *         then 10 MESSAGE_TOO_LARGE of the batch; −1 for what cannot be unpacked.
+ * Errors  `Rejection`: the faults of the set, then INVALID_RECORD and INVALID_TIMESTAMP of its records, then MESSAGE_TOO_LARGE of
+ *         the batch; UNKNOWN_SERVER_ERROR for records that cannot be decompressed.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#convertAndAssignOffsetsNonCompressed,
  *         #validateMessagesAndAssignOffsetsCompressed; KIP-32
  */
@@ -53,7 +53,7 @@ export function convertOldMessages(records: Uint8Array, context: ValidationConte
   }
 }
 
-/** The rules of the topic, record by record. A message that stands alone is judged alone. */
+/** Applies the topic's rules to each record. An uncompressed message is validated by itself. */
 function refusedRecords(entry: LegacyBatch, context: ValidationContext): Rejection | undefined {
   const rules: RecordRules = {
     ...recordLimits(context),
@@ -91,7 +91,7 @@ function converted(
   for (const { timestamp } of records) if (timestamp > greatest) greatest = timestamp;
   return buildBatch(
     {
-      // OLD-001, OLD-004: offsets are counted anew.
+      // OLD-001, OLD-004: offsets are assigned again.
       records: records.map(({ key, value, timestamp }, offsetDelta) => ({
         key,
         value,

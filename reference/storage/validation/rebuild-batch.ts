@@ -5,8 +5,8 @@
  * Shape   `targetCodec` decides, `rebuildBatch` reads every record and writes them again with consecutive
  *         offsets.
  * Units   timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection` with −1 for values that Kafka's writer of batches rejects; `DecompressionFailed` of the
- *         port for what cannot be unpacked; damage was found before by the walk.
+ * Errors  `Rejection` with UNKNOWN_SERVER_ERROR for values that Kafka's batch builder rejects; `DecompressionFailed` from the port.
+ *         Corrupt records were rejected earlier, by `walkRecords`.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#buildRecordsAndAssignOffsets,
  *         kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#validateProducerState
@@ -61,7 +61,7 @@ export function rebuildBatch(
   );
 }
 
-/** The value that Kafka's writer of batches rejects, in words. */
+/** The error message for a value that Kafka's batch builder rejects. */
 function unwritableValue(batch: Uint8Array, records: readonly StoredRecord[]): string | undefined {
   const early = records.find(({ timestamp }) => timestamp < header.NO_TIMESTAMP);
   if (early !== undefined) return `a rebuilt batch cannot hold the timestamp ${early.timestamp}`;

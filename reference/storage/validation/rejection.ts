@@ -1,5 +1,5 @@
 /**
- * Why a batch may not enter a log, in the words that Produce carries back.
+ * The reason why a batch is rejected, with the messages that Produce returns.
  *
  * Shape   two plain records.
  * Source
@@ -13,10 +13,7 @@ export interface RecordError {
   readonly message: string | null;
 }
 
-/**
- * A batch was refused. `message` and `recordErrors` are filled for per-record failures only; `reason` is for
- * people.
- */
+/** A rejected batch. `message` and `recordErrors` are set only for errors of single records; `reason` is for diagnostics. */
 export interface Rejection {
   readonly error: number;
   readonly reason: string;

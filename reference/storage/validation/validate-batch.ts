@@ -1,13 +1,12 @@
 /**
- * One batch from a client, before it may enter the log: checks in Kafka's order, then the few bytes a leader
- * changes.
+ * Validates a client's batch in Kafka's order, then patches the few bytes that a leader sets.
  *
  * Shape   `validateClientBatch(records, context)` gives the bytes to write, patched in place, or rebuilt when
  *         the stored form differs from the sent one (another codec, gaps in compressed offsets). Nothing is
  *         appended here. The CRC of a good batch is computed once.
  * Units   offsets count records; timestamps are wall milliseconds; sizes are bytes.
- * Errors  `Rejection`: 87 INVALID_RECORD, 10 MESSAGE_TOO_LARGE, 2 CORRUPT_MESSAGE, 32 INVALID_TIMESTAMP, −1
- *         for what cannot be unpacked.
+ * Errors  `Rejection`: INVALID_RECORD, MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_TIMESTAMP, UNKNOWN_SERVER_ERROR for records that
+ *         cannot be decompressed.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java
  */
@@ -25,7 +24,7 @@ import { rebuildBatch, targetCodec } from './rebuild-batch.ts';
 import { type Rejection, rejection } from './rejection.ts';
 import { type RecordRules, walkRecords } from './walk-records.ts';
 
-/** What the leader knows when a batch comes. */
+/** The state of the leader that validation needs. */
 export interface ValidationContext {
   readonly config: LogConfig;
   readonly baseOffset: Offset;
@@ -33,11 +32,11 @@ export interface ValidationContext {
   readonly wallMs: number;
   readonly digest: Digest;
   readonly compression: Compression;
-  /** For sentences only. */
+  /** For error messages only. */
   readonly topicPartition: string;
 }
 
-/** A batch ready to be written: offsets and leader epoch are in place, the CRC fits. */
+/** A batch that is ready to be written: it has its offsets, its leader epoch and a valid CRC. */
 export interface ValidBatch {
   /** Exactly the batch. */
   readonly bytes: Uint8Array;
@@ -63,14 +62,14 @@ export function validateClientBatch(records: Uint8Array, context: ValidationCont
     checkEnvelope(records, size, context) ?? checkHeader(records) ?? checkFollower(records, size);
   if (refused !== undefined) return refused;
   try {
-    return storedForm(records.subarray(0, size), context); // A cut tail is dropped without a word.
+    return storedForm(records.subarray(0, size), context); // A truncated tail is silently dropped.
   } catch (failure) {
     if (!(failure instanceof DecompressionFailed)) throw failure;
     return rejection(errorCodes.UNKNOWN_SERVER_ERROR, failure.message); // VAL-011, VAL-015
   }
 }
 
-/** Rows 13 to 15 of Kafka's order: base offset, size before CRC, CRC. */
+/** Checks the base offset, then the size, then the CRC, as Kafka does. */
 function checkEnvelope(records: Uint8Array, size: number, context: ValidationContext): Rejection | undefined {
   if (header.magic(records, 0) !== 2) {
     return rejection(errorCodes.INVALID_RECORD, 'only format 2 may be stored');
@@ -125,14 +124,13 @@ function storedForm(batch: Uint8Array, context: ValidationContext): ValidBatch |
   const walked = walkRecords(recordCursor, recordRules(batch, context));
   if ('error' in walked) return walked;
   const target = targetCodec(context.config, source);
-  // VAL-019: uncompressed deltas are taken as they are; compressed ones with gaps (an old librdkafka) are
-  // written anew.
+  // VAL-019: uncompressed offset deltas are kept. Compressed ones with gaps (from an old librdkafka) are rewritten.
   if (target === source && (source === 'none' || walked.consecutive)) {
     return patchInPlace(batch, walked.greatestTimestamp, context);
   }
   const bytes = rebuildBatch(batch, target, context);
   if ('error' in bytes) return bytes;
-  // Row 18: after a rebuild the new size is what counts.
+  // max.message.bytes also applies to the rebuilt batch.
   // VAL-022
   return bytes.length > context.config.maxMessageBytes
     ? tooLarge(bytes.length, context)
@@ -147,7 +145,7 @@ function recordRules(batch: Uint8Array, context: ValidationContext): RecordRules
   return { ...recordLimits(context), sentByLogAppendTime, baseTimestamp };
 }
 
-/** What the topic demands of each record, whatever it came in. */
+/** The topic's constraints on each record, in any format. */
 export function recordLimits({
   config,
   wallMs,

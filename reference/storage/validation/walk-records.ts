@@ -1,11 +1,11 @@
 /**
- * The walk over every record of a batch: structure, keys on compacted topics, timestamps.
+ * Validates every record of a batch: its structure, its key on a compacted topic, and its timestamp.
  *
  * Shape   `walkRecords(cursor, rules)`; the cursor is open. A good batch allocates one small result, a bad
  *         one its list of errors.
  * Units   timestamps are wall milliseconds; differences wrap around at 64 bits, as in Java.
- * Errors  `Rejection`. Damage beats record errors, as in Kafka, where it interrupts the walk; any bad
- *         timestamp among the record errors makes the whole batch 32, otherwise it is 87.
+ * Errors  `Rejection`. A corrupt record takes precedence over record errors, as in Kafka. Otherwise the batch gets
+ *         INVALID_TIMESTAMP if any timestamp is invalid, and else INVALID_RECORD.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogValidator.java#validateRecord,
  *         #processRecordErrors
@@ -77,7 +77,7 @@ function exactTimestamp(cursor: RecordCursor, { baseTimestamp, sentByLogAppendTi
   return sentByLogAppendTime ? baseTimestamp : int64Plus(baseTimestamp, cursor.exactTimestampDelta());
 }
 
-/** What is wrong with a timestamp, in words. */
+/** The error message for an invalid timestamp. */
 export function timestampViolation(timestamp: Int64, index: number, rules: RecordRules): string | undefined {
   // VAL-021: only −1 means that there is no timestamp.
   if (rules.checkCreateTime && timestamp !== NO_TIMESTAMP) {

@@ -1,4 +1,4 @@
-/** Candidate: the node has voted for itself in a new epoch and asks the others. Refused, it waits until its time is over. */
+/** Candidate: the node has voted for itself in a new epoch and asks for votes. If it is rejected, it waits for its timeout. */
 import type { RoleRules } from './role.ts';
 
 export const candidate: RoleRules = {

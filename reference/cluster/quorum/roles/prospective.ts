@@ -1,4 +1,4 @@
-/** Prospective (KIP-996): the node asks whether it would get votes. Its epoch stays, so that a node without a connection disturbs nobody. */
+/** Prospective (KIP-996): the node asks for pre-votes. It keeps its epoch, so that a partitioned node cannot disrupt the leader. */
 import type { RoleRules } from './role.ts';
 import { grantsOnce } from './unattached.ts';
 

@@ -1,4 +1,4 @@
-/** Resigned: the node has led in this epoch and does so no more, in this process or in the one before. It asks the others to elect another leader. */
+/** Resigned: the node was the leader of this epoch, in this process or the previous one. It asks the others to elect a new leader. */
 import type { RoleRules } from './role.ts';
 
 export const resigned: RoleRules = {

@@ -26,7 +26,7 @@ export type QuorumEvent =
   | 'leader found'
   /** This node gives its vote to another. */
   | 'vote given'
-  /** The time of the role is over. */
+  /** The role's timeout has expired. */
   | 'timeout'
   /** A majority of the voters has granted what was asked for. */
   | 'majority'
@@ -34,7 +34,7 @@ export type QuorumEvent =
   | 'no majority'
   /** The leader gives up: no majority fetches from it, its controller failed, or the node stops. */
   | 'resignation'
-  /** The node is a voter no more. */
+  /** The node was removed from the voters. */
   | 'removed'
   /** The node has become a voter. */
   | 'added';
@@ -45,11 +45,11 @@ export interface KnownLeader {
   readonly address?: NodeAddress | undefined;
 }
 
-/** What a node must not forget: the file `quorum-state` holds it. */
+/** The state that must survive a crash. It is stored in the file `quorum-state`. */
 export interface ElectionState {
   readonly epoch: QuorumEpoch;
   readonly leader?: KnownLeader | undefined;
-  /** Who got this node's vote in this epoch. */
+  /** The candidate that this node has voted for in this epoch. */
   readonly voted?: ReplicaKey | undefined;
 }
 
@@ -62,11 +62,11 @@ export interface Role {
   hearsLeader: boolean;
 }
 
-/** A request for a vote, or for the promise of one. */
+/** A request for a vote or pre-vote. */
 export interface Ballot {
   readonly candidate: ReplicaKey;
   readonly isPreVote: boolean;
-  /** The candidate's log ends where this node's log does, or behind it. */
+  /** The candidate's log is at least as up to date as this node's. */
   readonly isUpToDate: boolean;
 }
 

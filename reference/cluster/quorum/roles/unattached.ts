@@ -1,4 +1,7 @@
-/** Unattached: the node knows an epoch, but not the leader or not its address. It votes, and asks for votes when its time is over. */
+/**
+ * Unattached: the node knows an epoch, but not its leader or the leader's address. It grants votes, and asks for votes after its
+ * timeout.
+ */
 import { ZERO_UUID } from '../../../core/base/ids.ts';
 import type { Ballot, Role, RoleRules } from './role.ts';
 
@@ -13,7 +16,7 @@ export const unattached: RoleRules = {
   grants: grantsOnce,
 };
 
-/** One vote in an epoch, none against a leader, and none for a log that lacks records of this one. */
+/** At most one vote in an epoch, none if the leader is known, and none for a candidate whose log is behind. */
 export function grantsOnce({ electionState }: Role, { candidate, isPreVote, isUpToDate }: Ballot): boolean {
   const { leader, voted } = electionState;
   if (isPreVote) return isUpToDate;

@@ -1,8 +1,4 @@
-/**
- * The `Cryptography` port on `node:crypto`.
- *
- * Errors  none.
- */
+/** The `Cryptography` port on `node:crypto`. */
 import {
   constants,
   createHash,

@@ -3,7 +3,6 @@
  *
  * Shape   `crc32c(bytes)`; the tables (16 KiB) are made at first use.
  * Units   bytes in, an unsigned 32-bit number out.
- * Errors  none.
  * Source  RFC 3720 appendix B.4 (the polynomial); the slicing-by-N method of Kounavis and Berry.
  */
 const REVERSED_POLYNOMIAL = 0x82f63b78;

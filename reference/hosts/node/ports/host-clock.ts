@@ -2,7 +2,6 @@
  * The clocks of a real machine. A test can put them forward.
  *
  * Units   milliseconds.
- * Errors  none.
  */
 import type { Now } from '../../../core/base/actor.ts';
 import { monotonicMs, wallMs } from '../../../core/base/ids.ts';

@@ -2,7 +2,6 @@
  * Chance on a real machine: the operating system's.
  *
  * Shape   the `Random` port; owners do not matter, since nothing is repeated.
- * Errors  none.
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Random } from '../../../core/ports/random.ts';

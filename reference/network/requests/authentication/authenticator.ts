@@ -1,5 +1,5 @@
 /**
- * Stands between the connections of secured listeners and the handlers: no frame passes before its connection has a principal.
+ * Authenticates the connections of secured listeners: no frame reaches a handler before its connection has a principal.
  *
  * Shape   `loginOf` gives a new connection the function that is asked for each of its frames. As an actor it ends the connections whose login
  *         has failed, after a delay that slows down the guessing of passwords.
@@ -25,7 +25,7 @@ import type { SocketServer } from '../socket-server.ts';
 import { SaslSession } from './sasl-session.ts';
 
 export interface Authentication {
-  /** A connection that names no listener, or has only one to come to, belongs to the first. */
+  /** A connection without a listener name belongs to the first one. */
   readonly listeners: readonly ListenerSecurity[];
   readonly credentials: Credentials;
   /** `connection.failed.authentication.delay.ms` */
@@ -97,7 +97,7 @@ export class Authenticator implements Actor {
     const outcome = session.receive(frame, now);
     if (outcome === 'serve') return true;
     if ('failed' in outcome) {
-      // The connection stays muted, so that nothing behind this frame is read.
+      // The connection stays muted, so that no later frame is read.
       const dueAt = later(now.monotonicMs, session.isLoggedIn ? 0 : failureDelayMs); // AUN-062
       const failed = { connection, reason: outcome.failed, reply: outcome.reply, dueAt };
       if (dueAt <= now.monotonicMs) this.#end(failed);

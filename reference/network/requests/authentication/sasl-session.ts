@@ -1,9 +1,10 @@
 /**
  * The login of one connection to a SASL listener, and its session afterwards.
  *
- * Shape   `receive` says what becomes of each frame; it sends nothing itself.
+ * Shape   `receive` decides what happens to each frame; it sends nothing itself.
  * Units   monotonic milliseconds.
- * Errors  33, 34 and 58, after which the connection is closed; a close without an answer for what is no part of a login.
+ * Errors  UNSUPPORTED_SASL_MECHANISM, ILLEGAL_SASL_STATE and SASL_AUTHENTICATION_FAILED, after which the connection is closed. A
+ *         frame that is not part of a login closes it without a response.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java,
  *         common/network/KafkaChannel.java#maybeBeginServerReauthentication; KIP-43, KIP-152, KIP-368
  */

@@ -8,7 +8,7 @@ export interface Fault {
 
 type Message<Name extends string> = Messages[Extract<Name, keyof Messages>];
 
-/** For each API: its response with one error in every place where it can stand. */
+/** For each API: its response with one error code in every error field. */
 export type Refusals<Names extends string> = {
   readonly [Name in Names]: (
     body: Message<`${Name}Request`>,

@@ -2,7 +2,7 @@
  * Refuses a request of any API with one error code, as Apache Kafka does: at each topic, partition or group of the request, or else at
  * the top of the response.
  *
- * Errors  none. DescribeLogDirs before version 3 has no place for the code, and lists no directories.
+ * Errors  DescribeLogDirs has no error field before version 3, and lists no directories instead.
  * Source  `getErrorResponse` of the requests in kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
  */
 

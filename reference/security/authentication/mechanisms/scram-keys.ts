@@ -2,7 +2,6 @@
  * The two SCRAM mechanisms and their keys. A broker stores `storedKey` and `serverKey`, from which neither the password nor a proof
  * can be made.
  *
- * Errors  none.
  * Source  RFC 5802 §3, RFC 7677; KIP-84. Kafka takes the password as UTF-8, without SASLprep.
  */
 import type { Cryptography, HashName } from '../../../core/ports/cryptography.ts';
