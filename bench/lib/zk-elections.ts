@@ -127,14 +127,15 @@ export async function measure(cluster: ZkBenchCluster, event: Event): Promise<re
 
 /** Gives every partition back to its first replica, so that each broker leads as many. */
 async function elect(cluster: ZkBenchCluster): Promise<void> {
-  const { controller } = await controllerOf(cluster);
-  const client = await connect(cluster, controller);
   const electPreferred = async (): Promise<boolean> => {
+    // Under load a session can expire, and a former controller would reject every further attempt.
+    const client = await connect(cluster, (await controllerOf(cluster)).controller);
     await client.call('ElectLeaders', 1, { electionType: 0, topicPartitions: null, timeoutMs: 5_000 });
-    return (await view(client)).isBalanced;
+    const { isBalanced } = await view(client);
+    client.close();
+    return isBalanced;
   };
   await waitInRealTime('the preferred leaders', electPreferred, { timeoutMs, intervalMs: 200 });
-  client.close();
 }
 
 /** The requests that the controller sends to the remaining brokers when one is killed, from its first to its last one. */
