@@ -230,7 +230,7 @@ function clean(paths: readonly string[]): object {
         ports,
         map: new OffsetMap(64 * 1024 * 1024, 0.9),
         buffer: new Uint8Array(512 * 1024),
-        renewsOldFormats: true,
+        convertsOldFormats: true,
       },
       now(),
     );

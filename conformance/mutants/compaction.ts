@@ -65,7 +65,7 @@ export const compactionMutants: readonly Mutant[] = [
     id: 'CMP-006-a',
     requirement: 'CMP-006',
     file: transactions,
-    from: 'return true; // CMP-006: nobody may ever read it.',
+    from: 'return true; // CMP-006: aborted data is removed.',
     to: 'return false;',
     killedBy: 'compaction/transactions',
   },

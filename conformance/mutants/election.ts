@@ -21,8 +21,8 @@ export const electionMutants: readonly Mutant[] = [
     id: 'ELE-002-a',
     requirement: 'ELE-002',
     file: election,
-    from: 'const canLead = (broker: number): boolean => holdsAll.includes(broker) && isFit(broker);',
-    to: 'const canLead = (broker: number): boolean => isFit(broker);',
+    from: 'const canLead = (broker: number): boolean => holdsAll.includes(broker) && isAcceptableLeader(broker);',
+    to: 'const canLead = (broker: number): boolean => isAcceptableLeader(broker);',
     killedBy: 'election/no-replica-left',
   },
   {
@@ -71,7 +71,7 @@ export const electionMutants: readonly Mutant[] = [
     requirement: 'ELE-021',
     file: election,
     from: 'const clean = order.find(canLead);',
-    to: "const clean = order.find(kind === 'preferred' ? isFit : canLead);",
+    to: "const clean = order.find(kind === 'preferred' ? isAcceptableLeader : canLead);",
     killedBy: 'election/preferred-leader',
   },
   {
@@ -166,7 +166,7 @@ export const electionMutants: readonly Mutant[] = [
     id: 'ELE-016-a',
     requirement: 'ELE-016',
     file: 'reference/cluster/election/elect-leader.ts',
-    from: 'return last !== undefined && isFit(last) ? last : undefined;',
+    from: 'return last !== undefined && isAcceptableLeader(last) ? last : undefined;',
     to: 'return last;',
     killedBy: 'election/eligible-leaders',
   },

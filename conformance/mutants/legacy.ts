@@ -138,7 +138,7 @@ export const legacyMutants: readonly Mutant[] = [
     id: 'OLD-008-b',
     requirement: 'OLD-008',
     file: convertOld,
-    from: 'if (sentence === undefined) continue;',
+    from: 'if (violation === undefined) continue;',
     to: 'continue;',
     killedBy: 'legacy/record-rules',
     release,

@@ -232,8 +232,8 @@ export const produceMutants: readonly Mutant[] = [
     id: 'PRD-008-s',
     requirement: 'PRD-008',
     file: 'reference/partitions/produce/entries.ts',
-    from: '  if (isPlainlyDistinct(topics)) return topics;',
-    to: `  if (isPlainlyDistinct(topics)) return topics;
+    from: '  if (isOneAscendingTopic(topics)) return topics;',
+    to: `  if (isOneAscendingTopic(topics)) return topics;
   topics = topics.slice(-1);`,
     killedBy: 'produce/several-topics',
   },

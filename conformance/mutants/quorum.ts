@@ -398,8 +398,8 @@ export const quorumMutants: readonly Mutant[] = [
     id: 'QUO-086-a',
     requirement: 'QUO-086',
     file: 'reference/cluster/quorum/log-fetcher.ts',
-    from: 'if (leader !== undefined && !this.#looksAround)',
-    to: 'if (leader === undefined && !this.#looksAround)',
+    from: 'if (leader !== undefined && !this.#asksOtherVoter)',
+    to: 'if (leader === undefined && !this.#asksOtherVoter)',
     killedBy: 'quorum/played-leader',
   },
   {

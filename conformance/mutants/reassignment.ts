@@ -97,8 +97,8 @@ export const reassignmentMutants: readonly Mutant[] = [
     id: 'RAS-012-a',
     requirement: 'RAS-012',
     file: 'reference/cluster/controller/partition-changes.ts',
-    from: 'const isFit: IsFit = (id) => id === broker || view.isActive(id);',
-    to: `const isFit: IsFit = (id) => id === broker || view.isActive(id);
+    from: 'const isAcceptableLeader: IsAcceptableLeader = (id) => id === broker || view.isActive(id);',
+    to: `const isAcceptableLeader: IsAcceptableLeader = (id) => id === broker || view.isActive(id);
       const [moved] = [...view.image.brokers.keys()].flatMap((id) => [...view.partitionsOf(id)]);
       if (moved !== undefined && [...view.partitionsOf(broker)].length === 0)
         return partitionChange(view, moved, { replicas: [...moved.partition.replicas, broker] });`,

@@ -133,8 +133,8 @@ export const retentionMutants: readonly Mutant[] = [
     id: 'DRC-006-a',
     requirement: 'DRC-006',
     file: logStart,
-    from: 'state.durability.nothingBelow(to);',
-    to: 'state.durability.nothingBelow(to);\n  state.transactions.producers.reload([]);',
+    from: 'state.durability.raiseRecoveryPoint(to);',
+    to: 'state.durability.raiseRecoveryPoint(to);\n  state.transactions.producers.reload([]);',
     killedBy: 'retention/producers-stay',
   },
   {

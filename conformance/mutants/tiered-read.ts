@@ -207,7 +207,7 @@ export const tieredReadMutants: readonly Mutant[] = [
   {
     id: 'TIR-043-a',
     requirement: 'TIR-043',
-    file: 'reference/partitions/followers/followed-partition.ts',
+    file: 'reference/partitions/followers/remote-starts.ts',
     from: '{ ...state, logStartOffset }',
     to: '{ ...state, logStartOffset: state.localLogStartOffset }',
     killedBy: 'tiered/new-replica',

@@ -7,7 +7,7 @@
  *         UNKNOWN_TOPIC_OR_PARTITION for a topic that does not exist; RECORD_LIST_TOO_LARGE for more than a batch of the metadata
  *         log holds.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java,
- *         core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala; sentences as Apache
+ *         core/src/main/scala/kafka/server/ControllerConfigurationValidator.scala; messages as Apache
  *         Kafka 4.3.1 answers
  */
 import { changedSettings, type ResourceChange } from '../../core/config/change-config.ts';

@@ -75,7 +75,9 @@ function decideOne(
       ? wanted.newIsrWithEpochs.map(({ brokerId }) => brokerId)
       : wanted.newIsr;
   const fault =
-    staleness(wanted, partition, sender) ?? isrFault(isr, wanted, partition) ?? absence(wanted, isr, view);
+    epochFault(wanted, partition, sender) ??
+    isrFault(isr, wanted, partition) ??
+    eligibilityFault(wanted, isr, view);
   if (fault !== undefined) return refused(fault);
   const isRecovered = wanted.leaderRecoveryState !== RECOVERING;
   const records = partitionChange(view, { topic, partition }, { isr, isRecovered }, { kind: 'online' });
@@ -96,7 +98,7 @@ function decideOne(
 }
 
 /** A higher epoch means that this controller is stale. A lower one means that the sender is. */
-function staleness(wanted: PartitionRequest, partition: PartitionImage, sender: number): number | undefined {
+function epochFault(wanted: PartitionRequest, partition: PartitionImage, sender: number): number | undefined {
   const byLeader = fenced('AlterPartition.leaderEpoch', wanted.leaderEpoch, partition.leaderEpoch);
   const byPartition = fenced(
     'AlterPartition.partitionEpoch',
@@ -122,7 +124,7 @@ function isrFault(
 }
 
 /** A replica cannot join the ISR if its broker is fenced, is shutting down, or has another broker epoch. */
-function absence(
+function eligibilityFault(
   { newIsrWithEpochs }: PartitionRequest,
   isr: readonly number[],
   view: ClusterView,

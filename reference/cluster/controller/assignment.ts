@@ -32,11 +32,11 @@ export function assignReplicas(
   random: Random,
 ): Assignment | TopicFault {
   return topic.assignments.length > 0
-    ? asTheClientSays(topic, image)
-    : asTheControllerChooses(topic, image, defaults, random);
+    ? manualAssignment(topic, image)
+    : automaticAssignment(topic, image, defaults, random);
 }
 
-function asTheClientSays(topic: NewTopic, image: MetadataImage): Assignment | TopicFault {
+function manualAssignment(topic: NewTopic, image: MetadataImage): Assignment | TopicFault {
   if (topic.replicationFactor !== -1) {
     return topicFault(
       42,
@@ -100,7 +100,7 @@ export function replicaListFault(
   return undefined;
 }
 
-function asTheControllerChooses(
+function automaticAssignment(
   topic: NewTopic,
   image: MetadataImage,
   defaults: TopicDefaults,

@@ -3,7 +3,12 @@
  * Method  pure decisions over small images; every sentence and code was seen on the real release.
  */
 import { beforeEach, expect, test } from 'vitest';
-import { fenceRecords, leavingRecords, registerRecord, unfenceRecords } from '../membership/registration.ts';
+import {
+  controlledShutdownRecords,
+  fenceRecords,
+  registerRecord,
+  unfenceRecords,
+} from '../membership/registration.ts';
 import type { CreateTopicsCommand, NewTopic, TopicToDelete } from '../metadata/admin.ts';
 import { MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
@@ -221,7 +226,7 @@ test('a restart gives every partition a new leader epoch', () => {
     const { leader, leaderEpoch } = loader.image.topics.get('a')?.partitions.get(0) ?? {};
     return [leader, leaderEpoch];
   };
-  apply(leavingRecords(view, 1));
+  apply(controlledShutdownRecords(view, 1));
   apply(fenceRecords(view, 1));
   expect(epochs()).toEqual([-1, 1]);
   apply([registerRecord(loader.image, { ...registration, brokerEpoch: 9 })]);

@@ -5,7 +5,7 @@
  * Errors  UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED; PREFERRED_LEADER_NOT_AVAILABLE and ELIGIBLE_LEADERS_NOT_AVAILABLE
  *         without a candidate; INVALID_REQUEST for an unknown election type.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeaders;
- *         KIP-183, KIP-460; sentences as Apache Kafka 4.3.1 answers
+ *         KIP-183, KIP-460; messages as Apache Kafka 4.3.1 answers
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ElectLeadersAnswer, ElectLeadersRequest } from '../metadata/admin.ts';

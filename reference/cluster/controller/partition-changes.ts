@@ -4,8 +4,8 @@
  * Shape   pure functions of the view; each returns no record for a partition that stays as it is.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#generateLeaderAndIsrUpdates
  */
-import { changePartition, type Wanted } from '../election/change-partition.ts';
-import type { ElectionKind, IsFit } from '../election/elect-leader.ts';
+import { changePartition, type PartitionTarget } from '../election/change-partition.ts';
+import type { ElectionKind, IsAcceptableLeader } from '../election/elect-leader.ts';
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
 import { partitionRecordVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
@@ -16,21 +16,29 @@ import { directoryOf } from './partition-record.ts';
 /** How a leader is chosen, where it differs from the rule. */
 export interface Choice {
   readonly kind?: ElectionKind;
-  readonly isFit?: IsFit;
+  readonly isAcceptableLeader?: IsAcceptableLeader;
 }
 
 /** At most one record. */
 export function partitionChange(
   view: ClusterView,
   { topic, partition }: PartitionOfTopic,
-  wanted: Wanted,
+  wanted: PartitionTarget,
   choice: Choice = {},
 ): MetadataRecord[] {
-  const { kind = view.allowsUncleanElection(topic.name) ? 'unclean' : 'online', isFit = view.isActive } =
-    choice;
+  const {
+    kind = view.allowsUncleanElection(topic.name) ? 'unclean' : 'online',
+    isAcceptableLeader = view.isActive,
+  } = choice;
   const { keepsEligibleLeaders, isBefore4 } = view;
   const minIsr = view.minIsrOf(topic.name);
-  const change = changePartition(partition, wanted, { kind, isFit, minIsr, keepsEligibleLeaders, isBefore4 });
+  const change = changePartition(partition, wanted, {
+    kind,
+    isAcceptableLeader,
+    minIsr,
+    keepsEligibleLeaders,
+    isBefore4,
+  });
   if (change === undefined) return [];
   const directories = change.replicas?.map((id) => directoryAfter(id, partition, view.image));
   const fields = directories === undefined ? change : { ...change, directories };
@@ -56,24 +64,24 @@ export function withoutBroker(
   broker: number,
   { hasCrashed = false }: { readonly hasCrashed?: boolean } = {},
 ): MetadataRecord[] {
-  const isFit: IsFit = (id) => id !== broker && view.isActive(id);
+  const isAcceptableLeader: IsAcceptableLeader = (id) => id !== broker && view.isActive(id);
   const records: MetadataRecord[] = [];
   for (const found of view.partitionsOf(broker)) {
     const { isr, leader, eligibleLeaders = [] } = found.partition;
     const isLeft = hasCrashed && eligibleLeaders.includes(broker);
     if (leader !== broker && !isr.includes(broker) && !isLeft) continue;
     const wanted = { isr: isr.filter((id) => id !== broker), unclean: hasCrashed ? [broker] : [] }; // GUA-062, ISR-008
-    records.push(...partitionChange(view, found, wanted, { isFit }));
+    records.push(...partitionChange(view, found, wanted, { isAcceptableLeader }));
   }
   return records;
 }
 
 /** Elects a returning broker for the leaderless partitions that have it in their ISR. It gets no new replicas. @requirement RAS-012 */
-export function electedAgain(view: ClusterView, broker: number): MetadataRecord[] {
-  const isFit: IsFit = (id) => id === broker || view.isActive(id);
+export function electForLeaderless(view: ClusterView, broker: number): MetadataRecord[] {
+  const isAcceptableLeader: IsAcceptableLeader = (id) => id === broker || view.isActive(id);
   const records: MetadataRecord[] = [];
   for (const found of view.partitionsOf(broker)) {
-    if (found.partition.leader < 0) records.push(...partitionChange(view, found, {}, { isFit }));
+    if (found.partition.leader < 0) records.push(...partitionChange(view, found, {}, { isAcceptableLeader }));
   }
   return records;
 }

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { leaderEpoch, partitionEpoch } from '../../core/base/ids.ts';
 import type { PartitionImage } from '../metadata/image.ts';
-import { changePartition, type ElectionRules, type Wanted } from './change-partition.ts';
+import { changePartition, type ElectionRules, type PartitionTarget } from './change-partition.ts';
 
 type State = Partial<PartitionImage> & Pick<PartitionImage, 'replicas' | 'isr' | 'leader'>;
 
@@ -21,14 +21,14 @@ const partition = (state: State): PartitionImage => ({
 
 const rules = (fit: readonly number[], more: Partial<ElectionRules> = {}): ElectionRules => ({
   kind: 'online',
-  isFit: (broker) => fit.includes(broker),
+  isAcceptableLeader: (broker) => fit.includes(broker),
   minIsr: 1,
   keepsEligibleLeaders: true,
   ...more,
 });
 
 /** The fields of the record that say something. */
-function written(state: State, wanted: Wanted, how: ElectionRules): unknown {
+function written(state: State, wanted: PartitionTarget, how: ElectionRules): unknown {
   const change = changePartition(partition(state), wanted, how);
   if (change === undefined) return undefined;
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== null && value !== -2));
@@ -36,7 +36,7 @@ function written(state: State, wanted: Wanted, how: ElectionRules): unknown {
 
 const all = [1, 2, 3];
 
-test.each<[string, State, Wanted, ElectionRules, unknown]>([
+test.each<[string, State, PartitionTarget, ElectionRules, unknown]>([
   [
     'ELE-001: the leader is lost',
     { replicas: all, isr: all, leader: 1 },

@@ -10,10 +10,10 @@
  */
 import type { PartitionImage } from '../metadata/image.ts';
 import { type PartitionChange, SAME_LEADER } from '../metadata/records.ts';
-import { type ElectionKind, electLeader, type IsFit } from './elect-leader.ts';
+import { type ElectionKind, electLeader, type IsAcceptableLeader } from './elect-leader.ts';
 
 /** The target state of the partition. An absent list stays unchanged. */
-export interface Wanted {
+export interface PartitionTarget {
   readonly isr?: readonly number[];
   /** All replicas, those included that a reassignment removes at its end. */
   readonly replicas?: readonly number[];
@@ -27,7 +27,7 @@ export interface Wanted {
 
 export interface ElectionRules {
   readonly kind: ElectionKind;
-  readonly isFit: IsFit;
+  readonly isAcceptableLeader: IsAcceptableLeader;
   /** `min.insync.replicas` of the topic. */
   readonly minIsr: number;
   /** The cluster keeps eligible leader replicas (KIP-966). */
@@ -51,12 +51,16 @@ const RECOVERING = 1;
 
 export function changePartition(
   partition: PartitionImage,
-  wanted: Wanted,
+  wanted: PartitionTarget,
   rules: ElectionRules,
 ): ChangedFields | undefined {
-  const assigned = completed({ ...drafted(partition), ...listsOf(wanted) }, rules);
+  const assigned = completed({ ...draftOf(partition), ...listsOf(wanted) }, rules);
   const draft = withEligibleLeaders(partition, assigned, wanted.unclean ?? [], rules);
-  const { leader, isUnclean } = electLeader({ ...draft, leader: partition.leader }, rules.kind, rules.isFit);
+  const { leader, isUnclean } = electLeader(
+    { ...draft, leader: partition.leader },
+    rules.kind,
+    rules.isAcceptableLeader,
+  );
   const isElected = leader !== partition.leader;
   const next = isElected ? afterElection(draft, leader, isUnclean) : draft;
   const loses = partition.replicas.some((id) => !next.replicas.includes(id));
@@ -72,7 +76,7 @@ export function changePartition(
   );
 }
 
-const drafted = (partition: PartitionImage): Draft => ({
+const draftOf = (partition: PartitionImage): Draft => ({
   replicas: partition.replicas,
   isr: partition.isr,
   addingReplicas: partition.addingReplicas ?? [],
@@ -81,7 +85,11 @@ const drafted = (partition: PartitionImage): Draft => ({
   lastKnownLeaders: partition.lastKnownLeaders ?? [],
 });
 
-function listsOf({ unclean: _unclean, isRecovered: _isRecovered, ...lists }: Wanted): Partial<Draft> {
+function listsOf({
+  unclean: _unclean,
+  isRecovered: _isRecovered,
+  ...lists
+}: PartitionTarget): Partial<Draft> {
   return lists;
 }
 
@@ -146,7 +154,7 @@ function fieldsOf(
   next: Draft,
   decided: Partial<ChangedFields> & { readonly leader: number },
 ): ChangedFields | undefined {
-  const before = drafted(partition);
+  const before = draftOf(partition);
   const changed = (field: keyof Draft): readonly number[] | null =>
     same(before[field], next[field]) ? null : next[field];
   const fields = {

@@ -9,7 +9,7 @@
  */
 
 /** Registered, not fenced and not in controlled shutdown. */
-export type IsFit = (broker: number) => boolean;
+export type IsAcceptableLeader = (broker: number) => boolean;
 
 /** `online`: keeps the leader if possible. `preferred`: the first replica if possible. `unclean`: any live replica if none is in sync. */
 export type ElectionKind = 'online' | 'preferred' | 'unclean';
@@ -31,22 +31,27 @@ export interface Elected {
 
 const NO_LEADER = -1;
 
-export function electLeader(partition: Candidates, kind: ElectionKind, isFit: IsFit): Elected {
+export function electLeader(
+  partition: Candidates,
+  kind: ElectionKind,
+  isAcceptableLeader: IsAcceptableLeader,
+): Elected {
   const { leader, replicas, isr, eligibleLeaders } = partition;
   const holdsAll = isr.length > 0 ? isr : eligibleLeaders; // ELE-001, GUA-014, GUA-018
-  const canLead = (broker: number): boolean => holdsAll.includes(broker) && isFit(broker);
+  const canLead = (broker: number): boolean => holdsAll.includes(broker) && isAcceptableLeader(broker);
   const [preferred = NO_LEADER] = replicas;
   const order = kind === 'preferred' ? [preferred, leader, ...replicas] : [leader, ...replicas]; // ELE-003
   const clean = order.find(canLead); // GUA-013
   if (clean !== undefined) return { leader: clean, isUnclean: false };
-  const any = kind === 'unclean' ? replicas.find(isFit) : lastLeader(partition, isFit); // ELE-002
+  const any =
+    kind === 'unclean' ? replicas.find(isAcceptableLeader) : lastLeader(partition, isAcceptableLeader); // ELE-002
   return any === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: any, isUnclean: true };
 }
 
 /** The last known leader: it was the only member of the ISR, so no other replica can have more records. */
-function lastLeader(partition: Candidates, isFit: IsFit): number | undefined {
+function lastLeader(partition: Candidates, isAcceptableLeader: IsAcceptableLeader): number | undefined {
   const { isr, eligibleLeaders, lastKnownLeaders } = partition;
   const [last] = lastKnownLeaders;
   if (isr.length > 0 || eligibleLeaders.length > 0 || lastKnownLeaders.length !== 1) return undefined;
-  return last !== undefined && isFit(last) ? last : undefined; // ELE-016
+  return last !== undefined && isAcceptableLeader(last) ? last : undefined; // ELE-016
 }

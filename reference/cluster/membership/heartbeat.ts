@@ -13,7 +13,7 @@ import type { ClusterView } from '../controller/cluster-view.ts';
 import type { Decision } from '../controller/decision.ts';
 import type { BrokerImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import { fenceRecords, leavingRecords, unfenceRecords } from './registration.ts';
+import { controlledShutdownRecords, fenceRecords, unfenceRecords } from './registration.ts';
 
 export type HeartbeatRequest = Messages['BrokerHeartbeatRequest'];
 
@@ -94,5 +94,7 @@ function leads(view: ClusterView, broker: number): boolean {
 /** Empty if the broker is already in that state. */
 function recordsOf(next: BrokerState, view: ClusterView, broker: number): MetadataRecord[] {
   if (next === 'UNFENCED') return unfenceRecords(view, broker);
-  return next === 'CONTROLLED_SHUTDOWN' ? leavingRecords(view, broker) : fenceRecords(view, broker);
+  return next === 'CONTROLLED_SHUTDOWN'
+    ? controlledShutdownRecords(view, broker)
+    : fenceRecords(view, broker);
 }

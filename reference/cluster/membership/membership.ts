@@ -34,7 +34,7 @@ interface Session {
   /** The last metadata record that the broker has reported as applied. */
   metadataOffset: number;
   /** The offset of the record at which it began its controlled shutdown. */
-  leavingOffset: number;
+  shutdownOffset: number;
 }
 
 export class Membership implements Actor {
@@ -79,14 +79,14 @@ export class Membership implements Actor {
   heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
     const { brokerId, currentMetadataOffset } = request;
     this.#options.controller.submit((view, now, nextOffset) => {
-      this.#noteLeaving(view.image.brokers.get(brokerId), nextOffset);
+      this.#noteShutdown(view.image.brokers.get(brokerId), nextOffset);
       const { result, records } = decideHeartbeat(request, view, this.#othersKnow(brokerId, view));
       if (result.next === 'SHUTDOWN_NOW') this.#sessions.delete(brokerId);
       else if (result.next !== undefined) {
         const session = this.#touch(brokerId, now);
         session.metadataOffset = Math.max(session.metadataOffset, Number(currentMetadataOffset));
         if (result.next === 'CONTROLLED_SHUTDOWN' && records.length > 0)
-          session.leavingOffset = nextOffset + records.length - 1;
+          session.shutdownOffset = nextOffset + records.length - 1;
       }
       return { result: result.answer, records };
     }, reply);
@@ -128,22 +128,22 @@ export class Membership implements Actor {
   #touch(broker: number, now: Now): Session {
     const known = this.#sessions.get(broker);
     const endsAt = later(now.monotonicMs, this.#options.sessionTimeoutMs());
-    const session = known ?? { endsAt, metadataOffset: -1, leavingOffset: -1 };
+    const session = known ?? { endsAt, metadataOffset: -1, shutdownOffset: -1 };
     session.endsAt = endsAt;
     if (broker !== this.#options.ownBrokerId) this.#sessions.set(broker, session);
     return session;
   }
 
   /** A broker that began its controlled shutdown under the previous controller: the record is in the log, at an unknown offset. */
-  #noteLeaving(broker: BrokerImage | undefined, nextOffset: number): void {
+  #noteShutdown(broker: BrokerImage | undefined, nextOffset: number): void {
     const session = broker?.inControlledShutdown === true ? this.#sessions.get(broker.id) : undefined;
-    if (session !== undefined && session.leavingOffset < 0) session.leavingOffset = nextOffset - 1;
+    if (session !== undefined && session.shutdownOffset < 0) session.shutdownOffset = nextOffset - 1;
   }
 
   #othersKnow(leaving: number, view: ClusterView): boolean {
-    const leavingOffset = this.#sessions.get(leaving)?.leavingOffset ?? -1;
+    const shutdownOffset = this.#sessions.get(leaving)?.shutdownOffset ?? -1;
     for (const [id, { metadataOffset }] of this.#sessions) {
-      if (id !== leaving && view.isActive(id) && metadataOffset < leavingOffset) return false;
+      if (id !== leaving && view.isActive(id) && metadataOffset < shutdownOffset) return false;
     }
     return true;
   }

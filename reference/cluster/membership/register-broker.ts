@@ -52,7 +52,7 @@ export function decideRegistration(
   const isSame = known?.incarnationId === incarnationId; // GUA-012
   const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
-  const cleanUp = known === undefined || isSame ? [] : endOfLastLife(request, view, known.epoch);
+  const cleanUp = known === undefined || isSame ? [] : endPreviousIncarnation(request, view, known.epoch);
   const brokerEpoch = isSame ? known.epoch : nextOffset + cleanUp.length; // REG-002
   const state = isSame ? known : { fenced: true, inControlledShutdown: false }; // REG-002, REG-031
   const registration = registerRecord(view.image, {
@@ -99,7 +99,7 @@ function faultOf(
 }
 
 /** A new incarnation has registered. The previous one loses its leaderships, and its unflushed records may be lost. */
-function endOfLastLife(
+function endPreviousIncarnation(
   { brokerId, previousBrokerEpoch }: RegistrationRequest,
   view: ClusterView,
   lastEpoch: number,

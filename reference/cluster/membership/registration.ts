@@ -10,7 +10,7 @@
  */
 
 import type { ClusterView } from '../controller/cluster-view.ts';
-import { electedAgain, withoutBroker } from '../controller/partition-changes.ts';
+import { electForLeaderless, withoutBroker } from '../controller/partition-changes.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { registerBrokerVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
@@ -32,11 +32,11 @@ export function fenceRecords(view: ClusterView, brokerId: number): MetadataRecor
 export function unfenceRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || !broker.fenced) return [];
-  return [changed(0, brokerId, broker.epoch, { fenced: -1 }), ...electedAgain(view, brokerId)];
+  return [changed(0, brokerId, broker.epoch, { fenced: -1 }), ...electForLeaderless(view, brokerId)];
 }
 
 /** Begins a controlled shutdown: moves the broker's leaderships. It is fenced once the other brokers know the new leaders. */
-export function leavingRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
+export function controlledShutdownRecords(view: ClusterView, brokerId: number): MetadataRecord[] {
   const broker = view.image.brokers.get(brokerId);
   if (broker === undefined || broker.fenced || broker.inControlledShutdown) return [];
   return [changed(1, brokerId, broker.epoch, { inControlledShutdown: 1 }), ...withoutBroker(view, brokerId)];

@@ -69,7 +69,7 @@ export class LogFetcher {
   #asks = false;
   #askAt = monotonicMs(0);
   /** The leader did not answer last time. */
-  #looksAround = false;
+  #asksOtherVoter = false;
 
   constructor(parts: LogFetcherParts) {
     this.#parts = parts;
@@ -88,7 +88,7 @@ export class LogFetcher {
     this.#channel.close();
     this.#asks = false;
     this.#askAt = now.monotonicMs;
-    this.#looksAround = false;
+    this.#asksOtherVoter = false;
   }
 
   nextDeadline(): MonotonicMs | undefined {
@@ -114,7 +114,7 @@ export class LogFetcher {
   #nextTarget(): NodeAddress | undefined {
     const { election, others, draw } = this.#parts;
     const leader = election.leader?.address;
-    if (leader !== undefined && !this.#looksAround) return leader; // QUO-086
+    if (leader !== undefined && !this.#asksOtherVoter) return leader; // QUO-086
     const known = others();
     return known[draw(Math.max(1, known.length))] ?? leader;
   }
@@ -170,7 +170,7 @@ export class LogFetcher {
 
   /** After a failure the next Fetch is delayed, and goes to another node. */
   #wait(now: Now): void {
-    this.#looksAround = !this.#looksAround;
+    this.#asksOtherVoter = !this.#asksOtherVoter;
     this.#askAt = later(now.monotonicMs, Math.max(1, this.#parts.timeouts.retryMs));
   }
 
@@ -178,7 +178,7 @@ export class LogFetcher {
     const { election, log, changed, copied, needsSnapshot } = this.#parts;
     const { divergingEpoch, snapshotId, records } = partition;
     election.onFetchResponse(now);
-    this.#looksAround = false;
+    this.#asksOtherVoter = false;
     this.#askAt = now.monotonicMs;
     if (divergingEpoch.endOffset >= 0) this.#truncate(divergingEpoch, now);
     else if (snapshotId.endOffset >= 0) {

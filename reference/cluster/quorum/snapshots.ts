@@ -91,7 +91,7 @@ export class Snapshots {
     const path = this.#pathOf(id);
     const snapshot = readSnapshot(readWholeFile(this.#place.disk, path), id, this.#place.ports);
     if (typeof snapshot !== 'string') return snapshot;
-    const advice = this.#isSpare(id)
+    const advice = this.#isRedundant(id)
       ? 'Delete the file: the metadata log has the same records'
       : 'Replace it by that of another controller';
     throw new MetadataFault(`${path} ${snapshot}. ${advice}`); // SNP-005
@@ -103,7 +103,7 @@ export class Snapshots {
   }
 
   /** Whether the node can start without this snapshot, from an earlier one or from the beginning of the log. */
-  #isSpare({ endOffset }: SnapshotId): boolean {
+  #isRedundant({ endOffset }: SnapshotId): boolean {
     const hasBefore = this.#logStartOffset === 0 || this.ids.some((one) => one.endOffset < endOffset);
     return endOffset > 0 && endOffset <= this.#knownLogEnd && hasBefore;
   }

@@ -94,7 +94,7 @@ export const addVoterHandler =
     channel.send('ApiVersions', API_VERSIONS, client, (reply, then) => {
       channels.close(channel);
       const late = node.epoch === epoch ? refusalOf(parts, null) : lost;
-      const unfit = late ?? duplicateOf(node, voterId) ?? unfitness(node, voter, reply);
+      const unfit = late ?? duplicateOf(node, voterId) ?? newVoterFault(node, voter, reply);
       if (unfit !== undefined) respond.answer(unfit);
       else if (ackWhenCommitted)
         change(node, node.voters.with(voter), (outcome) => respond.answer(outcome), then);
@@ -111,7 +111,7 @@ const duplicateOf = (node: RaftNode, voterId: number): Refused | undefined =>
     : undefined;
 
 /** Why a new voter cannot be added. It must respond, support the quorum's kraft.version, and be caught up. */
-function unfitness(
+function newVoterFault(
   node: RaftNode,
   voter: Voter,
   reply: Messages['ApiVersionsResponse'] | Disconnected,

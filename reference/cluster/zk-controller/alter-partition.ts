@@ -7,7 +7,7 @@
  *         a newer epoch than the controller has, FENCED_LEADER_EPOCH and INVALID_UPDATE_VERSION for an older one; INVALID_REQUEST
  *         for an invalid state; INELIGIBLE_REPLICA (OPERATION_NOT_ATTEMPTED before version 2) for a replica that is not live.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition; KIP-497, KIP-704, KIP-841. OURS: a
- *         broker that does not lead the partition gets 42; Apache Kafka makes it the leader.
+ *         broker that does not lead the partition gets INVALID_REQUEST; Apache Kafka makes it the leader.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';

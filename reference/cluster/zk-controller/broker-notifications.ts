@@ -111,7 +111,7 @@ function* resultsOf(
   }
 }
 
-/** Replicas of deleted topics: the deletion goes on, or halts. */
+/** Replicas of deleted topics: continues or halts the deletion. */
 export function* learnDeletedReplicas(
   control: Control,
   brokerId: number,

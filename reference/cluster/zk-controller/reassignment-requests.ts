@@ -16,7 +16,7 @@ import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { isReassigned, originReplicas, reassignedTo } from '../state-machines/assignment.ts';
 import type { Partition } from '../state-machines/cluster-state.ts';
 import type { Control } from './control.ts';
-import { forgetOrders, reassign } from './reassignment.ts';
+import { reassign, removeFromReassignZnode } from './reassignment.ts';
 import { readStates } from './state-znodes.ts';
 import { ask, type Steps } from './steps.ts';
 
@@ -49,7 +49,7 @@ export function* reassignRequested(
   const accepted = new Set(
     orders.flatMap(({ partition, fault }) => (fault === undefined ? [partition] : [])),
   );
-  yield* forgetOrders(control, (partition) => partition !== undefined && accepted.has(partition));
+  yield* removeFromReassignZnode(control, (partition) => partition !== undefined && accepted.has(partition));
   const results: TopicFault[] = [];
   for (const { partition, replicas, fault } of orders)
     results.push(fault ?? (yield* begin(control, partition!, replicas)));
@@ -112,6 +112,7 @@ export function* reassignFromZnode(control: Control): Steps<ReadonlySet<Partitio
     if (partition === undefined || cluster.deletedTopics.has(topic) || replicas.length === 0) continue;
     if ((yield* begin(control, partition, replicas)) === DONE) begun.add(partition);
   }
-  if (begun.size < orders.length) yield* forgetOrders(control, (partition) => !begun.has(partition!)); // STM-029
+  if (begun.size < orders.length)
+    yield* removeFromReassignZnode(control, (partition) => !begun.has(partition!)); // STM-029
   return begun;
 }

@@ -84,7 +84,7 @@ function* complete(control: Control, partition: Partition): Steps<void> {
   yield* deleteReplicas(control, partition, assignment.removingReplicas);
   // The znode comes last: it is the only place from which another controller could continue.
   yield* writeAssignment(control, partition, target);
-  yield* forgetOrders(
+  yield* removeFromReassignZnode(
     control,
     (named, replicas) => named === partition && isSameList(replicas, target.replicas),
   );
@@ -140,7 +140,7 @@ function* writeAssignment(
 }
 
 /** Removes partitions from `/admin/reassign_partitions`, and the znode with the last one. */
-export function* forgetOrders(
+export function* removeFromReassignZnode(
   control: Control,
   isDone: (partition: Partition | undefined, replicas: readonly number[]) => boolean,
 ): Steps<void> {

@@ -5,7 +5,7 @@
  *     if (!quotas.admit('10.0.0.7')) …         // this address has its share: close the connection
  *     quotas.leave('10.0.0.7');
  *
- * Shape   a count for each address that is connected; the limits are read anew for each connection, because
+ * Shape   a count for each address that is connected; the limits are read again for each connection, because
  *         they can change while the broker runs.
  * Units   connections.
  * Errors  none: a refusal is `false`.

@@ -112,13 +112,13 @@ export class SocketServer implements NetworkListener, Actor {
       return;
     }
     connection.move('release');
-    this.#readOn(connection);
+    this.#resumeReading(connection);
   }
 
   /** The throttle time begins now, and not with the next request. @requirement QTA-003 QTA-007 */
-  #readOnAfter(connection: Connection, waitMs: number): void {
+  #resumeReadingAfter(connection: Connection, waitMs: number): void {
     if (waitMs > 0) this.#throttle(connection, () => ({ waitMs, isRefused: false }));
-    else this.#readOn(connection);
+    else this.#resumeReading(connection);
   }
 
   #admitWaiting(): void {
@@ -153,7 +153,7 @@ export class SocketServer implements NetworkListener, Actor {
     connection.move('sent');
     this.#touch(connection);
     if (connection.closeReason !== undefined) this.drop(connection, connection.closeReason);
-    else this.#readOnAfter(connection, connection.throttleMs);
+    else this.#resumeReadingAfter(connection, connection.throttleMs);
   }
 
   closed(id: ConnectionId): void {
@@ -209,7 +209,7 @@ export class SocketServer implements NetworkListener, Actor {
   skip(connection: Connection, throttleMs = 0): void {
     if (connection.state === 'closed') return;
     connection.move('nothing');
-    this.#readOnAfter(connection, throttleMs);
+    this.#resumeReadingAfter(connection, throttleMs);
   }
 
   /** Closes the connection without a response. @requirement WIRE-015 */
@@ -276,7 +276,7 @@ export class SocketServer implements NetworkListener, Actor {
       this.#connections.size === 0 ? undefined : later(now, Math.max(next, soonest) - now);
   }
 
-  #readOn(connection: Connection): void {
+  #resumeReading(connection: Connection): void {
     if (connection.rest !== undefined) this.#cut(connection);
     if (connection.paused && connection.state === 'reading') {
       connection.paused = false;

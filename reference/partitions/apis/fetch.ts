@@ -19,7 +19,7 @@ import { type Access, accessOf } from '../../security/authorization/access.ts';
 import { CLUSTER } from '../../security/authorization/operations.ts';
 import { DelayedFetch, delayIdleFetch } from '../fetch/delayed-fetch.ts';
 import { downConversion } from '../fetch/down-conversion.ts';
-import { type FetchOutcome, mustWait, readAll, releaseAll, sortTargets } from '../fetch/fetch.ts';
+import { type FetchOutcome, mustWait, readAll, releaseAll, splitTargets } from '../fetch/fetch.ts';
 import {
   type FetchParams,
   type FetchSettings,
@@ -84,7 +84,7 @@ export function fetchHandler({
       isFollower(params) && mayReplicate(access) ? idleFollowers.begin(body, params, now) : undefined;
     const { known: targets, unknown } =
       follower?.idle === undefined
-        ? sortTargets(replicas, session.asked(), readableBy(access, params))
+        ? splitTargets(replicas, session.asked(), readableBy(access, params))
         : { known: follower.idle.targets, unknown: [] };
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);

@@ -95,7 +95,7 @@ function responseOf(
     name,
     partitions: found[topic]!.map((one, index) => ({
       partitionIndex: partitions[index]!.partitionIndex,
-      ...shownTo(version, isRemoteLookup(one) ? answerOf(one) : one),
+      ...errorForVersion(version, isRemoteLookup(one) ? answerOf(one) : one),
     })),
   }));
   return { throttleTimeMs: 0, topics };
@@ -130,7 +130,7 @@ function oldStyleAnswer(
 /** Clients before this version know no leader epoch. */
 const LEADER_EPOCH_SINCE_VERSION = 4;
 
-const shownTo = (version: number, answer: OffsetAnswer): Draft<OffsetAnswer> =>
+const errorForVersion = (version: number, answer: OffsetAnswer): Draft<OffsetAnswer> =>
   version < LEADER_EPOCH_SINCE_VERSION ? { ...answer, leaderEpoch: undefined } : answer;
 
 /** Keys of the partitions that are asked for more than once. */

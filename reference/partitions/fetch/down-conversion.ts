@@ -15,7 +15,7 @@ import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { FetchOutcome } from './fetch.ts';
-import { type PartitionResult, releaseRecords, shownTo } from './read-partition.ts';
+import { errorForVersion, type PartitionResult, releaseRecords } from './read-partition.ts';
 
 /** From this version on a consumer reads format 2. */
 const BATCHES_SINCE_VERSION = 4;
@@ -54,7 +54,7 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
       convertRegion(source, { format, fetchOffset: target.fetchOffset }, compression),
     );
     if (records === undefined || !('error' in records)) return { ...result, records };
-    return refused(result, shownTo(version, records.error)); // OLD-017, DIR-005
+    return refused(result, errorForVersion(version, records.error)); // OLD-017, DIR-005
   }
 }
 

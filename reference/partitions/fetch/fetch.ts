@@ -1,7 +1,7 @@
 /**
  * Fetch: reads the partitions in the order of the request up to its size limits, and decides whether the response must be delayed.
  *
- * Shape   `sortTargets` sets aside the partitions that do not exist; `readAll` gives one result for each of
+ * Shape   `splitTargets` sets aside the partitions that do not exist; `readAll` gives one result for each of
  *         the others; `mustWait` looks at those results.
  * Units   bytes.
  * Errors  an error of one partition is its result, and completes the request at once. The error of a partition that does not exist
@@ -23,7 +23,7 @@ export interface FetchOutcome {
 }
 
 /** The partitions of a request that exist and may be read, and the answers for the others. */
-export interface SortedTargets {
+export interface SplitTargets {
   readonly known: readonly FetchTarget[];
   readonly unknown: readonly PartitionResult[];
 }
@@ -32,11 +32,11 @@ export interface SortedTargets {
  * Kafka looks up topics and partitions in its metadata before it reads any log. An error found there does not end the wait, remains
  * even if the topic is created meanwhile, and comes last in the response.
  */
-export function sortTargets(
+export function splitTargets(
   replicas: ReplicaManager,
   asked: readonly AskedPartition[],
   mayRead: (topic: string) => boolean,
-): SortedTargets {
+): SplitTargets {
   const known: FetchTarget[] = [];
   const unknown: PartitionResult[] = [];
   for (const target of asked) {

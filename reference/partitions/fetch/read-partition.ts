@@ -71,11 +71,12 @@ export function servingPartition(
   params: FetchParams,
 ): Partition | PartitionResult {
   const partition = replicas.find(target.topic, target.partition);
-  if (!(partition instanceof Partition)) return failed(target, shownTo(params.version, partition));
+  if (!(partition instanceof Partition)) return failed(target, errorForVersion(params.version, partition));
   if (isOfAnotherTopic(partition, target)) return failed(target, errorCodes.INCONSISTENT_TOPIC_ID);
   const refused = partition.checkLeader(target.currentLeaderEpoch); // FET-010
   const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && mayReadFollower(params);
-  if (refused !== errorCodes.NONE && !isServed) return failed(target, shownTo(params.version, refused));
+  if (refused !== errorCodes.NONE && !isServed)
+    return failed(target, errorForVersion(params.version, refused));
   if (!isFollower(params)) return partition;
   const { replicaId, replicaEpoch } = params;
   const unknown = partition.checkFollower(replicaId, replicaEpoch, target.currentLeaderEpoch >= 0); // FET-028
@@ -134,10 +135,10 @@ export function readPartition(
   const read = partition.log.read(offset(fetchOffset), readLimits);
   if (isLogError(read)) {
     if (read.error !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE)
-      return failed(target, shownTo(params.version, read.error));
+      return failed(target, errorForVersion(params.version, read.error));
     if (isFollower(params)) return { ...result, errorCode: read.error, lastStableOffset: -1 }; // TIR-041
     const fields = fetchOffset < upperBoundOffset ? remoteFields(partition, remote, readLimits) : {};
-    if (typeof fields === 'number') return failed(target, shownTo(params.version, fields));
+    if (typeof fields === 'number') return failed(target, errorForVersion(params.version, fields));
     return { ...result, ...fields }; // TIR-021
   }
   if (read.firstBatchIncomplete) {
@@ -149,7 +150,7 @@ export function readPartition(
   const aborted = partition.log.abortedIn(offset(fetchOffset), read, upperBoundOffset); // MARK-007
   if (isLogError(aborted)) {
     read.region?.release();
-    return failed(target, shownTo(params.version, aborted.error));
+    return failed(target, errorForVersion(params.version, aborted.error));
   }
   result.aborted = aborted;
   return result;
@@ -174,7 +175,7 @@ function divergence(partition: Partition, target: FetchTarget): DivergingEpoch |
 }
 
 /** Old consumers do not know KAFKA_STORAGE_ERROR. */
-export const shownTo = (version: number, errorCode: number): number =>
+export const errorForVersion = (version: number, errorCode: number): number =>
   version <= 5 && errorCode === errorCodes.KAFKA_STORAGE_ERROR
     ? errorCodes.NOT_LEADER_OR_FOLLOWER
     : errorCode;

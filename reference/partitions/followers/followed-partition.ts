@@ -14,13 +14,9 @@ import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, leaderEpoch, type MonotonicMs, type Offset, offset } from '../../core/base/ids.ts';
 import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
-import type { EpochEndOffset } from '../../core/protocol/generated/OffsetForLeaderEpochResponse.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import { isLogError, type LogError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
-import type { StateAfterSegment } from '../../storage/tiered/state-after-segment.ts';
 import type { Partition } from '../replication/partition.ts';
-import type { RemoteStart, StartStep } from './remote-start.ts';
 
 /**
  * The effect of a response: the log has advanced, is unchanged or was truncated; or the partition must back off, or is no longer
@@ -48,11 +44,9 @@ export class FollowedPartition {
   /** No request is sent before this time. */
   readyAt: MonotonicMs;
   /** Whether this follower had reached the leader's high watermark at the last Fetch. */
-  #isInSync = false;
+  isInSync = false;
   /** After OFFSET_OUT_OF_RANGE: the end of the leader's log that ListOffsets asks for next. */
   #missing: typeof LATEST | typeof EARLIEST | undefined;
-  /** The leader has the log end offset of this follower only in the remote tier. */
-  #remoteStart: RemoteStart | undefined;
 
   constructor(partition: Partition, epoch: LeaderEpoch, readyAt: MonotonicMs) {
     this.partition = partition;
@@ -64,19 +58,9 @@ export class FollowedPartition {
     return this.partition.log;
   }
 
-  get isInSync(): boolean {
-    return this.#isInSync;
-  }
-
   /** The timestamp to ask ListOffsets for; `undefined` while Fetch is the next request. */
   get missingEnd(): number | undefined {
-    const step = this.startStep;
-    return step?.asks === 'offset' ? step.timestamp : this.#missing;
-  }
-
-  /** Set while the follower looks for its start in the remote tier, and does not fetch. */
-  get startStep(): StartStep | undefined {
-    return this.#remoteStart?.step;
+    return this.#missing;
   }
 
   /** Prepares the log for this leader epoch. A log without epochs is truncated to its high watermark: only committed records are safe. */
@@ -111,17 +95,17 @@ export class FollowedPartition {
 
   /** The answer to a Fetch that was sent when the log ended at `askedFrom`. */
   fetched(data: PartitionData, askedFrom: number, now: Now): Effect {
-    this.#assertFollows();
+    this.assertFollows();
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.
-    if (data.errorCode !== errorCodes.NONE) return this.#failed(data.errorCode);
+    if (data.errorCode !== errorCodes.NONE) return this.failed(data.errorCode);
     const { epoch, endOffset } = data.divergingEpoch;
     if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now); // REP-010, GUA-019
     const { records, highWatermark, logStartOffset } = data;
     if (records !== null && records.length > 0) {
       const refused = this.#log.appendFetched(records, this.epoch, now);
-      if (refused !== undefined) return this.#failed(refused.error); // REP-004
+      if (refused !== undefined) return this.failed(refused.error); // REP-004
     }
-    this.#isInSync = highWatermark <= this.#log.logEndOffset;
+    this.isInSync = highWatermark <= this.#log.logEndOffset;
     const hasMoved = this.#follow(highWatermark, logStartOffset);
     return hasMoved || this.#log.logEndOffset > askedFrom ? 'progress' : 'nothing-new';
   }
@@ -131,11 +115,8 @@ export class FollowedPartition {
     { errorCode, offset: found }: { readonly errorCode: number; readonly offset: Int64 },
     now: Now,
   ): Effect {
-    this.#assertFollows();
-    const start = this.#remoteStart;
-    if (start !== undefined)
-      return this.#continueStart(errorCode, () => isOffset(found) && start.foundOffset(found));
-    if (errorCode !== errorCodes.NONE) return this.#failed(errorCode);
+    this.assertFollows();
+    if (errorCode !== errorCodes.NONE) return this.failed(errorCode);
     if (!isOffset(found)) return 'retry';
     const asked = this.#missing;
     const { logEndOffset } = this.#log;
@@ -150,35 +131,7 @@ export class FollowedPartition {
     return refused === undefined ? 'truncated' : 'stopped';
   }
 
-  /** The answer to a Fetch was error 109. */
-  startFromRemote(start: RemoteStart): Effect {
-    this.#remoteStart = start;
-    this.#isInSync = false;
-    return 'progress';
-  }
-
-  /** The answer to OffsetForLeaderEpoch. */
-  foundEpochEnd(found: EpochEndOffset): Effect {
-    return this.#continueStart(found.errorCode, () => this.#remoteStart?.foundEpochEnd(found) === true);
-  }
-
-  /** The answer of the remote tier: the log begins again after the segment. @requirement TIR-042 TIR-043 */
-  foundState(state: StateAfterSegment | LogError, now: Now): Effect {
-    this.#assertFollows();
-    const { logStartOffset } = this.#remoteStart!;
-    this.#remoteStart = undefined;
-    if (isLogError(state)) return 'retry';
-    const refused = this.#log.restartAtLocalStart({ ...state, logStartOffset }, now);
-    return refused === undefined ? 'truncated' : this.#failed(refused.error);
-  }
-
-  #continueStart(errorCode: number, step: () => boolean): Effect {
-    if (errorCode === errorCodes.NONE && step()) return 'progress';
-    this.#remoteStart = undefined;
-    return this.#failed(errorCode);
-  }
-
-  #assertFollows(): void {
+  assertFollows(): void {
     assert(
       !this.partition.isLeader,
       'only the log of a follower is changed by the answers of another broker',
@@ -220,7 +173,8 @@ export class FollowedPartition {
     return isSame ? 'retry' : 'truncated'; // A faulty leader could repeat this response forever.
   }
 
-  #failed(errorCode: number): Effect {
+  /** The effect of an error response. */
+  failed(errorCode: number): Effect {
     switch (errorCode) {
       case errorCodes.OFFSET_OUT_OF_RANGE:
         this.#missing = LATEST;
@@ -234,4 +188,4 @@ export class FollowedPartition {
 }
 
 /** A faulty leader may send any number. */
-const isOffset = (value: Int64): value is number => typeof value === 'number' && value >= 0;
+export const isOffset = (value: Int64): value is number => typeof value === 'number' && value >= 0;

@@ -10,7 +10,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
-import { later, type MonotonicMs, offset } from '../../core/base/ids.ts';
+import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
@@ -22,7 +22,7 @@ import type { RemoteTask } from '../tiered/remote-tasks.ts';
 import type { Effect, FollowedPartition } from './followed-partition.ts';
 import { FollowerSession, NO_SESSION, type SessionRequest } from './follower-session.ts';
 import type { PeerChannel } from './peer-channel.ts';
-import { RemoteStart } from './remote-start.ts';
+import { RemoteStarts } from './remote-starts.ts';
 
 /** Requests of Apache Kafka 4.3.1 and 3.9.2 */
 const FETCH_VERSION = 18;
@@ -31,8 +31,6 @@ const FETCH_VERSION_3_9 = 17;
 const FETCH_VERSION_WITH_NAMES = 12;
 const LIST_OFFSETS_VERSION = 9;
 const LEADER_EPOCH_VERSION = 4;
-/** Release 3.9 does not have this setting. */
-const LAST_TIERED_OFFSET = 'follower.fetch.last.tiered.offset.enable';
 
 export interface FetcherOptions {
   readonly nodeId: number;
@@ -52,6 +50,7 @@ export class ReplicaFetcher {
   /** In the order in which they are asked for. */
   readonly #followed = new Map<string, FollowedPartition>();
   readonly #session = new FollowerSession();
+  readonly #remoteStarts: RemoteStarts;
   /** The partitions that wait for the remote tier, by their keys. The others go on meanwhile. */
   readonly #downloads = new Map<string, RemoteTask>();
   #isAsking = false;
@@ -63,6 +62,7 @@ export class ReplicaFetcher {
 
   constructor(options: FetcherOptions) {
     this.#options = options;
+    this.#remoteStarts = new RemoteStarts(options.remoteReader, options.config);
   }
 
   get size(): number {
@@ -93,8 +93,9 @@ export class ReplicaFetcher {
   nextDeadline(): MonotonicMs | undefined {
     if (this.#isAsking) return undefined;
     let next: MonotonicMs | undefined;
-    for (const { readyAt, startStep } of this.#followed.values())
-      if (startStep?.asks !== 'state' && (next === undefined || readyAt < next)) next = readyAt;
+    for (const followed of this.#followed.values())
+      if (!this.#isDownloading(followed) && (next === undefined || followed.readyAt < next))
+        next = followed.readyAt;
     return next;
   }
 
@@ -106,13 +107,23 @@ export class ReplicaFetcher {
       return;
     }
     const ready = [...this.#followed.values()].filter(
-      ({ readyAt, startStep }) => readyAt <= now.monotonicMs && startStep?.asks !== 'state',
+      (followed) => followed.readyAt <= now.monotonicMs && !this.#isDownloading(followed),
     );
-    const lost = ready.filter(({ missingEnd }) => missingEnd !== undefined);
-    const starting = ready.filter(({ startStep }) => startStep?.asks === 'epoch');
+    const lost = ready.filter((followed) => this.#timestampToFind(followed) !== undefined);
+    const starting = ready.filter((followed) => this.#remoteStarts.stepOf(followed)?.asks === 'epoch');
     if (lost.length > 0) this.#findEnds(lost, now);
     else if (starting.length > 0) this.#findEpochEnds(starting, now);
     else if (ready.length > 0) this.#fetch(ready, now);
+  }
+
+  #isDownloading(followed: FollowedPartition): boolean {
+    return this.#remoteStarts.stepOf(followed)?.asks === 'state';
+  }
+
+  /** Set while the partition's next request is ListOffsets. */
+  #timestampToFind(followed: FollowedPartition): number | undefined {
+    const step = this.#remoteStarts.stepOf(followed);
+    return step?.asks === 'offset' ? step.timestamp : followed.missingEnd;
   }
 
   /** While the follower quota is exceeded, delays the throttled replicas that are not in sync. @requirement RAS-007 */
@@ -185,8 +196,7 @@ export class ReplicaFetcher {
       this.#session.doubt(key); // REP-013
       return;
     }
-    const start = this.#remoteStartOf(followed, data);
-    if (start !== undefined) effects.set(followed, followed.startFromRemote(start));
+    if (this.#remoteStarts.begin(followed, data)) effects.set(followed, 'progress');
     else effects.set(followed, followed.fetched(data, position.fetchOffset, now));
     this.#options.throttle.record(followed.partition.log, data.records?.length ?? 0, now);
   }
@@ -194,10 +204,14 @@ export class ReplicaFetcher {
   #findEnds(lost: readonly FollowedPartition[], now: Now): void {
     const { nodeId, channel } = this.#options;
     const waiting = new Map(lost.map((followed) => [followed.partition.key, followed]));
-    const topics = lost.map(({ partition: { topic, partition }, epoch, missingEnd }) => ({
-      name: topic,
-      partitions: [{ partitionIndex: partition, currentLeaderEpoch: epoch, timestamp: missingEnd! }],
-    }));
+    const topics = lost.map((followed) => {
+      const { topic, partition } = followed.partition;
+      const timestamp = this.#timestampToFind(followed)!;
+      return {
+        name: topic,
+        partitions: [{ partitionIndex: partition, currentLeaderEpoch: followed.epoch, timestamp }],
+      };
+    });
     this.#isAsking = true;
     const request = { replicaId: nodeId, isolationLevel: 0, topics };
     channel.ask(
@@ -212,7 +226,10 @@ export class ReplicaFetcher {
             const followed = waiting.get(`${name}-${found.partitionIndex}`);
             waiting.delete(`${name}-${found.partitionIndex}`);
             if (followed === undefined || !this.#isCurrent(followed)) continue;
-            effects.set(followed, followed.foundEnd(found, then));
+            effects.set(
+              followed,
+              this.#remoteStarts.foundOffset(followed, found) ?? followed.foundEnd(found, then),
+            );
           }
         }
         this.#apply(effects, then);
@@ -221,33 +238,16 @@ export class ReplicaFetcher {
     );
   }
 
-  /**
-   * Handles OFFSET_MOVED_TO_TIERED_STORAGE. A follower that does not know yet that the topic is tiered backs off, as after other
-   * errors.
-   */
-  #remoteStartOf({ partition }: FollowedPartition, data: PartitionData): RemoteStart | undefined {
-    const { errorCode, logStartOffset } = data;
-    if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return undefined;
-    const { remoteReader, config } = this.#options;
-    const { log } = partition;
-    if (remoteReader === undefined || !log.config.tiered) return undefined;
-    if (typeof logStartOffset !== 'number' || logStartOffset < 0) return undefined;
-    const isEnabled =
-      config().definition(LAST_TIERED_OFFSET) !== undefined && config().boolean(LAST_TIERED_OFFSET);
-    const skipsAllCopied = isEnabled && log.logStartOffset === log.logEndOffset; // TIR-045
-    return new RemoteStart(offset(logStartOffset), skipsAllCopied, (at) =>
-      remoteReader.segmentsWith(partition, at),
-    );
-  }
-
   #findEpochEnds(starting: readonly FollowedPartition[], now: Now): void {
     const { nodeId, channel } = this.#options;
     const waiting = new Map(starting.map((followed) => [followed.partition.key, followed]));
-    const topics = starting.flatMap(({ partition: { topic, partition }, epoch, startStep }) =>
-      startStep?.asks === 'epoch'
-        ? { topic, partitions: [{ partition, currentLeaderEpoch: epoch, leaderEpoch: startStep.epoch }] }
-        : [],
-    );
+    const topics = starting.flatMap((followed) => {
+      const { topic, partition } = followed.partition;
+      const step = this.#remoteStarts.stepOf(followed);
+      return step?.asks === 'epoch'
+        ? { topic, partitions: [{ partition, currentLeaderEpoch: followed.epoch, leaderEpoch: step.epoch }] }
+        : [];
+    });
     const answered = (answer: Messages['OffsetForLeaderEpochResponse'] | undefined, then: Now): void => {
       this.#isAsking = false;
       const effects = new Map<FollowedPartition, Effect>(starting.map((followed) => [followed, 'retry']));
@@ -256,7 +256,7 @@ export class ReplicaFetcher {
           const followed = waiting.get(`${topic}-${found.partition}`);
           waiting.delete(`${topic}-${found.partition}`);
           if (followed !== undefined && this.#isCurrent(followed))
-            effects.set(followed, followed.foundEpochEnd(found));
+            effects.set(followed, this.#remoteStarts.foundEpochEnd(followed, found));
         }
       }
       this.#apply(effects, then);
@@ -269,7 +269,7 @@ export class ReplicaFetcher {
     const { partition } = followed;
     const task = this.#options.remoteReader!.stateAfter(partition, segment, (state, now) => {
       this.#downloads.delete(partition.key);
-      this.#apply(new Map([[followed, followed.foundState(state, now)]]), now);
+      this.#apply(new Map([[followed, this.#remoteStarts.foundState(followed, state, now)]]), now);
     });
     this.#downloads.set(partition.key, task);
   }
@@ -296,7 +296,8 @@ export class ReplicaFetcher {
         this.forget(partition.key);
         this.follow(followed);
         replicas.wake(partition.key, now); // Consumers may read from this follower.
-        if (followed.startStep?.asks === 'state') this.#download(followed, followed.startStep.segment);
+        const step = this.#remoteStarts.stepOf(followed);
+        if (step?.asks === 'state') this.#download(followed, step.segment);
       }
     }
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);

@@ -1,7 +1,7 @@
 /**
  * Removes duplicate partitions from a Produce request, and validates each entry before any append.
  *
- * Shape   `lastWins` keeps the last entry of each partition; `checkEntry` is the checks that need no log.
+ * Shape   `withoutDuplicates` keeps the last entry of each partition; `checkEntry` is the checks that need no log.
  * Errors  a refusal is a `Verdict`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest,
  *         clients/src/main/java/org/apache/kafka/common/requests/ProduceRequest.java#validateRecords
@@ -20,8 +20,8 @@ const ZSTD_SINCE_VERSION = 7;
 /**
  * The topics with every partition once: of two entries for one partition the later replaces the earlier.
  */
-export function lastWins(topics: readonly TopicProduceData[]): readonly TopicProduceData[] {
-  if (isPlainlyDistinct(topics)) return topics;
+export function withoutDuplicates(topics: readonly TopicProduceData[]): readonly TopicProduceData[] {
+  if (isOneAscendingTopic(topics)) return topics;
   const last = new Map<string, PartitionProduceData>();
   for (const topic of topics) {
     // PRD-028
@@ -38,7 +38,7 @@ export function lastWins(topics: readonly TopicProduceData[]): readonly TopicPro
 }
 
 /** A quick check for the usual request: one topic, with partitions in ascending order. */
-function isPlainlyDistinct(topics: readonly TopicProduceData[]): boolean {
+function isOneAscendingTopic(topics: readonly TopicProduceData[]): boolean {
   if (topics.length !== 1) return topics.length === 0;
   const entries = topics[0]!.partitionData;
   for (let i = 1; i < entries.length; i++) if (entries[i]!.index <= entries[i - 1]!.index) return false;

@@ -22,10 +22,10 @@ import { isEmptySet } from '../../storage/legacy/read-set.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { checkEntry, lastWins } from './entries.ts';
+import { checkEntry, withoutDuplicates } from './entries.ts';
 import { beginsAtZero, type Refusals, refusalIn } from './transactional.ts';
 import { appended, refused, refusedByLog, type Verdict } from './verdict.ts';
-import { firstLook, producersOf, type WholeRequestError } from './whole-request.ts';
+import { producersOf, validateRequest, type WholeRequestError } from './whole-request.ts';
 
 export interface ProduceCommand {
   readonly version: number;
@@ -79,12 +79,12 @@ const ADMIN_CLIENT_ID = '__admin_client';
 const TOPIC_IDS_SINCE_VERSION = 13;
 
 export function produce(replicas: ReplicaManager, command: ProduceCommand, now: Now): ProduceOutcome {
-  const whole = firstLook(command.topics, command.transactionalId);
+  const whole = validateRequest(command.topics, command.transactionalId);
   if (whole !== undefined) return allRefused(command.topics, whole);
-  const topics = lastWins(command.topics);
+  const topics = withoutDuplicates(command.topics);
   const answers: TopicVerdicts[] = [];
   const entries: Entry[] = [];
-  for (const topic of topics) answers.push(sortTopic(replicas, command, topic, entries));
+  for (const topic of topics) answers.push(checkPartitions(replicas, command, topic, entries));
   if (entries.length === 0) return outcomeOf(answers, [], []); // Invalid acks are then not reported.
   const producers = producersOf(entries.map((entry) => entry.records));
   if (producers !== undefined) return allRefused(command.topics, producers);
@@ -95,7 +95,7 @@ export function produce(replicas: ReplicaManager, command: ProduceCommand, now: 
 }
 
 /** Adds the partitions of one topic that pass the first checks to `entries`. The others get their error. */
-function sortTopic(
+function checkPartitions(
   replicas: ReplicaManager,
   { version, mayWrite }: ProduceCommand,
   topic: TopicProduceData,
@@ -125,7 +125,7 @@ function sortTopic(
 /** A placeholder until the result is known. It is never sent. */
 const PENDING: Verdict = refused(-1, errorCodes.UNKNOWN_SERVER_ERROR);
 
-function settle(entry: Entry, verdict: Verdict): Verdict {
+function setResult(entry: Entry, verdict: Verdict): Verdict {
   entry.verdicts[entry.position] = verdict;
   return verdict;
 }
@@ -142,37 +142,37 @@ function appendEntry(
   const { topic, index, records } = entry;
   const refusal = command.refusals.get(`${topic}-${index}`);
   if (refusal !== undefined) {
-    settle(entry, refused(index, refusalIn(refusal, command.version)));
+    setResult(entry, refused(index, refusalIn(refusal, command.version)));
     return;
   }
   if (command.acks < -1 || command.acks > 1) {
-    settle(entry, refused(index, errorCodes.INVALID_REQUIRED_ACKS)); // PRD-002
+    setResult(entry, refused(index, errorCodes.INVALID_REQUIRED_ACKS)); // PRD-002
     return;
   }
   if (INTERNAL_TOPICS.has(topic) && command.clientId !== ADMIN_CLIENT_ID) {
-    settle(entry, refused(index, errorCodes.INVALID_TOPIC_EXCEPTION)); // PRD-015
+    setResult(entry, refused(index, errorCodes.INVALID_TOPIC_EXCEPTION)); // PRD-015
     return;
   }
   const partition = replicas.find(topic, index);
   if (!(partition instanceof Partition)) {
-    settle(entry, refused(index, partition));
+    setResult(entry, refused(index, partition));
     return;
   }
   if (isEmptySet(records)) {
-    settle(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: NONE on the leader, without an offset.
+    setResult(entry, refused(index, partition.checkLeader(NO_LEADER_EPOCH))); // OLD-010: NONE on the leader, without an offset.
     return;
   }
   if (isMissingBeginning(partition, records, command.version)) {
-    settle(entry, refused(index, errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER));
+    setResult(entry, refused(index, errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER));
     return;
   }
   const info = partition.append(records, command.acks, now);
   if (isLogError(info)) {
     // PRD-021: the log has changed nothing.
-    settle(entry, refusedByLog(index, info, partition));
+    setResult(entry, refusedByLog(index, info, partition));
     return;
   }
-  const verdict = settle(entry, appended(index, info));
+  const verdict = setResult(entry, appended(index, info));
   touched.push(partition);
   if (command.acks === -1) {
     waiting.push({ partition, requiredOffset: offsetPlus(info.lastOffset, 1), verdict });

@@ -22,8 +22,8 @@ import {
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { checkEntry, lastWins } from './entries.ts';
-import { firstLook, producersOf } from './whole-request.ts';
+import { checkEntry, withoutDuplicates } from './entries.ts';
+import { producersOf, validateRequest } from './whole-request.ts';
 
 /** From this version on a transaction that cannot go on is a TRANSACTION_ABORTABLE. */
 const ABORTABLE_SINCE_VERSION = 11;
@@ -84,10 +84,10 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
   const { version, transactionalId, topics, verifyTransactions } = command;
   const adds = version >= ADDED_BY_BROKER_SINCE_VERSION;
   if (transactionalId === null || (!verifyTransactions && !adds)) return undefined; // MARK-024
-  if (firstLook(topics, transactionalId) !== undefined) return undefined;
+  if (validateRequest(topics, transactionalId) !== undefined) return undefined;
   const partitions: AskedPartition[] = [];
   const batches: Uint8Array[] = [];
-  for (const { name, topicId, partitionData } of lastWins(topics)) {
+  for (const { name, topicId, partitionData } of withoutDuplicates(topics)) {
     const topic = name === '' ? replicas.topicName(topicId) : name;
     for (const entry of topic === undefined || !command.mayWrite(topic) ? [] : partitionData) {
       if (checkEntry(entry, version) !== undefined) continue;

@@ -27,7 +27,7 @@ export interface WholeRequestError {
 }
 
 /** The first check: reads the first batch of every partition to see whether it is transactional. @requirement PRD-024 PRD-035 */
-export function firstLook(
+export function validateRequest(
   topics: readonly TopicProduceData[],
   transactionalId: string | null,
 ): WholeRequestError | undefined {

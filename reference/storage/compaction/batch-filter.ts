@@ -40,7 +40,7 @@ export interface RoundRules {
   readonly deleteRetentionMs: number;
   readonly lastOf: ReadonlyMap<Int64, LastOfProducer>;
   /** Messages of formats 0 and 1 become batches of format 2. */
-  readonly renewsOldFormats: boolean;
+  readonly convertsOldFormats: boolean;
   readonly transactions: CleanedTransactions;
 }
 
@@ -59,10 +59,19 @@ export class BatchFilter {
     this.#rules = rules;
     this.#ports = ports;
     this.#legacyRules = {
-      renewsOldFormats: rules.renewsOldFormats,
+      convertsOldFormats: rules.convertsOldFormats,
       deleteHorizonMs: rules.nowMs + rules.deleteRetentionMs,
       keeps: (record) => this.#keepsOld(record),
     };
+  }
+
+  /** The rule of compaction: whether the cursor's record is retained. */
+  #keeps(offset: number, keepsTombstones: boolean): boolean {
+    const { map, mapEnd } = this.#rules;
+    if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
+    if (cursor.keyLength < 0) return false; // CMP-021
+    if (offset < map.get(cursor.bytes, cursor.keyStart, cursor.keyLength)) return false; // CMP-001
+    return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
   }
 
   /** The bytes to write to the new segment. @requirement CMP-016 */
@@ -78,7 +87,7 @@ export class BatchFilter {
     const kept = isDropped ? NOTHING : this.#choose(batch, isMarker);
     if (kept.count > 0) return this.#rewritten(batch, kept, isMarker && isVoid);
     // CMP-007, CMP-008
-    return this.#mustLeaveHeader(bytes, at, isMarker) ? emptiedBatch(batch, this.#ports.digest) : undefined;
+    return this.#mustKeepHeader(bytes, at, isMarker) ? emptiedBatch(batch, this.#ports.digest) : undefined;
   }
 
   /** Updates the transaction state. True for data of an aborted transaction, and for a marker whose data is gone. */
@@ -113,16 +122,7 @@ export class BatchFilter {
     return { count, indexes: this.#kept, hasTombstone, cursor };
   }
 
-  /** The rule of compaction: whether the cursor's record is retained. */
-  #keeps(offset: number, keepsTombstones: boolean): boolean {
-    const { map, mapEnd } = this.#rules;
-    if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
-    if (cursor.keyLength < 0) return false; // CMP-021
-    if (offset < map.get(cursor.bytes, cursor.keyStart, cursor.keyLength)) return false; // CMP-001
-    return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
-  }
-
-  /** The same for a record of format 0 or 1. These formats need no empty batch at the end of a round. @requirement CMP-030 */
+  /** Like `#keeps`, for a record of format 0 or 1. These formats need no empty batch at the end of a round. @requirement CMP-030 */
   #keepsOld({ offset, key, value }: OldRecord): boolean {
     const { map, mapEnd } = this.#rules;
     if (offset >= mapEnd) return true;
@@ -139,7 +139,7 @@ export class BatchFilter {
     return rewrittenBatch(batch, kept, needsHorizon ? nowMs + deleteRetentionMs : undefined, this.#ports);
   }
 
-  #mustLeaveHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
+  #mustKeepHeader(bytes: Uint8Array, at: number, isMarker: boolean): boolean {
     if (header.nextOffset(bytes, at) === this.#rules.upperEnd) return true; // It preserves the last offset of the round.
     const last = this.#rules.lastOf.get(header.exactProducerId(bytes, at));
     if (last === undefined) return false;

@@ -38,7 +38,7 @@ export function* cleanLog(tools: RoundTools, began: Now): Round {
     deleteRetentionMs: log.config.deleteRetentionMs,
     lastOf: lastOfProducers(tools),
     transactions: new CleanedTransactions(),
-    renewsOldFormats: tools.renewsOldFormats,
+    convertsOldFormats: tools.convertsOldFormats,
   };
   const copy = new Copy(tools, rules, began);
   const segments = log.segments.filter(({ baseOffset }) => baseOffset < mapEnd);

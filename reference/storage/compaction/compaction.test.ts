@@ -311,7 +311,7 @@ test('CMP-022: allocates no memory for a wrong record count with a valid checksu
     nowMs: T0,
     deleteRetentionMs: 0,
     lastOf: new Map(),
-    renewsOldFormats: true,
+    convertsOldFormats: true,
   };
   const filter = new BatchFilter(rules, { compression, digest });
   const bytes = batchOf([record('v', T0, 'k')]);

@@ -23,11 +23,14 @@ const record = (offset: number, value: string | null, timestamp: number) => ({
 const three = [record(7, 'first', T0 + 5), record(8, null, T0 + 1), record(9, 'last', T0 + 3)];
 const horizon = T0 + 1_000;
 
-function filtered(form: SetForm, kept: readonly number[], renewsOldFormats: boolean) {
+function filtered(form: SetForm, kept: readonly number[], convertsOldFormats: boolean) {
   const whole = messageSet(three, form, compression);
   const batch = { bytes: whole, at: 0, sizeBytes: whole.length };
   const keeps = ({ offset }: StoredRecord): boolean => kept.includes(offset);
-  return { whole, bytes: filterLegacy(batch, ports, { renewsOldFormats, deleteHorizonMs: horizon, keeps }) };
+  return {
+    whole,
+    bytes: filterLegacy(batch, ports, { convertsOldFormats, deleteHorizonMs: horizon, keeps }),
+  };
 }
 
 const forms: SetForm[] = (['gzip', 'snappy', 'lz4'] as const).flatMap((codec) => [
@@ -88,6 +91,6 @@ test('does not clean a message with a wrong checksum', () => {
   const form = { format: 1, codec: 'none', logAppendTime: false } as const;
   const bytes = messageSet(three.slice(0, 1), form, compression);
   bytes[bytes.length - 1]! ^= 1;
-  const rules = { renewsOldFormats: true, deleteHorizonMs: horizon, keeps: () => true };
+  const rules = { convertsOldFormats: true, deleteHorizonMs: horizon, keeps: () => true };
   expect(() => filterLegacy({ bytes, at: 0, sizeBytes: bytes.length }, ports, rules)).toThrow(CannotClean);
 });

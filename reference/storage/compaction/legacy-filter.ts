@@ -29,20 +29,20 @@ export function legacyBatch({ bytes, at, sizeBytes }: BatchAt, { compression }: 
 /** How the messages of a round are written. */
 export interface LegacyRules {
   /** Into format 2: releases from 4.0 on. */
-  readonly renewsOldFormats: boolean;
+  readonly convertsOldFormats: boolean;
   /** The delete horizon for the tombstones of a converted batch. */
   readonly deleteHorizonMs: number;
   readonly keeps: (record: StoredRecord) => boolean;
 }
 
-/** The message as it goes into the new segment, or `undefined`. */
+/** The bytes to write to the new segment; `undefined` if the message is removed. */
 export function filterLegacy(batch: BatchAt, ports: BatchPorts, rules: LegacyRules): Uint8Array | undefined {
   const { bytes, at, sizeBytes } = batch;
   const { records, codec = 'none', timestampType, maxTimestamp } = legacyBatch(batch, ports);
   const kept = records.filter(rules.keeps); // CMP-001
   if (kept.length === 0) return undefined;
   const logAppendTime = timestampType === 'LogAppendTime';
-  if (rules.renewsOldFormats) {
+  if (rules.convertsOldFormats) {
     const stamped = logAppendTime ? { logAppendTime, maxTimestamp } : {};
     return renewed(kept, { codec, ...stamped }, rules.deleteHorizonMs, ports);
   }

@@ -79,7 +79,7 @@ export class LogCleaner implements Actor, LogWatcher {
     if (!this.#started) this.#start();
     if (this.#running !== undefined && !this.#isStillWanted(this.#running.log)) this.#giveUp();
     if (this.#running === undefined) this.#begin(now);
-    else this.#goOn(this.#running, now);
+    else this.#cleanSlice(this.#running, now);
   }
 
   /** Aborts the current round, and deletes its unfinished segment. */
@@ -179,14 +179,14 @@ export class LogCleaner implements Actor, LogWatcher {
         ports: this.#options.ports,
         map: new OffsetMap(memoryBytes, loadFactor, range.cleanableBytes / LIKELY_RECORD_BYTES),
         buffer: new Uint8Array(Math.max(64, Math.min(bufferBytes, LARGEST_BUFFER_BYTES))),
-        renewsOldFormats: config.layers.release !== '3.9.2', // CMP-029
+        convertsOldFormats: config.layers.release !== '3.9.2', // CMP-029
       },
       now,
     );
   }
 
   /** Cleans one slice. A failed round is followed by a backoff, like one that found nothing to clean. */
-  #goOn({ log, round }: Running, now: Now): void {
+  #cleanSlice({ log, round }: Running, now: Now): void {
     const step = log.logDir.guard(() => {
       try {
         return round.next(now);

@@ -64,13 +64,13 @@ class DirtyReader {
       throw new CannotClean(`the batch at offset ${header.baseOffset(bytes, at)} has a wrong checksum`);
     }
     const last = header.lastOffset(bytes, at);
-    if (!this.#isAside(batch, last) && !this.#noteRecords(batch)) return false;
+    if (!this.#isSkipped(batch, last) && !this.#noteRecords(batch)) return false;
     this.end = Math.max(this.end, last + 1);
     return true;
   }
 
   /** CMP-006: markers and aborted records do not enter the offset map. */
-  #isAside(batch: BatchAt, last: number): boolean {
+  #isSkipped(batch: BatchAt, last: number): boolean {
     const { bytes, at } = batch;
     const id = header.exactProducerId(bytes, at);
     if (!header.isControlBatch(bytes, at)) {

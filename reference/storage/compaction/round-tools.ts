@@ -28,7 +28,7 @@ export interface RoundTools {
   /** Read buffer; rounds come one after another. */
   readonly buffer: Uint8Array;
   /** Messages of formats 0 and 1 become batches of format 2, as in releases from 4.0 on. */
-  readonly renewsOldFormats: boolean;
+  readonly convertsOldFormats: boolean;
 }
 
 /** Aborted transactions that touch the offsets from `from` to `to`, exclusive. */

@@ -1,7 +1,7 @@
 /**
  * Validates the records that a follower has fetched, and appends them unchanged.
  *
- * Shape   `soundPart` decides how much of the bytes may be appended; nothing is written before that.
+ * Shape   `validPrefixBytes` decides how much of the bytes may be appended; nothing is written before that.
  * Units   offsets count records; sizes are bytes.
  * Errors  a wrong or damaged answer is a value and changes nothing: the follower asks again. `DiskFault` from the
  *         disk.
@@ -34,7 +34,7 @@ export function appendFetched(
   now: Now,
 ): LogError | undefined {
   const first = acrossStart(state, records);
-  const sound = soundPart(records, first ?? state.logEndOffset, epoch, state.ports.digest);
+  const sound = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest);
   if (typeof sound !== 'number') return sound;
   if (sound === 0) return undefined;
   if (first !== undefined) {
@@ -59,7 +59,12 @@ function acrossStart({ logStartOffset, logEndOffset }: LogState, records: Uint8A
  * The number of bytes that may be appended at `end`: whole batches with a valid CRC, in order, up to the first of a later epoch.
  * @requirement REP-004
  */
-function soundPart(records: Uint8Array, end: number, epoch: LeaderEpoch, digest: Digest): number | LogError {
+function validPrefixBytes(
+  records: Uint8Array,
+  end: number,
+  epoch: LeaderEpoch,
+  digest: Digest,
+): number | LogError {
   const { positions, end: endOfBatches, corrupt } = batchesIn(records);
   if (corrupt) return damaged(endOfBatches);
   let next = end;

@@ -20,7 +20,7 @@ import {
 } from '../../core/records/batch-header.ts';
 import { legacyTimestamp } from '../../core/records/legacy.ts';
 import { LARGEST_RELATIVE_OFFSET } from '../index/offset-index.ts';
-import { endBehind, prepare, write } from './append.ts';
+import { advanceLogEnd, prepare, write } from './append.ts';
 import type { LogError } from './log-results.ts';
 import { activeSegment, type LogState } from './log-state.ts';
 
@@ -58,6 +58,6 @@ function appendOld(state: LogState, bytes: Uint8Array, now: Now): LogError | und
   const refused = prepare(state, message, NO_LEADER_EPOCH, now);
   if (refused !== undefined) return refused;
   activeSegment(state).append(message);
-  endBehind(state, last, now);
+  advanceLogEnd(state, last, now);
   return undefined;
 }

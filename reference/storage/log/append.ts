@@ -100,13 +100,13 @@ export function write(state: LogState, batch: PlacedBatch, now: Now): AppendInfo
   assert(firstOffset >= state.logEndOffset && lastOffset >= firstOffset, 'a batch begins behind all others'); // LOG-002
   activeSegment(state).append(batch);
   const aborted = state.transactions.note(bytes, 0, firstOffset);
-  if (aborted !== undefined && activeSegment(state).txnIndex.append(aborted)) state.durability.namesMade();
-  endBehind(state, lastOffset, now);
+  if (aborted !== undefined && activeSegment(state).txnIndex.append(aborted)) state.durability.filesCreated();
+  advanceLogEnd(state, lastOffset, now);
   return appended(state, batch, batch.logAppendTimeMs ?? -1, false, bytes.length);
 }
 
 /** Advances the log end offset past `lastOffset`. */
-export function endBehind(state: LogState, lastOffset: Offset, now: Now): void {
+export function advanceLogEnd(state: LogState, lastOffset: Offset, now: Now): void {
   state.logEndOffset = offset(lastOffset + 1);
   state.logDir.changes += 1;
   const unflushed = state.logEndOffset - state.durability.recoveryPoint;

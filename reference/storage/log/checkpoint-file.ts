@@ -4,8 +4,8 @@
  * Shape   converts between lines and rows of fields; `readOffsets` reads the form `topic partition offset`.
  * Units   offsets count records.
  * Errors  a file of another version, with another count or with a malformed line is a `DiskFault`: the directory goes offline, as
- *         in Kafka. Fields that should be numbers and are not, or do not fit their INVALID_TIMESTAMP or
- *         DELEGATION_TOKEN_REQUEST_NOT_ALLOWED bits, make the file count as absent.
+ *         in Kafka. Fields that should be numbers and are not, or do not fit their 32 or
+ *         64 bits, make the file count as absent.
  * Source  kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/CheckpointFile.java;
  *         storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/OffsetCheckpointFile.java
  */

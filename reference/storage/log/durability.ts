@@ -51,19 +51,19 @@ export class Durability {
   }
 
   /** Called after the files of a segment were created. */
-  namesMade(): void {
+  filesCreated(): void {
     this.#isAsFound = false;
     this.#namesUnsynced = true;
   }
 
   /** Raises the recovery point to a new log start offset. */
-  nothingBelow(logStartOffset: Offset): void {
+  raiseRecoveryPoint(logStartOffset: Offset): void {
     this.#isAsFound = false;
     if (this.#recoveryPoint < logStartOffset) this.#recoveryPoint = logStartOffset;
   }
 
   /** Lowers the recovery point to a new log end offset. */
-  nothingAbove(logEndOffset: Offset): void {
+  lowerRecoveryPoint(logEndOffset: Offset): void {
     this.#isAsFound = false;
     if (this.#recoveryPoint > logEndOffset) this.#recoveryPoint = logEndOffset;
   }

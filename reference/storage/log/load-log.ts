@@ -151,7 +151,7 @@ function openSegment(options: LoadOptions, base: Offset): LogSegment {
     rollJitterMs: rollJitter(config, ports.random),
   });
   if (isIncomplete) {
-    segment.rebuildIndexes(); // IDX-004. OURS: Kafka makes a lost time index anew but empty.
+    segment.rebuildIndexes(); // IDX-004. OURS: Kafka replaces a lost time index by an empty one.
     segment.becomeInactive();
   }
   return segment;

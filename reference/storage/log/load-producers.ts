@@ -74,11 +74,13 @@ export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): L
     replay(segment, transactions, from, doubted.has(segment));
   }
   producers.expire(log.nowMs, log.producerIdExpirationMs); // IDM-009
-  return logStartOffset < logEndOffset ? { transactions, lastSnapshotOffset: from } : nobodyAt(logEndOffset);
+  return logStartOffset < logEndOffset
+    ? { transactions, lastSnapshotOffset: from }
+    : emptyStateAt(logEndOffset);
 }
 
 /** Producer state of a log without records. */
-function nobodyAt(end: Offset): LoadedProducers {
+function emptyStateAt(end: Offset): LoadedProducers {
   return { transactions: new PartitionTransactions(new ProducerStateManager()), lastSnapshotOffset: end };
 }
 

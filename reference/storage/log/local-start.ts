@@ -108,7 +108,7 @@ function deleteOldest(state: LogState, now: Now): void {
     snapshotAt(snapshotsOf(state), state.segments, baseOffset),
   );
   state.epochs.write();
-  state.durability.nothingBelow(baseOffset);
+  state.durability.raiseRecoveryPoint(baseOffset);
   const gone = state.segments.splice(0, 1);
   retire(state, gone, now);
   removeSnapshots(state, gone);

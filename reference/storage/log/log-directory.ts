@@ -44,7 +44,7 @@ export class LogDirectory {
   }
 
   /** Like `guard`, for a new log: running out of file handles is not a disk failure, so only this log fails. */
-  guardMaking<T>(work: () => T): T | LogError {
+  guardCreation<T>(work: () => T): T | LogError {
     return this.guard(() => {
       try {
         return work();

@@ -33,7 +33,7 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   state.logStartOffset = to;
   state.logDir.changes += 1;
   if (state.config.tiered) state.logDir.hasMovedLogStart = true; // TIR-059
-  state.durability.nothingBelow(to);
+  state.durability.raiseRecoveryPoint(to);
   state.epochs.truncateFromStart(to);
   return undefined;
 }

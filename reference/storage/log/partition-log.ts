@@ -3,7 +3,7 @@
  *
  * How to call it (all synchronous; `now` is the turn's clock):
  *
- *     const log = manager.getOrCreate('orders', 0, { topicId, config }, now);   // or a LogError (56)
+ *     const log = manager.getOrCreate('orders', 0, { topicId, config }, now);   // or a LogError
  *     log.assignEpochStartOffset(epoch);                                        // once, on becoming leader
  *     const info = log.appendAsLeader(records, { leaderEpoch, now, origin: 'client' });
  *     if (isLogError(info)) … else info.firstOffset;
@@ -16,7 +16,7 @@
  *         `segment-replacement.ts`, `read-region.ts`, `aborted-in-region.ts` and `timestamp-lookup.ts`, on one `LogState`.
  * Units   offsets count records, ends are exclusive; times are wall milliseconds; sizes are bytes.
  * Errors  protocol errors are `LogError` values; a `DiskFault` is caught by the log directory's guard, which
- *         goes offline (56).
+ *         goes offline (KAFKA_STORAGE_ERROR).
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala, LocalLog.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -88,7 +88,7 @@ export class PartitionLog {
       const loaded = loadLog({ ...options, directory });
       return new PartitionLog(options, logState(options, directory, loaded));
     };
-    return options.isNew === true ? logDir.guardMaking(open) : logDir.guard(open);
+    return options.isNew === true ? logDir.guardCreation(open) : logDir.guard(open);
   }
 
   /** 32 lower-case hex digits, or undefined when the directory has no partition.metadata yet. */

@@ -27,7 +27,7 @@ export function roll(state: LogState, base: Offset, now: Now): void {
   const { config, ports } = state;
   const made = { config, nowMs: now.wallMs, rollJitterMs: rollJitter(config, ports.random) };
   state.segments.push(LogSegment.create(ports.disk, state.directory, base, made));
-  state.durability.namesMade();
+  state.durability.filesCreated();
 }
 
 /** Everything below the log end offset is durable when this returns. @requirement RCV-001 */

@@ -34,7 +34,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
   const cut = last.find(target);
   state.logStartOffset = offset(Math.min(logStartOffset, target));
   const end = offset(Math.max(state.logStartOffset, Math.min(target, cut?.baseOffset ?? target)));
-  state.durability.nothingAbove(end);
+  state.durability.lowerRecoveryPoint(end);
   const behind = segments.splice(at + 1).reverse();
   retire(state, behind, now);
   // Sync before the file is truncated, or a power failure could leave a gap between it and a later segment.
@@ -51,7 +51,7 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
  * @requirement REP-002
  */
 export function restartAt(state: LogState, start: Offset, now: Now, firstBase: Offset = start): undefined {
-  state.durability.nothingAbove(state.logStartOffset);
+  state.durability.lowerRecoveryPoint(state.logStartOffset);
   beginSegmentsAt(state, firstBase, now);
   state.logStartOffset = start;
   state.highestCopiedOffset = NOTHING_COPIED;
@@ -68,7 +68,7 @@ export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
   if (config.tiered) ports.disk.syncDirectory(directory);
   const made = { config, nowMs: now.wallMs, rollJitterMs: rollJitter(config, ports.random) };
   segments.splice(0, segments.length, LogSegment.create(ports.disk, directory, base, made));
-  state.durability.namesMade();
+  state.durability.filesCreated();
 }
 
 /** Sets the log end offset, and discards all state that refers to later records. */
@@ -78,8 +78,8 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
   state.logDir.changes += 1;
   state.highWatermark = clamp(state.highWatermark, localStartOf(state), end); // REP-015
   state.highestCopiedOffset = Math.min(state.highestCopiedOffset, end - 1);
-  state.durability.nothingAbove(end);
-  state.durability.nothingBelow(localStartOf(state));
+  state.durability.lowerRecoveryPoint(end);
+  state.durability.raiseRecoveryPoint(localStartOf(state));
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   const bases = segments.map(({ baseOffset }) => baseOffset);
   removeStraySnapshots(logDir, bases, end);

@@ -70,10 +70,10 @@ function refusedRecords(entry: LegacyBatch, context: ValidationContext): Rejecti
       bad.keyless(index, rules);
       continue;
     }
-    const sentence = timestampViolation(timestamp, index, rules);
-    if (sentence === undefined) continue;
+    const violation = timestampViolation(timestamp, index, rules);
+    if (violation === undefined) continue;
     bad ??= new BadRecords();
-    bad.timestamp(index, sentence);
+    bad.timestamp(index, violation);
   }
   return bad?.verdict();
 }

@@ -59,7 +59,7 @@ export function validateClientBatch(records: Uint8Array, context: ValidationCont
       : rejection(errorCodes.INVALID_RECORD, 'the records hold no whole batch');
   }
   const refused =
-    checkEnvelope(records, size, context) ?? checkHeader(records) ?? checkFollower(records, size);
+    checkEnvelope(records, size, context) ?? checkHeader(records) ?? checkSecondBatch(records, size);
   if (refused !== undefined) return refused;
   try {
     return storedForm(records.subarray(0, size), context); // A truncated tail is silently dropped.
@@ -109,7 +109,7 @@ function checkHeader(records: Uint8Array): Rejection | undefined {
 }
 
 /** Rejects a second batch. `produce/entries.ts` already does so from Produce v3 on; this covers older versions. */
-function checkFollower(records: Uint8Array, size: number): Rejection | undefined {
+function checkSecondBatch(records: Uint8Array, size: number): Rejection | undefined {
   return batchSizeAt(records, size) > 0
     ? rejection(errorCodes.INVALID_RECORD, 'one partition of a request carries one batch')
     : undefined;

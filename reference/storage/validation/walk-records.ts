@@ -63,10 +63,10 @@ export function walkRecords(cursor: RecordCursor, rules: RecordRules): Walked | 
       bad.keyless(cursor.index, rules); // VAL-001
       continue;
     }
-    const sentence = timestampViolation(timestamp, cursor.index, rules);
-    if (sentence === undefined) continue;
+    const violation = timestampViolation(timestamp, cursor.index, rules);
+    if (violation === undefined) continue;
     bad ??= new BadRecords();
-    bad.timestamp(cursor.index, sentence); // VAL-002
+    bad.timestamp(cursor.index, violation); // VAL-002
   }
   if (cursor.damage !== undefined) return rejection(errorCodes.INVALID_RECORD, cursor.damage); // BAT-005
   return bad === undefined ? { greatestTimestamp, consecutive } : bad.verdict();

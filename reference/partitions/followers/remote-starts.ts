@@ -1,0 +1,91 @@
+/**
+ * The partitions of one fetcher whose log end offset the leader has only in the remote tier. Each runs a `RemoteStart` instead of fetching.
+ *
+ * Shape   the fetcher sends the request of each step and passes the response here. An attempt ends with its `FollowedPartition`.
+ * Errors  an error ends the attempt, and has the same effect as in a Fetch response.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Now } from '../../core/base/actor.ts';
+import { offset } from '../../core/base/ids.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
+import type { EpochEndOffset } from '../../core/protocol/generated/OffsetForLeaderEpochResponse.ts';
+import type { Int64 } from '../../core/protocol/int64.ts';
+import { isLogError, type LogError } from '../../storage/log/log-results.ts';
+import type { StateAfterSegment } from '../../storage/tiered/state-after-segment.ts';
+import type { RemoteReader } from '../tiered/remote-reader.ts';
+import { type Effect, type FollowedPartition, isOffset } from './followed-partition.ts';
+import { RemoteStart, type StartStep } from './remote-start.ts';
+
+/** Release 3.9 does not have this setting. */
+const LAST_TIERED_OFFSET = 'follower.fetch.last.tiered.offset.enable';
+
+export class RemoteStarts {
+  readonly #reader: RemoteReader | undefined;
+  readonly #config: () => BrokerConfig;
+  readonly #attempts = new WeakMap<FollowedPartition, RemoteStart>();
+
+  constructor(reader: RemoteReader | undefined, config: () => BrokerConfig) {
+    this.#reader = reader;
+    this.#config = config;
+  }
+
+  /** `undefined` for a partition that fetches. */
+  stepOf(followed: FollowedPartition): StartStep | undefined {
+    return this.#attempts.get(followed)?.step;
+  }
+
+  /**
+   * Begins an attempt if the Fetch response is OFFSET_MOVED_TO_TIERED_STORAGE. A follower that does not know yet that the topic is tiered
+   * backs off, as after other errors.
+   */
+  begin(followed: FollowedPartition, { errorCode, logStartOffset }: PartitionData): boolean {
+    if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return false;
+    const { partition } = followed;
+    const { log } = partition;
+    const reader = this.#reader;
+    if (reader === undefined || !log.config.tiered || !isOffset(logStartOffset)) return false;
+    const config = this.#config();
+    const isEnabled =
+      config.definition(LAST_TIERED_OFFSET) !== undefined && config.boolean(LAST_TIERED_OFFSET);
+    const skipsAllCopied = isEnabled && log.logStartOffset === log.logEndOffset; // TIR-045
+    const start = new RemoteStart(offset(logStartOffset), skipsAllCopied, (at) =>
+      reader.segmentsWith(partition, at),
+    );
+    this.#attempts.set(followed, start);
+    followed.isInSync = false;
+    return true;
+  }
+
+  /** Handles a ListOffsets response; `undefined` if the partition has no attempt. */
+  foundOffset(
+    followed: FollowedPartition,
+    { errorCode, offset: found }: { readonly errorCode: number; readonly offset: Int64 },
+  ): Effect | undefined {
+    if (!this.#attempts.has(followed)) return undefined;
+    followed.assertFollows();
+    return this.#continue(followed, errorCode, (start) => isOffset(found) && start.foundOffset(found));
+  }
+
+  /** Handles an OffsetForLeaderEpoch response. */
+  foundEpochEnd(followed: FollowedPartition, found: EpochEndOffset): Effect {
+    return this.#continue(followed, found.errorCode, (start) => start.foundEpochEnd(found));
+  }
+
+  /** Restarts the log after the remote segment whose state was downloaded. @requirement TIR-042 TIR-043 */
+  foundState(followed: FollowedPartition, state: StateAfterSegment | LogError, now: Now): Effect {
+    followed.assertFollows();
+    const { logStartOffset } = this.#attempts.get(followed)!;
+    this.#attempts.delete(followed);
+    if (isLogError(state)) return 'retry';
+    const refused = followed.partition.log.restartAtLocalStart({ ...state, logStartOffset }, now);
+    return refused === undefined ? 'truncated' : followed.failed(refused.error);
+  }
+
+  #continue(followed: FollowedPartition, errorCode: number, step: (start: RemoteStart) => boolean): Effect {
+    const start = this.#attempts.get(followed);
+    if (errorCode === errorCodes.NONE && start !== undefined && step(start)) return 'progress';
+    this.#attempts.delete(followed);
+    return followed.failed(errorCode);
+  }
+}
