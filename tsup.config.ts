@@ -2,8 +2,8 @@ import { cpSync, rmSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { bundleCases } from './tools/bundle-cases.ts';
 
-/** The schemas, and files that are read at run time: the vectors of cases for libraries. */
-const data = ['spec/schemas', 'spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire'];
+/** The schemas, and files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
+const data = ['spec/schemas', 'spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire', 'examples'];
 const isShipped = (path: string): boolean => !path.endsWith('.test.ts');
 
 const shared: Options = {

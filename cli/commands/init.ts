@@ -163,7 +163,7 @@ function isCommonJs(): boolean {
 }
 
 function copy(example: string, file: string): void {
-  const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : '../examples/';
+  const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';
   try {
     mkdirSync(dirname(file), { recursive: true });
     copyFileSync(
