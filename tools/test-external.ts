@@ -18,7 +18,6 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import type { SubjectRun } from '../cli/run/run-report.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
-import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,
@@ -32,9 +31,9 @@ import { isClaimed } from '../conformance/runner/verdicts.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
 import { flagsOf, refuse } from './flags.ts';
+import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
-import { versionsServedBy } from './products/served-versions.ts';
-import { readVerdicts, verdictsFolder, writeVerdicts } from './products/verdict-files.ts';
+import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
 const root = join(import.meta.dirname, '..');
 const folder = verdictsFolder(root);
@@ -95,7 +94,7 @@ async function skippedCases(profiles: readonly Profile[] | undefined): Promise<s
 }
 
 async function runSuite(subject: ExternalSubject): Promise<Ending> {
-  const { name, file, mayFail } = subject;
+  const { file, mayFail } = subject;
   try {
     const connection = await subject.connect();
     // A short run must not be taken for the beginning of a whole one.
@@ -118,20 +117,10 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
     const outcome = quick && first.report && first.exitCode !== 0 ? await onceMore(request, first) : first;
     if (!outcome.report) return { failed: 'no report was written' };
     const committed = readVerdicts(folder, file);
-    const apis = write
-      ? await versionsServedBy(connection, (line) => screen.write(`${line}\n`))
-      : committed?.apis;
-    const found = committedVerdicts(outcome.report, (path) => outcome.frames.get(path)!, apis);
-    if (write) {
-      const asked = { ...found.subject, address: name };
-      writeVerdicts(folder, file, {
-        ...found,
-        subject: asked,
-        commit: currentCommit(),
-        date: outcome.report.footer.finishedAt.slice(0, 10),
-        ...(brief ? { limits: 'Each case ran with one value of its axes.' } : {}),
-      });
-    }
+    const { report, frames } = outcome;
+    const found = committedVerdicts(report, (path) => frames.get(path)!, committed?.apis);
+    if (write)
+      await commitVerdicts(subject, { report, frames, isBrief: brief }, (line) => screen.write(`${line}\n`));
     const verdict = `exit ${outcome.exitCode}, ${outcome.folder}/report.html`;
     if (!mayFail) return outcome.exitCode === 0 ? { passed: verdict } : { failed: verdict };
     if (outcome.exitCode === exitCodes.kitFault) return { failed: `the kit is at fault (${verdict})` };

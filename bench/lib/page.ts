@@ -28,6 +28,7 @@ const titles = [
   'Simulator',
   'Model',
   'All cases on the reference',
+  'Whole runs of ktck',
 ] as const;
 
 export interface Section {

@@ -2,8 +2,9 @@
  * Goal    a committed verdict blames the requirement that was broken, and a repeated run changes nothing.
  * Method  results made here, with the evidence of one exchange.
  */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { CaseResult, Report } from '../runner/result.ts';
+import { renewedVerdicts, staleCases } from './renewed-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';
 
 const request = new Uint8Array([0, 11, 0, 6, 0, 0, 0, 1, 0, 0]);
@@ -125,4 +126,51 @@ test('the table of clients is kept without the requests and the topic names of o
   expect(
     committedVerdicts({ ...report, summary: { ...report.summary, clients } }, () => request).clients,
   ).toEqual([{ ...cell, cause: 'produce-1 has no leader' }]);
+});
+
+describe('a run of the changed cases', () => {
+  const failing = (caseId: string): CaseResult => ({ ...wrongCode('1'), caseId });
+  const passing = (caseId: string): CaseResult => ({
+    ...result(caseId, 'PRD-002', { verdict: 'pass' }),
+    verdict: 'pass',
+  });
+  function withDigests(...cases: CaseResult[]) {
+    const report = reportOf(...cases);
+    const count = (verdict: string): number => cases.filter((each) => each.verdict === verdict).length;
+    Object.assign(report.summary, { counts: { pass: count('pass'), fail: count('fail') } });
+    return committedVerdicts(
+      report,
+      () => request,
+      {},
+      (id) => `of-${id}`,
+    );
+  }
+  const before = withDigests(closed, failing('a/one'), failing('a/two'), passing('a/three'));
+  const ids = Object.keys(before.cases);
+  const digests = (changed = '') => new Map(ids.map((id) => [id, id === changed ? 'new' : `of-${id}`]));
+
+  test('has those with another digest, and one more for an example that gets lost', () => {
+    expect(staleCases(before, digests())).toEqual([]);
+    expect(staleCases(before, digests('a/two'))).toEqual(['a/two']);
+    expect(staleCases(before, digests('a/one'))).toEqual(['a/one', 'a/two']);
+  });
+
+  test('has all cases if the verdicts have no digests', () => {
+    expect(staleCases(committed([closed]), digests())).toEqual(ids);
+  });
+
+  test.each([
+    ['a failure that goes', [passing('a/two')], [failing('a/one'), passing('a/two'), passing('a/three')]],
+    ['a new failure', [failing('a/three')], [failing('a/one'), failing('a/two'), failing('a/three')]],
+    ['no failure any more', [passing('a/one'), passing('a/two')], ['a/one', 'a/two', 'a/three'].map(passing)],
+  ])('gives what a whole run gives: %s', (_, changed, all) => {
+    expect(renewedVerdicts(withDigests(...changed), before, new Set(ids))).toEqual(
+      withDigests(closed, ...all),
+    );
+  });
+
+  test('drops a case that no longer exists', () => {
+    const renewed = renewedVerdicts(withDigests(passing('a/three')), before, new Set(ids.slice(1)));
+    expect(renewed).toEqual(withDigests(failing('a/one'), failing('a/two'), passing('a/three')));
+  });
 });

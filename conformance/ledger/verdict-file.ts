@@ -15,6 +15,7 @@ import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
 import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
 import { range } from '../wire/schema.ts';
+import { caseLine } from './case-line.ts';
 
 export interface FailureExample {
   /** The case with its axis values. */
@@ -69,6 +70,8 @@ export interface CommittedVerdicts {
   readonly failures: readonly CommittedFailure[];
   /** The table of clients, if the run played them. */
   readonly clients?: readonly Omit<ClientCell, 'exchange'>[];
+  /** What each case has contributed, by id (case-line.ts). Verdicts of older runs lack it. */
+  readonly cases?: Readonly<Record<string, string>>;
   /** Runs with different seeds, and the cases whose verdicts differed between them. */
   readonly repeated?: { readonly runs: number; readonly differing: readonly string[] };
 }
@@ -77,14 +80,34 @@ const mostBytes = 96;
 
 type Apis = Readonly<Record<string, ApiFacts>>;
 
-/** Takes from a report what does not change from run to run; `read` returns the bytes of a piece of evidence. */
+/** Takes from a report what does not change from run to run; `read` returns the bytes of a piece of evidence. With `digestOf` the verdicts can be renewed in part. */
 export function committedVerdicts(
   { header, summary, cases }: Report,
   read: (path: string) => Uint8Array,
   apis: Apis = {},
+  digestOf?: (caseId: string) => string,
 ): CommittedVerdicts {
   const { name, version, address, claims } = header.subject;
   const results = cases.map((result) => withVersionFaults(result, apis));
+  const stateIn = (some: readonly CaseResult[], id: string): [string, string] => [
+    id,
+    isViolatedByKnownFaults(id, some) ? 'known-fault' : stateOf(id, some, claims),
+  ];
+  const lines = [...grouped(digestOf ? results : [], ({ caseId }) => caseId)].map(([id, own]) => {
+    const counts = [...grouped(own, ({ verdict }) => verdict)].map(([verdict, { length }]) => [
+      verdict,
+      length,
+    ]);
+    const states = own.flatMap(({ reqs }) => reqs).map((requirement) => stateIn(own, requirement));
+    return [
+      id,
+      caseLine({
+        digest: digestOf!(id),
+        counts: Object.fromEntries(counts),
+        states: Object.fromEntries(states),
+      }),
+    ];
+  });
   return {
     subject: { name, version, address },
     claims: { profiles: claims.profiles, release: claims.release, mode: claims.mode },
@@ -95,12 +118,10 @@ export function committedVerdicts(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
         .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
-        .map(({ id }) => [
-          id,
-          isViolatedByKnownFaults(id, results) ? 'known-fault' : stateOf(id, results, claims),
-        ]),
+        .map(({ id }) => stateIn(results, id)),
     ),
     failures: failuresOf(results, sendersIn(results, header.subject.identity?.apiVersions), read),
+    ...(digestOf && { cases: Object.fromEntries(lines) }),
     ...(summary.clients && { clients: summary.clients.map(committedCell) }),
   };
 }

@@ -1,7 +1,7 @@
 /**
  * How long each case takes, for planning: shards of equal length, and the cases that fit into a time limit.
  *
- * Shape   `durations.json` has the times of a run on the reference broker as a process; generate-durations.ts
+ * Shape   `durations.json` has the times of a run on real processes; generate-durations.ts
  *         writes it. The durations of any report can be used in its place.
  * Units   milliseconds for all axis values of a case together.
  */

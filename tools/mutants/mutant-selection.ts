@@ -8,13 +8,14 @@
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { join } from 'node:path';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { caseTexts, sourceText } from '../case-sources.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { isOfClient } from './kill-client.ts';
 
@@ -29,21 +30,6 @@ export interface Selection {
   readonly leftOut: number;
 }
 
-const read = (path: string): string =>
-  existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
-
-/** The text of a case and of the helpers in its suite and in the test kit that it imports, directly or not. */
-function caseTexts(path: string, seen = new Map<string, string>()): Map<string, string> {
-  if (seen.has(path)) return seen;
-  const text = read(path);
-  seen.set(path, text);
-  for (const [, specifier] of text.matchAll(/from '(\.[^']+\.ts)'/g)) {
-    const imported = normalize(join(dirname(path), specifier!));
-    if (/^conformance\/(suites|testkit)\//.test(imported)) caseTexts(imported, seen);
-  }
-  return seen;
-}
-
 /** Changes whenever the mutant might meet another verdict. */
 export function digestOf(mutant: Mutant): string {
   const { level, text } = requirements[mutant.requirement as RequirementId];
@@ -53,7 +39,7 @@ export function digestOf(mutant: Mutant): string {
   const helpers = isOfClient(mutant)
     ? clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest)
     : [...caseTexts(killer)].sort();
-  const parts = [mutant, level, text, read(mutant.file), helpers];
+  const parts = [mutant, level, text, sourceText(mutant.file), helpers];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
 

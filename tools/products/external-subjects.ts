@@ -13,10 +13,7 @@ import { adapterFor } from '../../cli/subjects/subjects.ts';
 import type { Adapter } from '../../conformance/driver/operations.ts';
 
 /** How a run reaches the product. */
-export type Connection = Pick<
-  RunRequest,
-  'address' | 'name' | 'version' | 'profiles' | 'release' | 'jobs'
-> & {
+export type Connection = Pick<RunRequest, 'address' | 'name' | 'version' | 'profiles' | 'release'> & {
   readonly adapter: Adapter;
 };
 
@@ -28,6 +25,8 @@ export interface ExternalSubject {
   /** Other products may fail, but only as committed. */
   readonly mayFail: boolean;
   readonly isQuick?: boolean;
+  /** Patterns of the files that decide how it behaves. */
+  readonly sources?: string[];
   connect(): Promise<Connection>;
 }
 
@@ -47,7 +46,7 @@ export const externalSubjects = (root: string): readonly ExternalSubject[] => [
   known('apache-kafka@3.9.2?mode=zk', 'apache-kafka-3.9.2-zookeeper'),
   known('apache-kafka@2.8.2', 'apache-kafka-2.8.2'),
   known('librdkafka-mock', 'librdkafka-mock', { mayFail: true }),
-  known('builtin:reference', 'reference'),
+  known('builtin:reference', 'reference', { sources: ['reference/**/!(*.test).ts'] }),
   ...globSync('tests/products/*/ktck.subject.yaml', { cwd: root })
     .sort()
     .map((path) => productIn(join(root, path))),
@@ -60,6 +59,9 @@ function productIn(path: string): ExternalSubject {
     name,
     file: name,
     mayFail: !isApacheKafka,
+    sources: [name, ...(isApacheKafka ? ['apache-kafka-cluster'] : [])].map(
+      (folder) => `tests/products/${folder}/{start,*.{yaml,ts,go,mod,py,java,xml,toml},src/*}`,
+    ),
     connect: async () => {
       const file = readSubjectFile(path);
       const address = `${fileScheme}${relative(process.cwd(), path)}`;
@@ -68,7 +70,6 @@ function productIn(path: string): ExternalSubject {
         adapter: adapterOfFile(address),
         name: file.name,
         version: file.version,
-        ...(isApacheKafka ? {} : { jobs: 1 }),
         ...file.claims,
       };
     },

@@ -1,0 +1,59 @@
+/**
+ * `npm run bench:runs`: the times of whole runs of ktck, from their reports, and that of `npm start`.
+ *
+ * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay.
+ */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { readReport } from '../cli/io/read-report.ts';
+import type { Report } from '../conformance/runner/result.ts';
+import { flagsOf, refuse } from '../tools/flags.ts';
+import { publish } from './lib/page.ts';
+import { table } from './lib/report.ts';
+
+const help = `Records how long whole runs have taken on this machine. Make their reports first, with default options and nothing else running.
+
+  npm run bench:runs -- .ktck/apache-kafka-4.3.1             prints the row of this report
+  npm run bench:runs -- --start                              measures npm start
+  npm run bench:runs -- --write --start REPORT REPORT        also puts these rows into docs/generated/bench.md
+`;
+const { values: flags, positionals: paths } = flagsOf(help, {
+  options: { start: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
+  allowPositionals: true,
+});
+if (paths.length === 0 && !flags.start) refuse(help, 'Name a report, or --start.');
+
+const root = join(import.meta.dirname, '..');
+
+function rowOf(name: string, { header, cases }: Report, ms: number): string[] {
+  const ran = cases.filter(({ verdict }) => verdict !== 'inapplicable' && verdict !== 'untestable');
+  const seconds = Math.round(ms / 1000);
+  const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+  return [name, ran.length.toLocaleString('en-US'), String(header.invocation.jobs), time];
+}
+
+function rowOfReport(path: string): string[] {
+  const report = readReport(path);
+  const { header, summary, footer } = report;
+  const { select, skip, shard } = header.invocation;
+  if (!footer.complete || summary.leftOut || summary.notRun || shard || select.length + skip.length > 0)
+    refuse(help, `${path} is not the report of a whole run.`);
+  const { name, version, claims } = header.subject;
+  const ms = Date.parse(footer.finishedAt) - Date.parse(header.startedAt);
+  return rowOf(`${name}, ${version} (${claims.profiles.join(', ')})`, report, ms);
+}
+
+function rowOfStart(): string[] {
+  const beganMs = performance.now();
+  const { status } = spawnSync(process.execPath, ['tools/start.ts'], { cwd: root, stdio: 'ignore' });
+  const ms = performance.now() - beganMs;
+  if (status !== 0) throw new Error(`npm start ended with ${status}.`);
+  return rowOf('`npm start`', readReport(join(root, '.ktck/builtin-reference')), ms);
+}
+
+const rows = [...paths.map(rowOfReport), ...(flags.start ? [rowOfStart()] : [])];
+const text = `\`ktck run\` with all cases and default options, from the first answer of the subject to the last result; \`npm start\` from the start to the end
+of its process. Results are those of cases that ran, one for each value of their axes.
+
+${table(['subject (profiles)', 'results', 'jobs', 'minutes:seconds'], rows)}`;
+publish('bench:runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);

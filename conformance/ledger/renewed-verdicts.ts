@@ -1,0 +1,69 @@
+/** Renews committed verdicts in part: says which cases have to run, and joins their results with those of the others. Pure functions. */
+import { parseCaseLine } from './case-line.ts';
+import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
+
+/** Each outweighs those after it, as in `stateOf`. */
+const states = ['covered-fail', 'known-fault', 'covered-warn', 'covered-pass', 'untestable', 'excluded'];
+
+const exampleOf = ({ example }: CommittedFailure): string => example?.case.split('[')[0] ?? '';
+
+/** The cases that have to run: those with another digest, and for a failure that loses its example one more that shows it. */
+export function staleCases(
+  committed: CommittedVerdicts | undefined,
+  digests: ReadonlyMap<string, string>,
+): string[] {
+  const { cases = {}, failures = [] } = committed ?? {};
+  const isCurrent = (id: string): boolean =>
+    id in cases && parseCaseLine(cases[id]!).digest === digests.get(id);
+  const forExamples = failures
+    .filter((failure) => !isCurrent(exampleOf(failure)))
+    .map((failure) => failure.cases.find(isCurrent));
+  return [...digests.keys()].filter((id) => !isCurrent(id) || forExamples.includes(id));
+}
+
+/** The found verdicts, and the committed ones of the cases that did not run and still exist. */
+export function renewedVerdicts(
+  found: CommittedVerdicts,
+  committed: CommittedVerdicts,
+  existing: ReadonlySet<string>,
+): CommittedVerdicts {
+  const isKept = (id: string): boolean =>
+    existing.has(id) && id in (committed.cases ?? {}) && !(id in found.cases!);
+  const kept = Object.entries(committed.cases ?? {}).filter(([id]) => isKept(id));
+  if (kept.length === 0) return found;
+  const cases = { ...Object.fromEntries(kept), ...found.cases };
+  const all = Object.values(cases).map(parseCaseLine);
+  const stateOf = (id: string): string =>
+    states.find((state) => all.some((one) => one.states[id] === state)) ?? 'not-selected';
+  const countOf = (verdict: string): number => all.reduce((sum, one) => sum + (one.counts[verdict] ?? 0), 0);
+  const earlier = committed.failures.map((failure) => ({ ...failure, cases: failure.cases.filter(isKept) }));
+  return {
+    ...(committed.clients && { clients: committed.clients }),
+    ...found,
+    counts: Object.fromEntries(Object.keys(found.counts).map((verdict) => [verdict, countOf(verdict)])),
+    requirements: Object.fromEntries(Object.keys(found.requirements).map((id) => [id, stateOf(id)])),
+    failures: joined(
+      found.failures,
+      earlier.filter((failure) => failure.cases.length > 0),
+    ),
+    cases,
+  };
+}
+
+/** Each API that is not served is a failure of its own. */
+function keyOf({ requirement, verdict, knownFault, action = '' }: CommittedFailure): string {
+  const api = requirement === 'META-002' ? /(\w+) v\d+/.exec(action)?.[1] : undefined;
+  return `${requirement} ${verdict} ${knownFault ?? api}`;
+}
+
+/** A failure keeps its text and example as long as the case of the example has not run again. */
+function joined(found: readonly CommittedFailure[], kept: readonly CommittedFailure[]): CommittedFailure[] {
+  const all = [...found];
+  for (const failure of kept) {
+    const at = found.findIndex((other) => keyOf(other) === keyOf(failure));
+    const shown = failure.cases.includes(exampleOf(failure)) ? failure : (all[at] ?? failure);
+    const cases = [...new Set([...failure.cases, ...(all[at]?.cases ?? [])])].sort();
+    all[at < 0 ? all.length : at] = { ...shown, cases };
+  }
+  return all.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+}

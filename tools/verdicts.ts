@@ -1,0 +1,111 @@
+/**
+ * `npm run verdicts`: brings the committed verdicts of all products up to date, and runs only the cases that have changed.
+ *
+ * Shape   a product is committed as soon as its run has ended. An interrupted run continues from its report in `.ktck/renewal`.
+ * Errors  exit 1 if a case has to run again, 64 for invalid flags, 130 when interrupted. A product whose tools are missing is skipped.
+ */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { exitCodes } from '../cli/exit.ts';
+import { readEvidence, readReport } from '../cli/io/read-report.ts';
+import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
+import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
+import { whileInterruptible } from '../cli/run/stop-signal.ts';
+import { digest } from '../conformance/driver/chance.ts';
+import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { staleCases } from '../conformance/ledger/renewed-verdicts.ts';
+import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { flagsOf, refuse } from './flags.ts';
+import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
+import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
+import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
+
+const help = `Renews docs/generated/verdicts. Only cases run whose files, requirements or product have changed. Then run npm run update.
+
+  npm run verdicts                                   every product; after Ctrl-C the same command continues
+  npm run verdicts -- --list                         how many cases each product has to run
+  npm run verdicts -- --only kfake --only tansu      these products
+  npm run verdicts -- --only kfake --all             every case, for example after a change of the runner
+  npm run verdicts -- --only kfake --from REPORT     commits a report of ktck run that was made with today's cases, and runs nothing
+`;
+const { values: flags } = flagsOf(help, {
+  options: {
+    list: { type: 'boolean', default: false },
+    only: { type: 'string', multiple: true, default: [] },
+    all: { type: 'boolean', default: false },
+    from: { type: 'string' },
+  },
+});
+
+const root = join(import.meta.dirname, '..');
+const screen = standardScreen();
+const say = (line: string): void => screen.write(`${line}\n`);
+
+function chosenSubjects(): readonly ExternalSubject[] {
+  const all = externalSubjects(root);
+  const names = all.map(({ name }) => name);
+  const unknown = flags.only.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    refuse(help, `There is no product ${unknown}. These exist: ${names.join(', ')}.`);
+  if (flags.from !== undefined && flags.only.length !== 1)
+    refuse(help, '--from needs one product: add --only.');
+  return all.filter(({ name }) => flags.only.length === 0 || flags.only.includes(name));
+}
+
+async function commitReport(subject: ExternalSubject, path: string): Promise<number> {
+  const report = readReport(path);
+  const { address, name } = await subject.connect();
+  const tested = report.header.subject;
+  if (tested.address !== address && tested.name !== name)
+    refuse(help, `${path} is a report of ${tested.address}, not of ${subject.name}.`);
+  if (!report.footer.complete || report.summary.notRun)
+    refuse(help, `${path} is incomplete: finish it with ktck run --continue.`);
+  return await commitVerdicts(subject, { report, frames: readEvidence(path, report) }, say);
+}
+
+/** Returns the number of cases that have to run again. */
+async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<number> {
+  const digests = await caseDigests(subject);
+  const stale = staleCases(flags.all ? undefined : readVerdicts(verdictsFolder(root), subject.file), digests);
+  say(`${subject.name}: ${stale.length} of ${digests.size} cases have to run.`);
+  if (stale.length === 0 || flags.list) return 0;
+  const connection = await subject.connect();
+  // An interrupted run is of use only for the same work.
+  const work = digest(stale.map((id) => digests.get(id)).join()).slice(0, 8);
+  const out = join('.ktck', 'renewal', `${subject.file}-${work}`);
+  const request: RunRequest = {
+    ...connection,
+    out,
+    selection: { select: stale, skip: [], reqs: [], levels: [] },
+    clientsMs: 30_000,
+    progress: new Progress(screen),
+    argv: ['run', connection.address],
+    signal,
+  };
+  const { report, frames } = await (existsSync(join(out, 'report.json'))
+    ? continuedRun(request, out, subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
+    : runSubject(request));
+  if (!report?.footer.complete || report.summary.notRun) return stale.length;
+  const open = await commitVerdicts(subject, { report, frames }, say);
+  if (open === 0) rmSync(out, { recursive: true });
+  else say(`Its report is ${out}/report.html.`);
+  return open;
+}
+
+await whileInterruptible(async (signal) => {
+  for (const subject of chosenSubjects()) {
+    try {
+      const open = await (flags.from === undefined
+        ? renew(subject, signal)
+        : commitReport(subject, flags.from));
+      // Cases that were running may wait for minutes.
+      if (signal.aborted) process.exit(exitCodes.interrupted);
+      if (open === 0) continue;
+      say(`${subject.name}: ${open} cases have no lasting result, and will run again.`);
+      process.exitCode = 1;
+    } catch (error) {
+      if (!(error instanceof SubjectUnavailable)) throw error;
+      say(`${subject.name} is skipped: ${error.message}`);
+    }
+  }
+});
