@@ -41,6 +41,7 @@ export default defineCase({
   since: '4.0',
   waitsFor: ['compaction'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { forms: forms.length, batches: 59 },
 
   async run(context) {

@@ -36,6 +36,7 @@ export default defineCase({
   until: '4.0',
   waitsFor: ['compaction'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { forms: forms.length, wholes: forms.length },
 
   async run(context) {

@@ -13,6 +13,7 @@ export default defineCase({
   waitsFor: ['compaction'],
   axes: { how: ['kill', 'clean', 'none'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { recognised: 1, appended: 1 },
 
   async run(context) {

@@ -14,6 +14,7 @@ export default defineCase({
   apis: { DescribeConfigs: 1, CreateTopics: 0, DeleteTopics: 0 },
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run({ client, cluster, expect, topicName }) {
     const topic = topicName();

@@ -34,6 +34,7 @@ export default defineCase({
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { records: 4 },
 
   async run({ client, cluster, expect, evidence, topicName }) {

@@ -9,6 +9,7 @@ export default defineCase({
   apis: { Fetch: 7 },
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {
     const topic = topicName();

@@ -18,6 +18,7 @@ export default defineCase({
   needs: ['crash'],
   apis: { ...partitionApis, InitProducerId: 0 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { elections: 1 },
 
   async run(context) {

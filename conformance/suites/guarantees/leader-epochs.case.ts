@@ -15,6 +15,7 @@ export default defineCase({
   needs: ['crash'],
   apis: { ...partitionApis, Metadata: 9, Fetch: 9, ListOffsets: 4, OffsetForLeaderEpoch: 2 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { elections: 1 },
 
   async run(context) {

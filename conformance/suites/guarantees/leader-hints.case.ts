@@ -61,6 +61,7 @@ export default defineCase({
   needs: ['crash'],
   apis: { ...partitionApis, Metadata: 10, Produce: 10 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { hints: 1 },
 
   async run(context) {

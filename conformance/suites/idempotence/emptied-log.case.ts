@@ -23,6 +23,7 @@ export default defineCase({
   since: '2.8',
   apis: { InitProducerId: 0, DeleteRecords: 0, DescribeProducers: 0 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { appended: 5 },
 
   async run(context) {

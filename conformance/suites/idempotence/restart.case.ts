@@ -44,6 +44,7 @@ export default defineCase({
   apis: { InitProducerId: 0 },
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { recognised: 1, refused: 1, appended: 5 },
 
   async run(context) {

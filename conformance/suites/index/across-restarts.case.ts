@@ -85,6 +85,7 @@ export default defineCase({
   needs: ['lifecycle', 'crash'],
   apis: { ListOffsets: 7 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { times: 200 },
 
   async run(context) {

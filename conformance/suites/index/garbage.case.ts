@@ -16,6 +16,7 @@ export default defineCase({
   checks: ['IDX-005'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { damaged: 6, answers: 120 },
 
   async run(context) {

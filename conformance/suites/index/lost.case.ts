@@ -10,6 +10,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { removed: 8, answers: 60 },
 
   async run(context) {

@@ -18,6 +18,7 @@ export default defineCase({
   checks: ['OLD-024', 'OLD-027'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { recovered: 5 },
 
   async run(context) {

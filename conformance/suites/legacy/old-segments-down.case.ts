@@ -30,6 +30,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   axes: { version: { api: 'Fetch', to: 3 } },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { records: 22 },
 
   async run(context) {

@@ -12,6 +12,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { records: 19, versions: 1, offsets: 19 },
 
   async run(context) {

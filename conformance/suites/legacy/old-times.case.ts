@@ -10,6 +10,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, expect, axis, topicName } = context;

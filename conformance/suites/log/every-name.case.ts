@@ -19,6 +19,7 @@ export default defineCase({
   checks: ['LOG-011'],
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { names: 6 },
 
   async run(context) {

@@ -15,6 +15,7 @@ export default defineCase({
   checks: ['RCV-024'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { records: 12 },
 
   async run(context) {

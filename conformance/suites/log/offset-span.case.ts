@@ -14,6 +14,7 @@ export default defineCase({
   checks: ['LOG-006'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

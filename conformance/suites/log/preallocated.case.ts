@@ -13,6 +13,7 @@ export default defineCase({
   checks: ['LOG-014'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

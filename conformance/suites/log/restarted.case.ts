@@ -12,6 +12,7 @@ export default defineCase({
   checks: ['LOG-012'],
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
   minEvidence: { records: 26 },
 
   async run(context) {

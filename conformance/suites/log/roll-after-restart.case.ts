@@ -101,6 +101,7 @@ export default defineCase({
   since: '3.9',
   needs: ['disk', 'lifecycle', 'crash'],
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     await expectRolls(context, 'clean');

@@ -13,6 +13,7 @@ export default defineCase({
   apis: markersApi,
   config: verificationOff,
   destructive: true,
+  sharesFaults: true,
   minEvidence: { damaged: 1 },
 
   async run(context) {

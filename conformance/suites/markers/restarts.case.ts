@@ -14,6 +14,7 @@ export default defineCase({
   apis: transactionApis,
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { aborted: 4, reads: 10 },
 
   async run(context) {

@@ -11,6 +11,7 @@ export default defineCase({
   apis: markersApi,
   config: verificationOff,
   destructive: true,
+  sharesFaults: true,
   minEvidence: { entries: 4 },
 
   async run(context) {

@@ -10,6 +10,7 @@ export default defineCase({
   checks: ['META-008', 'META-014'],
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
   axes: { how: ['clean', 'kill'] },
 
   async run({ client, cluster, expect, axis, topicName }) {

@@ -26,6 +26,7 @@ export default defineCase({
   needs: ['lifecycle'],
   apis: { OffsetForLeaderEpoch: 2, Metadata: 7, ListOffsets: 7, Fetch: 9 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { asked: 2, fenced: 1 },
 
   async run(context) {

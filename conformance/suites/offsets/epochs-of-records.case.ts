@@ -10,6 +10,7 @@ export default defineCase({
   apis: { ListOffsets: 4, DeleteRecords: 0 },
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run({ client, cluster, expect, topicName }) {
     const topic = topicName();

@@ -18,6 +18,7 @@ export default defineCase({
   apis: trafficApis,
   needs: ['lifecycle'],
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

@@ -31,6 +31,7 @@ export default defineCase({
   apis: { Metadata: 7 },
   axes: { version: { api: 'Fetch', from: 12 } },
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

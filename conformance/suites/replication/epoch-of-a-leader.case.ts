@@ -10,6 +10,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   apis: { Metadata: 7 },
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

@@ -11,6 +11,7 @@ export default defineCase({
   needs: ['lifecycle'],
   apis: { DeleteRecords: 0, OffsetForLeaderEpoch: 2 },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { answers: 2 },
 
   async run(context) {

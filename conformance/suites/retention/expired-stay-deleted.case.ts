@@ -16,6 +16,7 @@ export default defineCase({
   waitsFor: ['retention'],
   axes: { how: ['clean', 'kill'] },
   destructive: true,
+  sharesFaults: true,
   minEvidence: { deleted: 1 },
 
   async run(context) {

@@ -12,6 +12,7 @@ export default defineCase({
   needs: ['lifecycle'],
   apis: { DeleteRecords: 0 },
   destructive: true,
+  sharesFaults: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
