@@ -101,9 +101,10 @@ export class CaseRunner {
 
   /** Runs destructive cases in rounds with shared faults. Those that do not pass there run again, each on a new cluster. */
   async runWithSharedFaults(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
-    const { record } = this.#parts;
+    const { record, options } = this.#parts;
     const queue = [...planned];
     const doubtful: Planned[] = [];
+    const size = Math.min(mostAtOnce, casesPerJob * options.jobs);
     let why: string | undefined;
     while (queue.length > 0 && why === undefined && record.mayGoOn()) {
       if (queue.length === 1) {
@@ -111,7 +112,7 @@ export class CaseRunner {
         break;
       }
       const round = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
-      const { dismissed, failed } = await this.#runRound(host, round, queue.splice(0, mostAtOnce));
+      const { dismissed, failed } = await this.#runRound(host, round, queue.splice(0, size));
       queue.push(...dismissed);
       doubtful.push(...failed);
       if (queue.length > 0 && failed.length > 0) why = await host.replace();
