@@ -3,7 +3,7 @@
  *
  * Errors  `SubjectUnavailable` if the command does not answer `hello`.
  */
-import type { ClientSubject } from '../../conformance/driver/client-adapter.ts';
+import { type ClientSubject, clientHello } from '../../conformance/driver/client-adapter.ts';
 import { StdioCommand } from '../stdio/stdio-command.ts';
 
 export async function openClient(
@@ -11,9 +11,17 @@ export async function openClient(
   command: string,
   timeoutScale: number,
 ): Promise<ClientSubject> {
-  const newProcess = (): StdioCommand => new StdioCommand(command, timeoutScale);
+  const newProcess = (): StdioCommand => new StdioCommand(command, timeoutScale, clientHello);
   const first = newProcess();
-  const { name, version, operations } = await first.introduce();
+  const { name, version, operations, features } = await first.introduce();
   await first.kill();
-  return { name, version, address, source: `\`${command}\``, operations: new Set(operations), newProcess };
+  return {
+    name,
+    version,
+    address,
+    source: `\`${command}\``,
+    operations: new Set(operations),
+    features: new Set(features),
+    newProcess,
+  };
 }

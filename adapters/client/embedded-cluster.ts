@@ -1,12 +1,13 @@
 /** The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets. */
 import type { Adapter, NodeAddress } from '../../conformance/driver/operations.ts';
+import { knownRelease } from '../../conformance/driver/ranges.ts';
 import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { subjectOf } from '../common/subject.ts';
 
 export const embeddedCluster: Adapter = {
   scheme: 'embedded',
-  open: async (address) => {
+  open: async (address, { release }) => {
     let cluster: StartedCluster | undefined;
     let nodes: NodeAddress[] = [];
     const sockets = socketOperations((node) => nodes.find(({ id }) => id === node)!);
@@ -19,7 +20,11 @@ export const embeddedCluster: Adapter = {
       handlers: {
         ...sockets.handlers,
         'cluster.start': async ({ config, nodes: brokers = 1 }) => {
-          cluster = await startCluster({ brokers, config });
+          cluster = await startCluster({
+            brokers,
+            config,
+            ...(release && { release: knownRelease(release) }),
+          });
           nodes = cluster.nodes.map(({ id, port }) => ({ id, host: '127.0.0.1', port }));
           return { nodes };
         },

@@ -7,7 +7,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
 import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
-import type { ValueOf } from '../../conformance/driver/library/shapes.ts';
+import type { Shape, ValueOf } from '../../conformance/driver/library/shapes.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { allowedValues } from '../../spec/protocol/similar-name.ts';
@@ -19,18 +19,20 @@ const answerTimeoutMs = 10_000;
 
 const ajv = new Ajv2020({ strict: true, strictRequired: false });
 
-type Hello = ValueOf<typeof hello.ok>;
+type Hello = ValueOf<typeof hello.ok> & { readonly features?: readonly string[] };
 
 /** The command behind the address; a new process replaces one that was killed or broke the contract. */
 export class StdioCommand {
   readonly #source: string;
   readonly #command: string;
   readonly #timeoutScale: number;
+  readonly #hello: Shape<Hello>;
   #exchange: LineExchange | undefined;
   #lastId = 0;
   #output = '';
 
-  constructor(command: string, timeoutScale: number) {
+  constructor(command: string, timeoutScale: number, helloShape: Shape<Hello> = hello.ok) {
+    this.#hello = helloShape;
     this.#source = `\`${command}\``;
     this.#command = command;
     this.#timeoutScale = timeoutScale;
@@ -40,7 +42,7 @@ export class StdioCommand {
     const request = this.#request('hello', { protocol: libraryProtocol });
     this.#exchange = new LineExchange(this.#source, this.#command, request);
     const answer = await this.#answer(request, startTimeoutMs);
-    const validate = ajv.compile<Hello>(hello.ok.schema);
+    const validate = ajv.compile<Hello>(this.#hello.schema);
     const facts = (answer as { ok?: unknown }).ok;
     if (validate(facts)) return facts;
     await this.kill();

@@ -66,6 +66,11 @@ export async function runOnClient(
         progress.started(caseName(definition.id, axis));
       },
       judged: report.judged,
+      note: (line) => progress.note(line),
+      keepScenario: (scenario) =>
+        progress.note(
+          `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
+        ),
       store: report.folder,
       keepEveryFrame: request.keepEveryFrame ?? false,
     });

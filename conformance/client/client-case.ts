@@ -1,16 +1,21 @@
 /**
  * The definition of a case for a client library. It tells the client to produce or consume, and changes answers of the brokers.
  *
- * Rules   each changed answer is one that Apache Kafka can give. A fault that the client never met gives no pass.
+ * Rules   each changed answer is one that Apache Kafka can give. A case has a verdict only if the client has received
+ *         its situations: each fault that is not optional, and each answer that it names with `proxy.situation`.
  */
 import type { CaseContext, CaseFacts } from '../case.ts';
-import type { ClientOperation } from '../driver/client-adapter.ts';
+import type { ClientFeature, ClientOperation } from '../driver/client-adapter.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 import type { RunningClient } from './running-client.ts';
+import type { TestBed } from './test-bed.ts';
 
 export interface ClientCase extends CaseFacts {
   /** The operations that the adapter must offer. */
   readonly operations: readonly ClientOperation[];
+  readonly features?: readonly ClientFeature[];
+  /** For a case that may take longer than three minutes. */
+  readonly limitMs?: number;
   readonly axes?: Readonly<Record<string, readonly string[]>>;
   run(context: ClientContext): Promise<void>;
 }
@@ -20,6 +25,8 @@ export interface ClientContext extends CaseContext {
   readonly proxy: BrokerProxy;
   /** The client under test. */
   readonly subject: RunningClient;
+  /** For a case that needs further clients or proxies. */
+  readonly testBed: TestBed;
 }
 
 type Written = Omit<ClientCase, 'operations'>;

@@ -4,7 +4,9 @@ import { groupCases } from './cases/group-cases.ts';
 import { idempotenceCases } from './cases/idempotence-cases.ts';
 import { metadataCases } from './cases/metadata-cases.ts';
 import { moveCases } from './cases/move-cases.ts';
+import { outageCases } from './cases/outage-cases.ts';
 import { positionCases } from './cases/position-cases.ts';
+import { recordCases } from './cases/record-cases.ts';
 import { retryCases } from './cases/retry-cases.ts';
 import { sessionCases } from './cases/session-cases.ts';
 import { throttleCases } from './cases/throttle-cases.ts';
@@ -18,7 +20,9 @@ export const clientCases: readonly ClientCase[] = [
   ...idempotenceCases,
   ...metadataCases,
   ...moveCases,
+  ...outageCases,
   ...positionCases,
+  ...recordCases,
   ...retryCases,
   ...sessionCases,
   ...throttleCases,

@@ -6,6 +6,7 @@ import type { ClientContext } from './client-case.ts';
 import { expectNone } from './expect-none.ts';
 import { faultsOfReads, isSame } from './histories.ts';
 import { rowsOf } from './proxy/answers.ts';
+import { whyForeign } from './record-texts.ts';
 import { commonSettings } from './settings.ts';
 import type { Topic, TopicRecord } from './topic.ts';
 
@@ -13,6 +14,7 @@ export class Consumer {
   readonly group: string;
   readonly #context: ClientContext;
   readonly #topic: Topic;
+  #forgotten: readonly TopicRecord[] = [];
 
   constructor(context: ClientContext, topic: Topic) {
     this.#context = context;
@@ -51,7 +53,14 @@ export class Consumer {
   }
 
   get delivered(): TopicRecord[] {
-    return this.#context.subject.named('record');
+    return this.#context.subject
+      .named('record')
+      .filter((record) => !this.#forgotten.some((one) => isSame(one, record)));
+  }
+
+  /** The records that it has delivered so far do not count any more, because their topic is gone. */
+  forget(): void {
+    this.#forgotten = this.#context.subject.named('record');
   }
 
   /** The records of the topic that it has not delivered. */
@@ -87,12 +96,16 @@ export class Consumer {
   async outcome(): Promise<{ readonly wrong: string[]; readonly instead: string | undefined }> {
     const { subject, proxy } = this.#context;
     // After a rebalance or an error a consumer may begin again at its committed offset.
-    const mayRepeat = (): boolean => proxy.sent('SyncGroup').length > 1 || subject.errors.length > 0;
+    const mayRepeat = (): boolean => proxy.sent('SyncGroup').length > 1 || subject.allErrors.length > 0;
+    const foreign = (): TopicRecord | undefined =>
+      this.delivered.find((record) => !this.#topic.records.some((one) => isSame(one, record)));
     const wrong = (): string[] => faultsOfReads(this.#topic.records, this.delivered, mayRepeat());
-    const instead = await subject.until(() => this.missing.length === 0 || wrong().length > 0);
-    subject.requireFaults();
+    const instead = await subject.until(
+      () => this.missing.length === 0 || foreign() !== undefined || wrong().length > 0,
+    );
+    subject.requireSituations();
     return {
-      wrong: wrong(),
+      wrong: foreign() ? [await whyForeign(this.#topic, foreign()!)] : wrong(),
       instead:
         instead &&
         `it had to deliver offset ${this.missing[0]!.offset} of partition ${this.missing[0]!.partition}, but ${instead}`,
@@ -109,6 +122,20 @@ export class Consumer {
     expectNone(expect, 'CLT-001', hasError ? [instead] : []);
   }
 
+  /** The requirement holds if the consumer comes to do this, or reports an error. CLT-001 asks that it does. */
+  async comesTo(
+    requirement: RequirementId,
+    what: string,
+    isDone: () => boolean | Promise<boolean>,
+  ): Promise<boolean> {
+    const { expect, subject } = this.#context;
+    const instead = await subject.until(isDone);
+    const fault = instead && `it had to ${what}, but ${instead}`;
+    expectNone(expect, requirement, [subject.errors.length === 0 && fault]);
+    expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
+    return instead === undefined;
+  }
+
   /** The requirement asks for the right records, whatever the consumer reports. */
   async delivers(requirement: RequirementId): Promise<void> {
     const { wrong, instead } = await this.outcome();
@@ -119,7 +146,7 @@ export class Consumer {
   async reportsError(requirement: RequirementId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await subject.until(() => subject.errors.length > 0 || this.delivered.length > 0);
-    subject.requireFaults();
+    subject.requireSituations();
     const [first] = this.delivered;
     expectNone(expect, requirement, [
       first && `it delivered offset ${first.offset}`,

@@ -1,6 +1,9 @@
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Expect } from '../driver/expect.ts';
 
+/** The path of such a check. Its message is the sentence alone. */
+export const faultOfTheClient = 'the fault of the client';
+
 /** Checks a requirement by the sentences that say what the client has done wrong. Other values among them mean that nothing was. */
 export function expectNone(
   expect: Expect,
@@ -8,5 +11,8 @@ export function expectNone(
   faults: readonly (string | false | undefined)[],
 ): void {
   const [first = 'none'] = faults.filter((fault) => typeof fault === 'string');
-  expect(requirement, first, 'the fault of the client').equals('none');
+  expect(requirement, first, faultOfTheClient).equals('none');
 }
+
+/** The sentence in the `actual` of such a check, which has it in quotes, and may have cut it. */
+export const sentenceIn = (actual = ''): string => actual.replace(/^"|"$/g, '').replace(/\\(["\\])/g, '$1');

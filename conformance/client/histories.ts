@@ -1,7 +1,8 @@
 /** Gives what a client has told the application to the history checker, and returns its findings as sentences. */
-import type { ClientEvent } from '../driver/client-adapter.ts';
+import type { ClientEvent, NewRecord } from '../driver/client-adapter.ts';
 import { HistoryChecker } from '../history/check-history.ts';
 import type { Operation } from '../history/operations.ts';
+import { shown } from './record-texts.ts';
 import type { TopicRecord } from './topic.ts';
 
 const topic = 'partition';
@@ -20,25 +21,18 @@ function findings(operations: readonly Operation[]): string[] {
 }
 
 /** The checker needs values that differ. */
-const uniqueValue = ({ offset, value }: TopicRecord): string =>
+const uniqueValue = ({ offset, value }: Pick<TopicRecord, 'offset' | 'value'>): string =>
   value || `${JSON.stringify(value)} at ${offset}`;
 
 export const isSame = (one: TopicRecord, other: TopicRecord): boolean =>
   one.partition === other.partition && one.offset === other.offset && one.value === other.value;
 
-/** `expected` begins where the consumer has to begin. With `mayRepeat` it may go back to any of these records. */
+/** `expected` begins where the consumer has to begin, and has all delivered records. With `mayRepeat` it may go back to any of these records. */
 export function faultsOfReads(
   expected: readonly TopicRecord[],
   delivered: readonly TopicRecord[],
   mayRepeat: boolean,
 ): string[] {
-  const foreign = delivered.filter((record) => !expected.some((one) => isSame(one, record)));
-  if (foreign.length > 0) {
-    const [{ partition, offset, value }] = foreign as [TopicRecord];
-    return [
-      `it delivered ${JSON.stringify(value)} at offset ${offset} of partition ${partition}, which is not for this consumer`,
-    ];
-  }
   const operations = expected.map((record): Operation => {
     const { partition, offset } = record;
     return {
@@ -63,14 +57,9 @@ export function faultsOfReads(
   return findings(operations);
 }
 
-export interface SentRecord {
-  readonly partition: number;
-  readonly value: string;
-}
-
 /** A record whose send failed may be in the log: its answer may have been lost. Order and single copies hold for an idempotent producer. */
 export function faultsOfWrites(
-  sent: readonly SentRecord[],
+  sent: readonly NewRecord[],
   events: readonly ClientEvent[],
   stored: readonly TopicRecord[],
   idempotent: boolean,
@@ -81,19 +70,19 @@ export function faultsOfWrites(
     const reported = events.find((event) => event.event === 'sent' && event.value === value);
     const copies = stored.filter((record) => record.value === value);
     if (copies.some((copy) => copy.partition !== partition))
-      faults.push(`"${value}" is in another partition than ${partition}`);
+      faults.push(`${shown(value)} is in another partition than ${partition}`);
     else if (reported && copies.length === 0)
-      faults.push(`it reported "${value}" as sent, and the log does not have it`);
+      faults.push(`it reported ${shown(value)} as sent, and the log does not have it`);
     const result =
       reported && copies[0]
         ? ({ result: 'ok', offset: copies[0].offset } as const)
         : ({ result: 'unknown' } as const);
     operations.push({
       op: 'send',
-      process: idempotent ? process : value,
+      process: idempotent ? process : shown(value),
       topic,
       partition,
-      values: [value],
+      values: [uniqueValue({ value, offset: copies[0]?.offset ?? -1 })],
       idempotent,
       ...result,
     });

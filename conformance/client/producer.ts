@@ -1,10 +1,11 @@
 /** The client under test as a producer, and the checks that most of its cases end with. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { ClientArgs } from '../driver/client-adapter.ts';
+import type { ClientArgs, NewRecord } from '../driver/client-adapter.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import type { ClientContext } from './client-case.ts';
 import { expectNone } from './expect-none.ts';
-import { faultsOfWrites, type SentRecord } from './histories.ts';
+import { faultsOfWrites } from './histories.ts';
+import { shown } from './record-texts.ts';
 import { commonSettings } from './settings.ts';
 import type { Topic } from './topic.ts';
 
@@ -12,7 +13,7 @@ type Settings = Partial<ClientArgs<'producer.open'>>;
 type Action = ClientArgs<'producer.transaction'>['action'];
 
 export class Producer {
-  readonly #sent: SentRecord[] = [];
+  #sent: NewRecord[] = [];
   readonly #context: ClientContext;
   readonly #topic: Topic;
   readonly #idempotent: boolean;
@@ -49,9 +50,19 @@ export class Producer {
       partition,
       value: this.#topic.newValues(1)[0]!,
     }));
+    await this.sendRecords(records);
+    return records.map(({ value }) => value);
+  }
+
+  /** Their values must differ from all earlier ones. */
+  async sendRecords(records: readonly NewRecord[]): Promise<void> {
     this.#sent.push(...records);
     await this.#context.subject.call('producer.send', { topic: this.#topic.name, records });
-    return records.map(({ value }) => value);
+  }
+
+  /** The records that it has sent so far do not count any more, because their topic is gone. */
+  forget(): void {
+    this.#sent = [];
   }
 
   /** Sends records that the case needs. */
@@ -66,12 +77,12 @@ export class Producer {
     });
   }
 
-  failureOf(value: string): string | undefined {
+  failureOf(value: string | null): string | undefined {
     return this.#context.subject.named('failed').find((event) => event.value === value)?.message;
   }
 
   /** Those that have neither succeeded nor failed. */
-  get #open(): SentRecord[] {
+  get #open(): NewRecord[] {
     const { events } = this.#context.subject;
     return this.#sent.filter(
       ({ value }) => !events.some((event) => 'value' in event && event.value === value),
@@ -83,14 +94,14 @@ export class Producer {
     const { subject } = this.#context;
     const instead = await subject.until(() => this.#open.length === 0);
     if (instead === undefined || subject.errors.length > 0) return undefined;
-    return `it had to report a result for "${this.#open[0]!.value}", but ${instead}`;
+    return `it had to report a result for ${shown(this.#open[0]!.value)}, but ${instead}`;
   }
 
   /** The requirement holds if each record has a result, and the log agrees with the results. */
   async reportsTruly(requirement: RequirementId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await this.results();
-    subject.requireFaults();
+    subject.requireSituations();
     const stored = await this.#topic.stored('read_uncommitted');
     expectNone(expect, requirement, [
       ...faultsOfWrites(this.#sent, subject.events, stored, this.#idempotent),
@@ -98,12 +109,15 @@ export class Producer {
     ]);
   }
 
-  /** The same after a fault that passes: CLT-002 asks that no record fails. */
-  async continues(requirement: RequirementId): Promise<void> {
+  /** The same after a fault that passes: CLT-002 asks that no record fails, or none of these values. */
+  async continues(requirement: RequirementId, values?: readonly (string | null)[]): Promise<void> {
     const { expect, subject } = this.#context;
     await this.reportsTruly(requirement);
     const [message] = [
-      ...subject.named('failed').map((event) => event.message),
+      ...subject
+        .named('failed')
+        .filter(({ value }) => values?.includes(value) ?? true)
+        .map((event) => event.message),
       ...(this.#open.length > 0 ? subject.errors : []),
     ];
     expectNone(expect, 'CLT-002', [message !== undefined && `it gave up a record with "${message}"`]);
@@ -112,10 +126,10 @@ export class Producer {
   /** Begins or ends a transaction. Returns `done`, `error`, or a sentence if the client reports neither. */
   async transaction(action: Action): Promise<string> {
     const { subject } = this.#context;
-    const [done, errors] = [subject.named('done').length, subject.errors.length];
+    const [done, errors] = [subject.named('done').length, subject.allErrors.length];
     await subject.call('producer.transaction', { action });
     const isDone = (): boolean => subject.named('done').length > done;
-    const instead = await subject.until(() => isDone() || subject.errors.length > errors);
+    const instead = await subject.until(() => isDone() || subject.allErrors.length > errors);
     if (instead !== undefined) return `it had to ${action} or report an error, but ${instead}`;
     return isDone() ? 'done' : 'error';
   }
@@ -124,7 +138,7 @@ export class Producer {
   async performs(action: Action): Promise<void> {
     const result = await this.transaction(action);
     if (result === 'done') return;
-    const why = result === 'error' ? `it reported "${this.#context.subject.errors.at(-1)}"` : result;
+    const why = result === 'error' ? `it reported "${this.#context.subject.allErrors.at(-1)}"` : result;
     throw new CaseEnded({
       kind: 'inconclusive',
       reason: `the client had to ${action} a transaction first: ${why}`,

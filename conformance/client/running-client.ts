@@ -13,7 +13,7 @@ import {
   type ClientSubject,
   clientOperations,
 } from '../driver/client-adapter.ts';
-import { CaseEnded } from '../driver/endings.ts';
+import { CaseEnded, type Ending } from '../driver/endings.ts';
 import { requireForm } from '../driver/library/check-answer.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
@@ -23,6 +23,8 @@ const lookMs = 50;
 const patienceMs = 20_000;
 /** After an error, which already decides a MUST, or after very many equal requests, the client gets this long. */
 const shortPatienceMs = 6_000;
+/** A wait ends after this time, however much of it the runner has taken itself. */
+const longestWaitMs = 3 * patienceMs;
 const manyEqualRequests = 200;
 /** No case has a hundredth of this many records. */
 const mostEvents = 100_000;
@@ -36,12 +38,17 @@ type Answer =
 export class RunningClient {
   readonly events: ClientEvent[] = [];
   readonly process: AdapterProcess;
+  readonly features: ReadonlySet<string>;
+  /** Set once a wait has ended by its deadline, or was cut short because the runner took most of the time itself. */
+  deadline: 'passed' | 'cut short' | undefined;
+  readonly #errors: { readonly event: string; readonly message: string; readonly seenMs: number }[] = [];
   readonly #source: string;
   readonly #proxy: BrokerProxy;
   readonly #timeoutScale: number;
 
   constructor(subject: ClientSubject, proxy: BrokerProxy, timeoutScale: number) {
     this.process = subject.newProcess();
+    this.features = subject.features;
     this.#source = subject.source;
     this.#proxy = proxy;
     this.#timeoutScale = timeoutScale;
@@ -65,28 +72,58 @@ export class RunningClient {
   }
 
   /** What the library has told the application, apart from the results of sends. */
-  get errors(): string[] {
-    return this.events.flatMap((each) =>
-      each.event === 'error' || each.event === 'ended' ? [each.message] : [],
-    );
+  get allErrors(): string[] {
+    return this.#errors.map(({ message }) => message);
   }
 
-  /** Waits for a condition. Returns `undefined` when it holds, and otherwise what the client has done instead. */
+  /** Those that it has reported after it received the situations of the case. Only they can meet a requirement. */
+  get errors(): string[] {
+    const sinceMs = this.#situationMs;
+    return this.#errors.filter(({ seenMs }) => seenMs >= sinceMs).map(({ message }) => message);
+  }
+
+  /**
+   * Waits for a condition. Returns `undefined` when it holds, and otherwise what the client has done instead. The time in which the
+   * runner has kept the client waiting does not count.
+   */
   async until(isDone: () => boolean | Promise<boolean>): Promise<string | undefined> {
-    const beganMs = performance.now();
-    const before = { errors: this.errors.length, requests: this.#proxy.exchanges.length };
+    const { delay, exchanges } = this.#proxy;
+    const before = {
+      ms: performance.now(),
+      delayMs: delay.totalMs,
+      errors: this.#errors.length,
+      requests: exchanges.length,
+    };
     for (; ; await sleep(lookMs)) {
-      await this.#collect();
+      await this.collect();
       if (await isDone()) return undefined;
       const [ended] = this.named('ended');
       if (ended) return `it ended with "${ended.message}"`;
-      const waitedMs = (performance.now() - beganMs) / this.#timeoutScale;
-      if (waitedMs < shortPatienceMs) continue;
-      if (this.errors.length > before.errors) return `it reported "${this.errors.at(-1)}"`;
-      const repeated = this.#repeatedSince(before.requests);
-      if (repeated !== undefined) return `it sent the same ${repeated} ${manyEqualRequests} times or more`;
-      if (waitedMs > patienceMs) return `it did not within ${(patienceMs * this.#timeoutScale) / 1_000} s`;
+      const passedMs = (performance.now() - before.ms) / this.#timeoutScale;
+      const waitedMs = passedMs - (delay.totalMs - before.delayMs) / this.#timeoutScale;
+      const instead = passedMs > longestWaitMs ? 'the runner was too slow' : this.#stalled(waitedMs, before);
+      if (instead === undefined) continue;
+      this.deadline = passedMs > longestWaitMs ? 'cut short' : (this.deadline ?? 'passed');
+      return instead;
     }
+  }
+
+  #stalled(
+    waitedMs: number,
+    before: { readonly errors: number; readonly requests: number },
+  ): string | undefined {
+    if (waitedMs < shortPatienceMs) return undefined;
+    if (this.#errors.length > before.errors) return `it reported "${this.allErrors.at(-1)}"`;
+    const repeated = this.#repeatedSince(before.requests);
+    if (repeated !== undefined) return `it sent the same ${repeated} ${manyEqualRequests} times or more`;
+    return waitedMs > patienceMs
+      ? `it did not within ${(patienceMs * this.#timeoutScale) / 1_000} s`
+      : undefined;
+  }
+
+  /** Whether it has reported any error, also as the result of a send. */
+  get hasComplained(): boolean {
+    return this.#errors.length > 0 || this.named('failed').length > 0;
   }
 
   /** Waits for something that the case needs before it can test its requirement. */
@@ -99,24 +136,43 @@ export class RunningClient {
       });
   }
 
-  /** Ends the case without a verdict unless the client has met every fault. */
-  requireFaults(): void {
-    if (this.#proxy.exchanges.length + this.#proxy.closedAtOnce === 0) {
-      const why = this.errors.length > 0 ? `; it reported "${this.errors[0]}"` : '';
-      throw new CaseEnded({ kind: 'inconclusive', reason: `the client sent no request${why}` });
-    }
-    const missed = this.#proxy.faults.find(({ count, isOptional }) => count === 0 && !isOptional);
-    if (missed === undefined) return;
-    if (missed.unless !== undefined) throw new CaseEnded({ kind: 'inapplicable', reason: missed.unless });
-    throw new CaseEnded({
-      kind: 'inconclusive',
-      reason: `the client never got the changed answer to ${missed.api}`,
-    });
+  /** Why the case has no verdict, if the client has not received all its situations, or had given up before. */
+  get unreached(): Ending | undefined {
+    const { exchanges, situations } = this.#proxy;
+    const missed = situations.find(({ isReceived }) => !isReceived)?.facts;
+    const instead = this.allErrors.length > 0 ? `; it reported "${this.allErrors[0]}"` : '';
+    if (missed !== undefined && exchanges.length === 0)
+      return { kind: 'inconclusive', reason: `the client sent no request${instead}` };
+    if (missed?.unless !== undefined) return { kind: 'inapplicable', reason: missed.unless };
+    if (missed !== undefined)
+      return { kind: 'inconclusive', reason: `the client never got ${missed.what}${instead}` };
+    const ended = this.#errors.find(({ event, seenMs }) => event === 'ended' && seenMs < this.#situationMs);
+    return (
+      ended && {
+        kind: 'inconclusive',
+        reason: `the client gave up before the case began: "${ended.message}"`,
+      }
+    );
   }
 
-  async #collect(): Promise<void> {
+  /** Ends the case early if it can have no verdict. The runner asks again at its end. */
+  requireSituations(): void {
+    const { unreached } = this;
+    if (unreached !== undefined) throw new CaseEnded(unreached);
+  }
+
+  get #situationMs(): number {
+    return Math.max(0, ...this.#proxy.situations.map(({ receivedMs }) => receivedMs));
+  }
+
+  /** Asks the adapter for new events. Each wait does this. */
+  async collect(): Promise<void> {
     const { events } = (await this.call('events', {})) as { events: readonly ClientEvent[] };
-    for (const event of events.slice(0, mostEvents - this.events.length)) this.events.push(event);
+    for (const event of events.slice(0, mostEvents - this.events.length)) {
+      this.events.push(event);
+      if (event.event === 'error' || event.event === 'ended')
+        this.#errors.push({ ...event, seenMs: performance.now() });
+    }
     if (this.#proxy.sent('Produce').some(({ request }) => request.acks !== -1))
       throw new AdapterFault(`${this.#source} must produce with acks=all`);
     if (this.#proxy.failure !== undefined) throw this.#proxy.failure;

@@ -1,17 +1,17 @@
 /** The topic of a case, as the runner writes, reads and moves it behind the proxy. Each partition has one replica, at first on one broker. */
+import type { ClientEvent } from '../driver/client-adapter.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import { partitionState } from '../testkit/cluster/replicas.ts';
 import { batch } from '../testkit/records/batches.ts';
 import { committedIn } from '../testkit/records/read-committed.ts';
-import type { BatchSpec } from '../wire/batch.ts';
+import type { BatchSpec, ParsedBatch } from '../wire/batch.ts';
 import type { ClientContext } from './client-case.ts';
 import { textOf } from './proxy/answers.ts';
 
-export interface TopicRecord {
-  readonly partition: number;
-  readonly offset: number;
-  readonly value: string | null;
-}
+export type TopicRecord = Omit<Extract<ClientEvent, { event: 'record' }>, 'event'>;
+export type RecordContent = Pick<TopicRecord, 'value' | 'key' | 'headers' | 'timestamp'>;
+
+const EARLIEST = -2n;
 
 export class Topic {
   readonly name: string;
@@ -30,10 +30,23 @@ export class Topic {
     this.partitions = partitions;
   }
 
-  static async create(context: ClientContext, partitions = 1): Promise<Topic> {
+  static async create(
+    context: ClientContext,
+    partitions = 1,
+    configs: Readonly<Record<string, string>> = {},
+  ): Promise<Topic> {
     const topic = new Topic(context, partitions);
-    await context.client.createTopic(topic.name, { partitions, replicas: [topic.brokers[0]] });
+    await context.client.createTopic(topic.name, { partitions, replicas: [topic.brokers[0]], configs });
     return topic;
+  }
+
+  /** Deletes the topic, waits for `meanwhile`, and creates it again on its first leader. */
+  async recreate(meanwhile: () => Promise<unknown>): Promise<void> {
+    const { client } = this.#context;
+    await client.deleteTopic(this.name);
+    await meanwhile();
+    await client.createTopic(this.name, { partitions: this.partitions, replicas: [this.brokers[0]] });
+    this.records = [];
   }
 
   /** Values that this topic has not had yet. */
@@ -43,18 +56,27 @@ export class Topic {
 
   /** Stores one batch of so many new values, or of these. */
   async write(
-    content: number | readonly (string | null)[],
+    content: number | readonly (string | null | RecordContent)[],
     partition = 0,
     spec: BatchSpec = {},
   ): Promise<void> {
-    const values = typeof content === 'number' ? this.newValues(content) : content;
-    const timestamp = BigInt(Date.now());
+    const records = (typeof content === 'number' ? this.newValues(content) : content).map(
+      (each): RecordContent => (each === null || typeof each === 'string' ? { value: each } : each),
+    );
     const bytes = batch(
-      values.map((value) => ({ key: 'k', value, timestamp })),
+      records.map(({ timestamp = Date.now(), ...rest }) => ({
+        key: 'k',
+        ...rest,
+        timestamp: BigInt(timestamp),
+      })),
       spec,
     );
     const { baseOffset } = await this.#context.client.store(this.name, partition, bytes);
-    this.note(values, baseOffset, partition);
+    this.note(
+      records.map(({ value }) => value),
+      baseOffset,
+      partition,
+    );
   }
 
   /** A consumer has to deliver these records. */
@@ -67,15 +89,20 @@ export class Topic {
     const { client } = this.#context;
     const found: TopicRecord[] = [];
     for (let partition = 0; partition < this.partitions; partition++) {
-      const batches = (await client.fetchAll(this.name, partition)).filter(({ control }) => !control);
-      const all = batches.flatMap(({ records }) => records);
+      const batches = (await this.batches(partition)).filter(({ control }) => !control);
+      const all = batches.flatMap((each) => recordsOf(each, partition));
       const committed =
         isolation === 'read_committed' ? await committedIn(client, this.name, partition) : all;
-      for (const { offset, value } of all)
-        if (committed.some((one) => one.offset === offset))
-          found.push({ partition, offset: Number(offset), value: textOf(value) });
+      const offsets = new Set(committed.map(({ offset }) => Number(offset)));
+      found.push(...all.filter(({ offset }) => offsets.has(offset)));
     }
     return found;
+  }
+
+  async batches(partition = 0): Promise<ParsedBatch[]> {
+    const { client } = this.#context;
+    const { offset } = await client.listOffset(this.name, partition, EARLIEST);
+    return await client.fetchAll(this.name, partition, offset);
   }
 
   /** Moves the partition to this broker, and waits until all brokers say so. */
@@ -115,3 +142,14 @@ export class Topic {
     }
   }
 }
+
+export const recordsOf = ({ records, timestampType }: ParsedBatch, partition: number): TopicRecord[] =>
+  records.map(({ offset, key, value, headers, timestamp }) => ({
+    partition,
+    offset: Number(offset),
+    key: textOf(key),
+    value: textOf(value),
+    headers: headers.map((header) => ({ key: header.key, value: textOf(header.value) })),
+    timestamp: Number(timestamp),
+    timestampType,
+  }));

@@ -2,19 +2,64 @@
  * The operations of an adapter for a client library. They use the lines of `stdio:`.
  *
  * Shape   no operation waits for a broker: it starts the work, and `events` returns what has come of it.
+ *         An optional argument is sent only to an adapter that has named its feature in `hello`.
  * Units   times are milliseconds; offsets are JSON numbers.
  * Errors  `AdapterFault` for a broken adapter. It never counts against the library.
  */
-import { anyOf, flag, list, object, oneOf, orNull, text, type ValueOf, whole } from './library/shapes.ts';
+import { libraryProtocol } from './library/operations.ts';
+import {
+  anyOf,
+  flag,
+  list,
+  object,
+  objectWith,
+  oneOf,
+  orNull,
+  text,
+  type ValueOf,
+  whole,
+} from './library/shapes.ts';
 
 const offset = whole(-1, Number.MAX_SAFE_INTEGER);
 const nothing = object({});
 const common = { bootstrap: text, retryBackoffMs: whole(0), metadataMaxAgeMs: whole(1) };
 
+const timestamp = offset;
+const details = {
+  key: orNull(text),
+  headers: list(object({ key: text, value: orNull(text) })),
+  timestamp,
+};
+const newRecord = objectWith({ partition: whole(0), value: orNull(text) }, details);
+
+export type NewRecord = ValueOf<typeof newRecord>;
+
+/** What an adapter can do beyond the first version of the operations. */
+export const clientFeatures = [
+  'keys',
+  'headers',
+  'timestamps',
+  'timestamp-types',
+  'tombstones',
+  'compression',
+  'reset-latest',
+  'consumer-timeouts',
+] as const;
+
+export type ClientFeature = (typeof clientFeatures)[number];
+
+export const clientHello = objectWith(
+  { protocol: oneOf(libraryProtocol), name: text, version: text, operations: list(text) },
+  { features: list(text) },
+);
+
 const clientEvent = anyOf(
-  object({ event: oneOf('record'), partition: whole(0), offset, value: orNull(text) }),
-  object({ event: oneOf('sent'), value: text, offset }),
-  object({ event: oneOf('failed'), value: text, message: text }),
+  objectWith(
+    { event: oneOf('record'), partition: whole(0), offset, value: orNull(text) },
+    { ...details, timestampType: oneOf('CreateTime', 'LogAppendTime', 'NoTimestampType') },
+  ),
+  objectWith({ event: oneOf('sent'), value: orNull(text), offset }, { timestamp }),
+  object({ event: oneOf('failed'), value: orNull(text), message: text }),
   object({ event: oneOf('done') }),
   object({ event: oneOf('error', 'ended'), message: text }),
 );
@@ -23,27 +68,33 @@ export type ClientEvent = ValueOf<typeof clientEvent>;
 
 export const clientOperations = {
   'consumer.open': {
-    args: object({
-      ...common,
-      topic: text,
-      group: text,
-      isolation: oneOf('read_committed', 'read_uncommitted'),
-      reset: oneOf('earliest', 'none'),
-    }),
+    args: objectWith(
+      {
+        ...common,
+        topic: text,
+        group: text,
+        isolation: oneOf('read_committed', 'read_uncommitted'),
+        reset: oneOf('earliest', 'latest', 'none'),
+      },
+      { sessionTimeoutMs: whole(1), requestTimeoutMs: whole(1) },
+    ),
     ok: nothing,
   },
   'producer.open': {
-    args: object({
-      ...common,
-      idempotent: flag,
-      transactionalId: orNull(text),
-      requestTimeoutMs: whole(1),
-      deliveryTimeoutMs: whole(1),
-    }),
+    args: objectWith(
+      {
+        ...common,
+        idempotent: flag,
+        transactionalId: orNull(text),
+        requestTimeoutMs: whole(1),
+        deliveryTimeoutMs: whole(1),
+      },
+      { compression: oneOf('gzip', 'snappy', 'lz4', 'zstd') },
+    ),
     ok: nothing,
   },
   'producer.send': {
-    args: object({ topic: text, records: list(object({ partition: whole(0), value: text })) }),
+    args: object({ topic: text, records: list(newRecord) }),
     ok: nothing,
   },
   'producer.transaction': { args: object({ action: oneOf('begin', 'commit', 'abort') }), ok: nothing },
@@ -69,6 +120,7 @@ export interface ClientSubject {
   /** What a message about the adapter calls it. */
   readonly source: string;
   readonly operations: ReadonlySet<string>;
+  readonly features: ReadonlySet<string>;
   /** A new process, which starts with its first operation. */
   newProcess(): AdapterProcess;
 }

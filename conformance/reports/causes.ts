@@ -3,8 +3,10 @@
  *
  * Shape   pure functions.
  */
+
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
 import { noTopic } from '../driver/topics.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
 import { isCutShort, isOverdue, symptomOf } from './symptoms.ts';
@@ -24,7 +26,8 @@ export function correction(check: CheckResult): string {
   const requirement = requirements[req as RequirementId];
   if (requirement === undefined) return message;
   const rule = ruleFor(check, requirement);
-  if (requirement.profile === 'client') return `Correct the client: ${faultOfClient(check)}. ${rule}`;
+  if (requirement.profile === 'client')
+    return `Correct the client: ${check.path === faultOfTheClient ? sentenceIn(check.actual) : check.message}. ${rule}`;
   const { error } = symptomOf(check);
   if (error === undefined) return rule;
   if (error.expected === 'NONE') return `Serve this request instead of returning ${error.actual}. ${rule}`;
@@ -65,9 +68,6 @@ export function lacksText(lacks: readonly string[]): string {
 }
 
 /** The checks of a client compare a sentence with "none"; a long one is cut, and is no JSON then. */
-const faultOfClient = ({ actual = '' }: CheckResult): string =>
-  actual.replace(/^"|"$/g, '').replaceAll('\\"', '"');
-
 const wordsOf = (text: string): Set<string> => new Set(text.toLowerCase().match(/[a-z]{3,}|\d+/g));
 
 /** The normative sentence of the requirement that has most words in common with the check, without its full stop. */

@@ -1,9 +1,8 @@
 /** What a report shows of a client that did not pass: the changed answers with their bytes, all requests in short, and the events. */
-import { errorName } from '../../spec/protocol/errors.ts';
+import { errorsIn } from '../client/proxy/answers.ts';
 import type { Exchange } from '../client/proxy/proxy-connection.ts';
 import type { RunningClient } from '../client/running-client.ts';
 import type { TranscriptFrame } from '../driver/transcript.ts';
-import type { Value } from '../wire/tree.ts';
 import { type FrameStore, frameEvidence } from './evidence.ts';
 import type { Evidence } from './result.ts';
 
@@ -59,13 +58,6 @@ function linesOf(exchanges: readonly Exchange[]): string[] {
       typeof outcome === 'string' ? outcome : [...new Set(errorsIn(outcome))].join(', ') || 'no error';
     return `${seconds} s ${isChanged ? '*' : ' '} broker ${node}: ${api} v${version} → ${result}`;
   });
-}
-
-function errorsIn(value: Value): string[] {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
-  return Object.entries(value).flatMap(([name, inner]) =>
-    name === 'errorCode' && inner !== 0 ? [errorName(inner as number) ?? String(inner)] : errorsIn(inner),
-  );
 }
 
 const cut = (lines: readonly string[]): string =>

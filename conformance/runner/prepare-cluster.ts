@@ -9,6 +9,7 @@ const brokers = 3;
 const config: Readonly<Record<string, string>> = {
   'auto.create.topics.enable': 'false',
   'group.initial.rebalance.delay.ms': '0',
+  'group.min.session.timeout.ms': '1000',
   'offsets.topic.num.partitions': '3',
   'offsets.topic.replication.factor': '1',
   'transaction.state.log.num.partitions': '3',

@@ -1,41 +1,58 @@
 /**
- * Runs the selected cases on a client library, several at a time on one cluster. Each has its own process, proxy, topic and group.
+ * Runs the selected cases on a client library, several at a time on one cluster.
  *
- * Shape   a case whose operations the adapter does not offer is inapplicable.
- * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
+ * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a busy machine may have caused is
+ *         repeated alone. A pass needs a client that works without faults.
+ * Units   real milliseconds.
  */
-import type { CaseContext } from '../case.ts';
 import type { ClientCase } from '../client/client-case.ts';
-import { BrokerProxy } from '../client/proxy/proxy.ts';
-import { RunningClient } from '../client/running-client.ts';
+import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
+import { plainUseFor } from '../client/plain-use.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
-import type { Session } from '../driver/session.ts';
 import { caseResult } from './case-result.ts';
 import { clientEvidence } from './client-evidence.ts';
+import {
+  type ClientExecuted,
+  type ClientSetting,
+  executeOnClient,
+  withoutVerdict,
+} from './client-execution.ts';
 import type { FrameStore } from './evidence.ts';
-import { execute } from './execute.ts';
 import type { AxisValues } from './plan.ts';
-import type { CaseResult } from './result.ts';
+import type { CaseResult, CheckResult } from './result.ts';
 import type { RunOutcome } from './run.ts';
 import { type EachOptions, runEach } from './run-each.ts';
 import type { RunOptions } from './run-options.ts';
 import { judge, type Trace } from './verdicts.ts';
 
-const caseLimitMs = 180_000;
+/** After so many repetitions with the same verdict, a case is repeated only if the runner has delayed it. */
+const mostConfirmed = 5;
+const noticeableDelayMs = 500;
+/** One answer that is this late can make the client's own timeouts expire; the shortest is 3 s. */
+const harmfulDelayMs = 2_000;
 
-export interface ClientRunOptions extends EachOptions<ClientCase>, Pick<RunOptions, 'jobs' | 'timeoutScale'> {
+export interface ClientRunOptions
+  extends EachOptions<ClientCase>,
+    Omit<ClientSetting, 'subject'>,
+    Pick<RunOptions, 'jobs'> {
   readonly subject: ClientSubject;
-  /** Three brokers. */
-  readonly session: Session;
   readonly store: FrameStore;
   readonly keepEveryFrame: boolean;
+  readonly note: (line: string) => void;
+  readonly keepScenario: (scenario: { readonly model: string }) => void;
 }
 
-export const lackingOperations = ({ operations }: ClientCase, subject: ClientSubject): string[] =>
-  [...operations, 'events'].filter((operation) => !subject.operations.has(operation));
+export const lackingOperations = (
+  { operations, features = [] }: ClientCase,
+  subject: ClientSubject,
+): string[] => [
+  ...[...operations, 'events'].filter((operation) => !subject.operations.has(operation)),
+  ...features.filter((feature) => !subject.features.has(feature)).map((feature) => `the feature ${feature}`),
+];
 
-export const runClient = async (options: ClientRunOptions): Promise<RunOutcome> =>
-  await runEach(options, {
+export async function runClient(options: ClientRunOptions): Promise<RunOutcome> {
+  const run = new ClientRun(options);
+  return await runEach(options, {
     surface: 'client',
     jobs: options.jobs,
     refusalOf(definition) {
@@ -43,49 +60,122 @@ export const runClient = async (options: ClientRunOptions): Promise<RunOutcome> 
       const reason = `the adapter does not offer ${lacking.join(', ')}`;
       return lacking.length > 0 ? { verdict: 'inapplicable', reason } : undefined;
     },
-    resultOf: (definition, axis, elapsedMs) => resultOf(definition, axis, options, elapsedMs),
+    resultOf: (definition, axis, elapsedMs) => run.resultOf({ definition, axis, elapsedMs }),
   });
-
-async function resultOf(
-  definition: ClientCase,
-  axis: AxisValues,
-  options: ClientRunOptions,
-  elapsedMs: () => number,
-): Promise<CaseResult> {
-  const { session, seed, timeoutScale, keepEveryFrame } = options;
-  const startedAt = elapsedMs();
-  const proxy = await BrokerProxy.open(session.nodes);
-  const subject = new RunningClient(options.subject, proxy, timeoutScale);
-  const run = async (context: CaseContext): Promise<void> => {
-    await definition.run({ ...context, proxy, subject });
-    subject.requireFaults();
-  };
-  const limitMs = caseLimitMs * Math.max(1, timeoutScale);
-  const { trace } = await execute({
-    definition: { ...definition, run },
-    axis,
-    session,
-    seed,
-    prefix: 'ktck-',
-    tidy: false,
-    limitMs,
-  });
-  await subject.process.kill();
-  proxy.close();
-  const judgement = judge(definition, withoutBrokerFaults(trace), options.claims);
-  const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const evidence =
-    isCalm && !keepEveryFrame ? [] : clientEvidence(proxy.exchanges, subject, options.store, keepEveryFrame);
-  const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt: 1 };
-  return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: options });
 }
 
-function withoutBrokerFaults(trace: Trace): Trace {
-  const { ending } = trace;
-  if (ending?.kind !== 'gone' && ending?.kind !== 'unexpected') return trace;
-  return {
-    ...trace,
-    observations: [],
-    ending: { kind: 'inconclusive', reason: `a broker behind the proxy failed: ${ending.message}` },
-  };
+interface Planned {
+  readonly definition: ClientCase;
+  readonly axis: AxisValues;
+  readonly elapsedMs: () => number;
 }
+
+interface Attempt extends ClientExecuted {
+  readonly timing: Pick<CaseResult, 'startedAt' | 'durationMs' | 'attempt'>;
+  readonly wasAlone: boolean;
+}
+
+class ClientRun {
+  readonly #options: ClientRunOptions;
+  /** By the id of a plain use: why the client fails it. */
+  readonly #plainUses = new Map<string, Promise<string | undefined>>();
+  #begun = 0;
+  #running = 0;
+  #confirmed = 0;
+
+  constructor(options: ClientRunOptions) {
+    this.#options = options;
+  }
+
+  async resultOf(planned: Planned): Promise<CaseResult | (() => Promise<CaseResult>)> {
+    const first = await this.#attempt(planned, 1);
+    const isFinal = !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
+    if (isFinal) return await this.#result(planned, first);
+    return async () => {
+      const { totalMs } = first.testBed.delay;
+      if (this.#confirmed >= mostConfirmed && totalMs < noticeableDelayMs)
+        return await this.#result(planned, first);
+      this.#options.note(
+        `Repeating ${planned.definition.id} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
+      );
+      const again = await this.#attempt(planned, 2);
+      if (dependsOnTime(again)) this.#confirmed += 1;
+      return await this.#result(planned, again);
+    };
+  }
+
+  async #attempt({ definition, axis, elapsedMs }: Planned, attempt: number): Promise<Attempt> {
+    const startedAt = elapsedMs();
+    const number = ++this.#begun;
+    const wasFirst = this.#running++ === 0;
+    const executed = await executeOnClient(definition, axis, attempt, this.#options);
+    this.#running -= 1;
+    const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt };
+    return { ...executed, timing, wasAlone: wasFirst && number === this.#begun };
+  }
+
+  async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
+    const { claims, store, keepEveryFrame } = this.#options;
+    const { proxy, subject, scenario, timing } = attempt;
+    const judged = judge(definition, await this.#fairTrace(definition, attempt), claims);
+    const judgement = { ...judged, checks: judged.checks.map(inPlainWords) };
+    const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
+    if (scenario && !isCalm) this.#options.keepScenario(scenario);
+    const evidence =
+      isCalm && !keepEveryFrame ? [] : clientEvidence(proxy.exchanges, subject, store, keepEveryFrame);
+    return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: this.#options });
+  }
+
+  /** Takes back a failure that the runner may have caused, and a pass of a client that does not work anyway. */
+  async #fairTrace(definition: ClientCase, attempt: Attempt): Promise<Trace> {
+    const { trace, testBed } = attempt;
+    if (dependsOnTime(attempt) && wasTooSlow(attempt)) {
+      const reason = `the runner itself kept the client waiting for ${seconds(testBed.delay.totalMs)}: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
+      return withoutVerdict(trace, { kind: 'inconclusive', reason });
+    }
+    if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
+    const why = await this.#whyNoPlainUse(plainUseFor(definition));
+    if (why === undefined) return trace;
+    const observations = trace.observations.filter(({ passed }) => !passed);
+    return {
+      ...trace,
+      observations,
+      ending: { kind: 'inconclusive', reason: `the client does not work without a fault either: ${why}` },
+    };
+  }
+
+  /** It runs once for all cases, and a second time if a timeout may have decided it. */
+  #whyNoPlainUse(use: ClientCase): Promise<string | undefined> {
+    const why = async (): Promise<string | undefined> => {
+      const first = await executeOnClient(use, {}, 1, this.#options);
+      const { trace } = dependsOnTime(first) ? await executeOnClient(use, {}, 2, this.#options) : first;
+      return trace.ending && 'reason' in trace.ending ? trace.ending.reason : trace.fault?.message;
+    };
+    if (!this.#plainUses.has(use.id)) this.#plainUses.set(use.id, why());
+    return this.#plainUses.get(use.id)!;
+  }
+}
+
+/** The client has delivered or stored a record, and has reported no error. */
+const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
+  clients.some(({ events }) => events.some(({ event }) => event === 'record' || event === 'sent')) &&
+  !clients.some(({ hasComplained }) => hasComplained);
+
+/** The case has not passed, and a deadline of the runner or a timeout of the client may be the reason. */
+function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
+  const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
+  const wasDelayed = delay.totalMs > noticeableDelayMs;
+  return (
+    !hasPassed &&
+    ((wasDelayed && trace.fault?.of === 'harness') ||
+      clients.some(({ deadline, hasComplained }) => deadline !== undefined || (wasDelayed && hasComplained)))
+  );
+}
+
+const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
+  delay.longestMs > harmfulDelayMs || clients.some(({ deadline }) => deadline === 'cut short');
+
+const inPlainWords = (check: CheckResult): CheckResult =>
+  check.path === faultOfTheClient ? { ...check, message: sentenceIn(check.actual) } : check;
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

@@ -28,7 +28,12 @@ interface Surface<Case> {
   /** Whether one result stands for all axis values of the case. */
   readonly skipsAxes?: (definition: Case) => boolean;
   readonly refusalOf: (definition: Case, earlier: readonly CaseResult[]) => Refusal | undefined;
-  readonly resultOf: (definition: Case, axis: Axis, elapsedMs: () => number) => Promise<CaseResult>;
+  /** A function in place of a result is called when no other case runs any more. */
+  readonly resultOf: (
+    definition: Case,
+    axis: Axis,
+    elapsedMs: () => number,
+  ) => Promise<CaseResult | (() => Promise<CaseResult>)>;
 }
 
 export async function runEach<Case extends CaseFacts & WithAxes>(
@@ -39,14 +44,22 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
   const elapsedMs = (): number => Math.round(performance.now() - beganMs);
   const results: CaseResult[] = [];
   let stoppedEarly: string | undefined;
-  const runOnce = async (definition: Case, axis: Axis): Promise<void> => {
+  const repetitions: (() => Promise<CaseResult>)[] = [];
+  const isStopped = (): boolean => {
     if (options.signal?.aborted) stoppedEarly ??= stopReason(options.signal);
-    if (stoppedEarly !== undefined) return;
+    return stoppedEarly !== undefined;
+  };
+  const runOnce = async (definition: Case, axis: Axis): Promise<void> => {
+    if (isStopped()) return;
     const refusal = refusalOf(definition, results);
     if (!refusal) options.started(definition, axis);
     const found = refusal
       ? refusedResult(definition, axis, refusal, elapsedMs(), options)
       : await resultOf(definition, axis, elapsedMs);
+    if (typeof found === 'function') repetitions.push(found);
+    else keep(found);
+  };
+  const keep = (found: CaseResult): void => {
     const result = { ...found, surface };
     results.push(result);
     options.judged(result);
@@ -61,6 +74,7 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
       return axes.map((axis) => permits.use(() => runOnce(definition, axis)));
     }),
   );
+  for (const repeat of repetitions) if (!isStopped()) keep(await repeat());
   return { results, leftovers: [], ...(stoppedEarly === undefined ? {} : { stoppedEarly }) };
 }
 

@@ -1,12 +1,16 @@
 // Connects the Java client of Apache Kafka with ktck. Each line of standard input is one operation; no operation waits for a broker.
 // It needs kafka-clients and jackson-databind on the class path.
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -48,21 +52,38 @@ public class ClientAdapter {
             "auto.commit.interval.ms", 200,
             "heartbeat.interval.ms", 300,
             "fetch.max.wait.ms", 200));
+        if (args.has("sessionTimeoutMs")) config.put("session.timeout.ms", args.get("sessionTimeoutMs").asInt());
+        if (args.has("requestTimeoutMs")) config.put("request.timeout.ms", args.get("requestTimeoutMs").asInt());
         var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(args.get("topic").asText()));
         while (true) {
-            for (var record : consumer.poll(Duration.ofMillis(200))) {
-                var event = new HashMap<String, Object>(Map.of("event", "record", "partition", record.partition(), "offset", record.offset()));
-                event.put("value", record.value());
-                events.add(event);
-            }
+            for (var record : consumer.poll(Duration.ofMillis(200))) events.add(delivered(record));
         }
+    }
+
+    /** Map.of takes no null. */
+    static Map<String, Object> withValue(String value, Map<String, ?> others) {
+        var all = new HashMap<String, Object>(others);
+        all.put("value", value);
+        return all;
+    }
+
+    static Map<String, ?> delivered(ConsumerRecord<String, String> record) {
+        var headers = new ArrayList<Map<String, ?>>();
+        for (var header : record.headers())
+            headers.add(withValue(header.value() == null ? null : new String(header.value(), UTF_8), Map.of("key", header.key())));
+        var event = withValue(record.value(), Map.of(
+            "event", "record", "partition", record.partition(), "offset", record.offset(),
+            "headers", headers, "timestamp", record.timestamp(), "timestampType", record.timestampType().name));
+        event.put("key", record.key());
+        return event;
     }
 
     static void openProducer(JsonNode args) {
         var config = common(args);
         config.putAll(Map.of(
             "acks", "all",
+            "compression.type", args.path("compression").asText("none"),
             "enable.idempotence", args.get("idempotent").asBoolean(),
             "request.timeout.ms", args.get("requestTimeoutMs").asInt(),
             "delivery.timeout.ms", args.get("deliveryTimeoutMs").asInt()));
@@ -72,14 +93,18 @@ public class ClientAdapter {
 
     static void send(JsonNode args) {
         for (var each : args.get("records")) {
-            var value = each.get("value").asText();
+            var value = each.get("value").textValue();
+            Long timestamp = each.has("timestamp") ? Long.valueOf(each.get("timestamp").asLong()) : null;
+            var record = new ProducerRecord<>(args.get("topic").asText(), each.get("partition").asInt(), timestamp, each.path("key").textValue(), value);
+            for (var header : each.path("headers"))
+                record.headers().add(header.get("key").asText(), header.get("value").isNull() ? null : header.get("value").asText().getBytes(UTF_8));
             try {
-                producer.send(new ProducerRecord<>(args.get("topic").asText(), each.get("partition").asInt(), null, value), (stored, error) ->
-                    events.add(error == null
-                        ? Map.of("event", "sent", "value", value, "offset", stored.offset())
-                        : Map.of("event", "failed", "value", value, "message", error.toString())));
+                producer.send(record, (stored, error) ->
+                    events.add(withValue(value, error == null
+                        ? Map.of("event", "sent", "offset", stored.offset(), "timestamp", stored.timestamp())
+                        : Map.of("event", "failed", "message", error.toString()))));
             } catch (RuntimeException error) {
-                events.add(Map.of("event", "failed", "value", value, "message", error.toString()));
+                events.add(withValue(value, Map.of("event", "failed", "message", error.toString())));
             }
         }
     }
@@ -99,7 +124,8 @@ public class ClientAdapter {
         switch (operation) {
             case "hello" -> {
                 var operations = List.of("consumer.open", "producer.open", "producer.send", "producer.transaction", "events");
-                return Map.of("protocol", 1, "name", "Java client", "version", AppInfoParser.getVersion(), "operations", operations);
+                var features = List.of("keys", "headers", "timestamps", "timestamp-types", "tombstones", "compression", "reset-latest", "consumer-timeouts");
+                return Map.of("protocol", 1, "name", "Java client", "version", AppInfoParser.getVersion(), "operations", operations, "features", features);
             }
             case "consumer.open" -> later("ended", () -> consume(args));
             case "producer.open" -> later("ended", () -> openProducer(args));
@@ -116,11 +142,12 @@ public class ClientAdapter {
 
     public static void main(String[] none) throws Exception {
         var json = new ObjectMapper();
-        var input = new BufferedReader(new InputStreamReader(System.in));
+        var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        var output = new PrintStream(System.out, true, UTF_8);
         for (String line; (line = input.readLine()) != null; ) {
             var request = json.readTree(line);
             var ok = perform(request.get("operation").asText(), request.get("args"));
-            System.out.println(json.writeValueAsString(Map.of("id", request.get("id"), "ok", ok)));
+            output.println(json.writeValueAsString(Map.of("id", request.get("id"), "ok", ok)));
         }
         System.exit(0);
     }

@@ -8,13 +8,16 @@ import { type ClientCase, type ClientContext, consumerCase } from '../client-cas
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
 import { withRecords } from '../proxy/answers.ts';
-import type { Fault } from '../proxy/fault.ts';
+import { batchAt } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 const committedOnly = { isolation: 'read_committed' } as const;
 
-const oneBatchAtATime = ({ proxy }: ClientContext): Fault =>
+/** The case is about the answer with this offset. */
+function oneBatchAtATime({ proxy }: ClientContext, offset: number): void {
   proxy.on('Fetch', (call) => withRecords(call, ([first]) => first!.bytes));
+  proxy.situation(batchAt(offset));
+}
 
 /** Three batches of five records, of which compaction has left only these of the second one. */
 async function compacted(context: ClientContext, kept: readonly number[]): Promise<Topic> {
@@ -24,6 +27,7 @@ async function compacted(context: ClientContext, kept: readonly number[]): Promi
   const isKept = ({ offset }: { readonly offset: number }): boolean =>
     offset < baseOffset || offset >= 2 * baseOffset || kept.includes(offset);
   topic.records = topic.records.filter(isKept);
+  context.proxy.situation(batchAt(baseOffset));
   context.proxy.on('Fetch', (call) =>
     withRecords(call, ([first]) => {
       if (first!.baseOffset !== BigInt(baseOffset)) return first!.bytes;
@@ -118,6 +122,7 @@ export const batchCases: readonly ClientCase[] = [
       await topic.write(6, 0, { codec: 'gzip' });
       const consumer = new Consumer(context, topic);
       await consumer.startsAt(3);
+      context.proxy.situation(batchAt(3));
       await consumer.open();
       await consumer.continues('CLT-047');
     },
@@ -130,7 +135,7 @@ export const batchCases: readonly ClientCase[] = [
     async run(context) {
       const topic = await Topic.create(context);
       await transaction(await TxnWriter.open(context, topic.name, 'writer'), topic, 1, true);
-      oneBatchAtATime(context);
+      oneBatchAtATime(context, 2);
       await topic.write(3);
       const consumer = await Consumer.open(context, topic);
       await consumer.continues('CLT-048');
@@ -145,7 +150,7 @@ export const batchCases: readonly ClientCase[] = [
       const topic = await Topic.create(context);
       await topic.write(2);
       await transaction(await TxnWriter.open(context, topic.name, 'writer'), topic, 2, false);
-      oneBatchAtATime(context);
+      oneBatchAtATime(context, 2);
       await topic.write(3);
       const consumer = await Consumer.open(context, topic, committedOnly);
       await consumer.continues('CLT-049');
@@ -161,6 +166,7 @@ export const batchCases: readonly ClientCase[] = [
       const writer = await TxnWriter.open(context, topic.name, 'writer');
       await transaction(writer, topic, 0, false);
       for (const isCommitted of [false, true, false, true]) await transaction(writer, topic, 1, isCommitted);
+      context.proxy.situation(batchAt(topic.records[0]!.offset));
       await topic.write(3);
       const consumer = await Consumer.open(context, topic, committedOnly);
       await consumer.continues('CLT-050');
@@ -176,6 +182,7 @@ export const batchCases: readonly ClientCase[] = [
       const topic = await Topic.create(context);
       for (const codec of codecs) await topic.write(2, 0, { codec });
       await topic.write(2);
+      context.proxy.situation(batchAt(2));
       const consumer = await Consumer.open(context, topic);
       const { wrong, instead } = await consumer.outcome();
       expectNone(expect, 'CLT-051', [...wrong, subject.errors.length === 0 && instead]);
@@ -189,6 +196,7 @@ export const batchCases: readonly ClientCase[] = [
     async run(context) {
       const topic = await Topic.create(context);
       await topic.write(['before', null, '', 'after']);
+      context.proxy.situation(batchAt(1));
       const consumer = await Consumer.open(context, topic);
       await consumer.continues('CLT-052');
     },

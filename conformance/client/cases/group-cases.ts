@@ -1,12 +1,15 @@
 /** Cases on a member of a group, and on its committed offsets. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { Member } from '../../testkit/groups/classic-member.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
-import { refusal, rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
+import { type ErrorName, refusal, rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
+import type { Fault } from '../proxy/fault.ts';
+import { answerTo, answerWith, batchAt } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 /** A consumer of six records in two batches, whose group has read the first batch. */
@@ -44,12 +47,24 @@ async function partitionOfSecondMember({ client, proxy }: ClientContext, group: 
   }
 }
 
+/** The topic has six records, of which the last three came after the fault. */
+async function readsAndCommits(consumer: Consumer, requirement: RequirementId): Promise<void> {
+  await consumer.continues(requirement);
+  if (consumer.missing.length === 0)
+    await consumer.comesTo(
+      requirement,
+      'commit the later records',
+      async () => (await consumer.committed()) > 3,
+    );
+}
+
 export const groupCases: readonly ClientCase[] = [
   consumerCase({
     id: 'clients/committed-offset',
     why: 'The group has a committed offset.',
     checks: ['CLT-060', 'CLT-001'],
     async run(context) {
+      context.proxy.situation(answerTo('OffsetFetch'));
       const consumer = await afterAnotherMember(context);
       await consumer.continues('CLT-060');
     },
@@ -103,7 +118,8 @@ export const groupCases: readonly ClientCase[] = [
     why: 'The consumer has read three records.',
     checks: ['CLT-063'],
     async run(context) {
-      const { expect, subject } = context;
+      const { expect, proxy, subject } = context;
+      proxy.situation(batchAt(2));
       const consumer = await Consumer.reading(context, await Topic.create(context));
       let committed = -1;
       const instead = await subject.until(async () => {
@@ -118,13 +134,59 @@ export const groupCases: readonly ClientCase[] = [
   }),
 
   consumerCase({
+    id: 'clients/commit-refused',
+    why: 'One OffsetCommit is refused with a retriable error, and more records follow.',
+    checks: ['CLT-087', 'CLT-001'],
+    axes: { error: ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE'] },
+    async run(context) {
+      const { axis, proxy, subject } = context;
+      const topic = await Topic.create(context);
+      const refused = proxy.on('OffsetCommit', (call) => refusal(call, axis.error as ErrorName), {
+        times: 1,
+      });
+      const consumer = await Consumer.reading(context, topic);
+      await subject.prepares('commit', () => refused.count > 0);
+      await topic.write(3);
+      await readsAndCommits(consumer, 'CLT-087');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/commit-refused-in-rebalance',
+    why: 'A rebalance begins, or the member is removed, while an OffsetCommit is on its way. Each commit is refused until it joins again.',
+    checks: ['CLT-088', 'CLT-001'],
+    axes: { error: ['REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID'] },
+    async run(context) {
+      const { axis, client, proxy, subject } = context;
+      const topic = await Topic.create(context);
+      const begun = proxy.gate('OffsetCommit');
+      const consumer = await Consumer.reading(context, topic);
+      await begun.reached(subject);
+      const joins = proxy.sent('JoinGroup').length;
+      const untilJoined: Fault['react'] = (call) =>
+        proxy.sent('JoinGroup').length === joins ? refusal(call, axis.error as ErrorName) : undefined;
+      proxy.on('OffsetCommit', untilJoined);
+      proxy.on('Heartbeat', untilJoined, { isOptional: true });
+      const members = [{ memberId: proxy.sent('SyncGroup').at(-1)!.request.memberId! }];
+      if (axis.error === 'UNKNOWN_MEMBER_ID')
+        await client.request('LeaveGroup', 3, { groupId: consumer.group, members });
+      begun.open();
+      if (!(await consumer.comesTo('CLT-088', 'join again', () => proxy.sent('JoinGroup').length > joins)))
+        return;
+      await topic.write(3);
+      await readsAndCommits(consumer, 'CLT-088');
+    },
+  }),
+
+  consumerCase({
     id: 'clients/second-member',
     why: 'A second member joins a group that reads two partitions.',
     checks: ['CLT-064', 'CLT-001'],
     async run(context) {
-      const { expect, subject } = context;
+      const { proxy, subject } = context;
       const topic = await Topic.create(context, 2);
       const consumer = await Consumer.reading(context, topic);
+      proxy.situation(answerWith('REBALANCE_IN_PROGRESS'));
       let given: number | undefined;
       partitionOfSecondMember(context, consumer.group).then(
         (partition) => {
@@ -132,12 +194,8 @@ export const groupCases: readonly ClientCase[] = [
         },
         () => undefined,
       ); // It ends with its connection if the client never joins.
-      const instead = await subject.until(() => given !== undefined);
-      if (given === undefined) {
-        const fault = `it had to give a partition to the second member, but ${instead}`;
-        expectNone(expect, 'CLT-064', [subject.errors.length === 0 && fault]);
-        return expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
-      }
+      await consumer.comesTo('CLT-064', 'give a partition to the second member', () => given !== undefined);
+      if (given === undefined) return;
       const kept = 1 - given;
       const readsOwn = async (): Promise<boolean> => {
         await topic.write(2, kept);
@@ -158,17 +216,17 @@ export const groupCases: readonly ClientCase[] = [
     why: 'The coordinator has removed the member, as after a long pause.',
     checks: ['CLT-065', 'CLT-001'],
     async run(context) {
-      const { client, expect, proxy, subject } = context;
+      const { client, proxy } = context;
       const topic = await Topic.create(context);
       const consumer = await Consumer.reading(context, topic);
       const memberId = proxy.sent('SyncGroup').at(-1)!.request.memberId!;
+      proxy.situation(answerWith('UNKNOWN_MEMBER_ID'));
       await client.request('LeaveGroup', 3, { groupId: consumer.group, members: [{ memberId }] });
-      const instead = await subject.until(
+      await consumer.comesTo(
+        'CLT-065',
+        'join again',
         () => proxy.sent('SyncGroup').at(-1)!.request.memberId !== memberId,
       );
-      const fault = instead && `it had to join again, but ${instead}`;
-      expectNone(expect, 'CLT-065', [subject.errors.length === 0 && fault]);
-      expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
     },
   }),
 

@@ -1,12 +1,12 @@
 /** Cases on the metadata that a client keeps. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { CaseEnded } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type ClientCase, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
+import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 import { withoutLeader } from './without-leader.ts';
 
@@ -25,11 +25,6 @@ export const metadataCases: readonly ClientCase[] = [
       await topic.write(3);
       const consumer = await Consumer.open(context, topic, { bootstrap });
       await consumer.continues('CLT-006');
-      if (proxy.closedAtOnce === 0)
-        throw new CaseEnded({
-          kind: 'inapplicable',
-          reason: 'the client chose the address that serves first',
-        });
     },
   }),
 
@@ -73,7 +68,6 @@ export const metadataCases: readonly ClientCase[] = [
       const lost = withoutLeader(context, 1);
       const consumer = await Consumer.open(context, topic, soon);
       const instead = await subject.until(() => consumer.missing.every(({ partition }) => partition === 1));
-      subject.requireFaults();
       expectNone(expect, 'CLT-009', [
         instead && `it had to read the partition with a leader, but ${instead}`,
       ]);
@@ -127,6 +121,7 @@ export const metadataCases: readonly ClientCase[] = [
         ),
       });
       proxy.on('Metadata', async ({ forward }) => withRows(await forward(), 'topics', reversed));
+      proxy.situation(answerTo('Produce'));
       const producer = await Producer.open(context, topic);
       await producer.send(0, 1);
       await producer.continues('CLT-012');
@@ -180,6 +175,7 @@ export const metadataCases: readonly ClientCase[] = [
     async run(context) {
       const { expect, proxy, subject } = context;
       const topic = await Topic.create(context);
+      proxy.situation(answerTo('Metadata'));
       await Consumer.reading(context, topic, soon);
       const before = proxy.sent('Metadata').length;
       const instead = await subject.until(() => proxy.sent('Metadata').length >= before + 2);
@@ -195,6 +191,7 @@ export const metadataCases: readonly ClientCase[] = [
       const topic = await Topic.create(context);
       const consumer = await Consumer.reading(context, topic, soon);
       await topic.addPartition();
+      context.proxy.situation(answerTo('Metadata', 'Fetch'));
       await topic.write(3, 1);
       await consumer.delivers('CLT-015');
     },

@@ -2,10 +2,10 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
-import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { type ErrorName, refusal, rowsOf, withRows } from '../proxy/answers.ts';
 import type { Fault } from '../proxy/fault.ts';
+import { answerTo, answerWith } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 const groupApis = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'OffsetFetch', 'OffsetCommit'];
@@ -35,6 +35,7 @@ export const moveCases: readonly ClientCase[] = [
       const topic = await Topic.create(context);
       const producer = await Producer.writing(context, topic);
       await topic.moveTo(topic.brokers[1]);
+      context.proxy.situation(answerTo('Produce'));
       await producer.send(0, 0);
       await producer.continues('CLT-016');
     },
@@ -52,6 +53,7 @@ export const moveCases: readonly ClientCase[] = [
       await moved.reached(subject);
       await topic.moveTo(topic.brokers[1]);
       await topic.write(3);
+      proxy.situation(answerTo('Fetch'));
       moved.open();
       await consumer.continues('CLT-017');
     },
@@ -152,25 +154,23 @@ export const moveCases: readonly ClientCase[] = [
     why: 'Another broker becomes the coordinator of a stable group.',
     checks: ['CLT-023', 'CLT-001'],
     async run(context) {
-      const { expect, proxy, subject } = context;
+      const { proxy, subject } = context;
       const topic = await Topic.create(context);
       const consumer = new Consumer(context, topic);
       const elsewhere = await coordinatorElsewhere(context, consumer.group);
       await topic.write(3);
       await consumer.open();
       await subject.prepares('commit', async () => (await consumer.committed()) >= 2);
+      proxy.situation(answerWith('NOT_COORDINATOR'));
       for (const fault of elsewhere) fault.end();
       await topic.write(3);
       // A library may commit only after new records, so some follow each search for the coordinator.
       let searches = proxy.sent('FindCoordinator').length;
-      const instead = await subject.until(async () => {
+      await consumer.comesTo('CLT-023', 'commit at the new coordinator', async () => {
         if (proxy.sent('FindCoordinator').length > searches) await topic.write(1);
         searches = proxy.sent('FindCoordinator').length;
         return (await consumer.committed()) > 3;
       });
-      const fault = instead && `it had to commit at the new coordinator, but ${instead}`;
-      expectNone(expect, 'CLT-023', [subject.errors.length === 0 && fault]);
-      expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
     },
   }),
 ];

@@ -3,9 +3,10 @@ import { buildBatch } from '../../wire/batch.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
-import { fetchOffsetOf, withRows } from '../proxy/answers.ts';
+import { fetchOffsetOf, refusal, withRows } from '../proxy/answers.ts';
 import type { Fault } from '../proxy/fault.ts';
 import { Gate } from '../proxy/gate.ts';
+import { answerTo, positionOutsideTheLog } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 /** A consumer whose group has read up to offset 2, in a log that begins at offset 4. */
@@ -17,6 +18,7 @@ async function behindTheLog(context: ClientContext, topic: Topic): Promise<Consu
   const topics = [{ name: topic.name, partitions: [{ partitionIndex: 0, offset: 4n }] }];
   await context.client.call('DeleteRecords', 1, { topics, timeoutMs: 30_000 });
   topic.records = topic.records.filter(({ offset }) => offset >= 4);
+  context.proxy.situation(positionOutsideTheLog);
   return consumer;
 }
 
@@ -38,6 +40,17 @@ function withLostRecords({ proxy }: ClientContext, baseOffset: bigint): Fault {
       );
     },
     { times: 1 },
+  );
+}
+
+/** The consumer has to begin at the end of the log. Returns when it has asked for the records from there, or has reported an error. */
+async function atTheEnd({ proxy, subject }: ClientContext, topic: Topic, consumer: Consumer): Promise<void> {
+  const end = BigInt(topic.records.at(-1)!.offset + 1);
+  topic.records = [];
+  await consumer.open({ reset: 'latest' });
+  await subject.prepares(
+    'fetch from the end of the log',
+    () => proxy.sent('Fetch').some((sent) => fetchOffsetOf(sent) === end) || subject.events.length > 0,
   );
 }
 
@@ -67,6 +80,49 @@ export const positionCases: readonly ClientCase[] = [
   }),
 
   consumerCase({
+    id: 'clients/reset-to-latest',
+    why: 'The consumer shall reset to the latest offset, and its group has no offset, or one whose records are deleted.',
+    checks: ['CLT-083', 'CLT-001'],
+    features: ['reset-latest'],
+    axes: { committed: ['none', 'deleted'] },
+    async run(context) {
+      const topic = await Topic.create(context);
+      if (context.axis.committed === 'none') await topic.write(3);
+      const consumer =
+        topic.records.length > 0 ? new Consumer(context, topic) : await behindTheLog(context, topic);
+      context.proxy.situation(answerTo('ListOffsets'));
+      await atTheEnd(context, topic, consumer);
+      await topic.write(3);
+      await consumer.continues('CLT-083');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/fault-after-reset-to-latest',
+    why: 'The consumer waits at the latest offset and has delivered nothing. Records arrive, and its Fetch fails.',
+    checks: ['CLT-084', 'CLT-001'],
+    features: ['reset-latest'],
+    axes: { fault: ['closed', 'NOT_LEADER_OR_FOLLOWER'] },
+    async run(context) {
+      const { axis, proxy, subject } = context;
+      const topic = await Topic.create(context);
+      await topic.write(3);
+      const consumer = new Consumer(context, topic);
+      await atTheEnd(context, topic, consumer);
+      const written = proxy.gate('Fetch');
+      await written.reached(subject);
+      proxy.on(
+        'Fetch',
+        (call) => (axis.fault === 'closed' ? 'close' : refusal(call, 'NOT_LEADER_OR_FOLLOWER')),
+        { times: 1 },
+      );
+      await topic.write(3);
+      written.open();
+      await consumer.continues('CLT-084');
+    },
+  }),
+
+  consumerCase({
     id: 'clients/truncated-log',
     why: 'The consumer has read offsets 3 to 5 from a leader, and after an unclean election other records are at offsets 3 to 8.',
     checks: ['CLT-056'],
@@ -84,6 +140,7 @@ export const positionCases: readonly ClientCase[] = [
       await topic.moveTo(topic.brokers[1]);
       await topic.write(3);
       await topic.write(3);
+      proxy.situation(answerTo('Fetch'));
       elected.open();
       const hasReadOn = (): boolean => consumer.delivered.some(({ offset }) => offset === 8);
       const instead = await subject.until(() => hasReadOn() || subject.errors.length > 0);

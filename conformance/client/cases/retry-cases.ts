@@ -4,6 +4,7 @@ import { type ClientCase, producerCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { batchesIn, refusal, refusedBatch, rowsOf, withRows } from '../proxy/answers.ts';
+import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 import { withoutLeader } from './without-leader.ts';
 
@@ -90,18 +91,13 @@ export const retryCases: readonly ClientCase[] = [
           partitionResponses: [...rowsOf(row.partitionResponses), refusedBatch(1, 'INVALID_RECORD')],
         }));
       });
+      proxy.situation({
+        what: 'an answer for both partitions',
+        isIn: (answered) => answered.api === 'Produce' && batchesIn(answered).length > 1,
+        unless: 'the client sent the partitions in requests of their own',
+      });
       await producer.send(0, 1);
       await producer.reportsTruly('CLT-028');
-      if (
-        !proxy
-          .sent('Produce')
-          .slice(1)
-          .some((exchange) => batchesIn(exchange).length > 1)
-      )
-        throw new CaseEnded({
-          kind: 'inapplicable',
-          reason: 'the client sent the partitions in requests of their own',
-        });
     },
   }),
 
@@ -145,6 +141,7 @@ export const retryCases: readonly ClientCase[] = [
       const topic = await Topic.create(context, 2);
       await topic.write(2, 0);
       await topic.write(5, 1);
+      context.proxy.situation(answerTo('Produce'));
       const producer = await Producer.open(context, topic);
       await producer.store(0, 1, 0, 1, 0);
       const stored = await topic.stored('read_uncommitted');

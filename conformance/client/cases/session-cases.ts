@@ -6,12 +6,14 @@ import { Consumer } from '../consumer.ts';
 import { expectNone } from '../expect-none.ts';
 import type { ErrorName } from '../proxy/answers.ts';
 import type { Call } from '../proxy/fault.ts';
+import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 /** A consumer that has read, and has sent four more Fetch requests. The case does not apply if it asks for no session. */
 async function withSessions(context: ClientContext, topic: Topic): Promise<Consumer> {
   const { proxy, subject } = context;
   proxy.grantsSessions = true;
+  proxy.situation(answerTo('Fetch'));
   const consumer = await Consumer.reading(context, topic);
   const before = proxy.sent('Fetch').length;
   await subject.prepares('fetch again', () => proxy.sent('Fetch').length >= before + 4);

@@ -5,6 +5,7 @@ import { type ClientCase, type ClientContext, transactionCase } from '../client-
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { refusal } from '../proxy/answers.ts';
+import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 const name = 'transaction';
@@ -40,7 +41,6 @@ export const transactionCases: readonly ClientCase[] = [
       const [value] = await producer.store();
       proxy.on('EndTxn', (call) => refusal(call, 'COORDINATOR_LOAD_IN_PROGRESS'), { times: 2 });
       const result = await producer.transaction('commit');
-      subject.requireFaults();
       const isLost = result === 'done' && !(await committed(context, topic)).includes(value!);
       expectNone(expect, 'CLT-037', [
         silence(result),
@@ -61,6 +61,7 @@ export const transactionCases: readonly ClientCase[] = [
       const topic = await Topic.create(context);
       const producer = await inTransaction(context, topic);
       await producer.store();
+      context.proxy.situation(answerTo('EndTxn'));
       await producer.performs('abort');
       await producer.performs('begin');
       const values = await producer.store();
@@ -79,6 +80,7 @@ export const transactionCases: readonly ClientCase[] = [
     async run(context) {
       const { expect, subject } = context;
       const topic = await Topic.create(context);
+      context.proxy.situation(answerTo('ApiVersions', 'InitProducerId'));
       const producer = await inTransaction(context, topic);
       const result = await producer.transaction('commit');
       expectNone(expect, 'CLT-039', [
@@ -93,7 +95,7 @@ export const transactionCases: readonly ClientCase[] = [
     why: 'The second record of a transaction is refused, and the application commits.',
     checks: ['CLT-040'],
     async run(context) {
-      const { expect, proxy, subject } = context;
+      const { expect, proxy } = context;
       const topic = await Topic.create(context);
       const producer = await inTransaction(context, topic);
       await producer.store();
@@ -101,7 +103,6 @@ export const transactionCases: readonly ClientCase[] = [
       await producer.send();
       await producer.results();
       await producer.transaction('commit');
-      subject.requireFaults();
       expectNone(expect, 'CLT-040', [
         (await committed(context, topic)).length > 0 && 'it committed the other record',
       ]);
@@ -118,6 +119,7 @@ export const transactionCases: readonly ClientCase[] = [
       const producer = await inTransaction(context, topic);
       await producer.store();
       await openProducer(context, { name });
+      context.proxy.situation(answerTo('EndTxn'));
       const result = await producer.transaction('commit');
       expectNone(expect, 'CLT-041', [silence(result), result === 'done' && 'it reported a commit']);
       await producer.transaction('abort');

@@ -8,6 +8,7 @@ import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { rowsOf } from '../proxy/answers.ts';
 import type { Call } from '../proxy/fault.ts';
+import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
 
 /** The highest versions of Apache Kafka 2.3, of the APIs that producers and consumers use. */
@@ -60,14 +61,15 @@ const beyond = ({ proxy }: ClientContext, highest: Highest, nodes: readonly numb
 const asRelease23: Highest = (api) => ofRelease23[api];
 const asRelease39: Highest = (api) => specifiedRange(api, '3.9.2')?.max;
 const unless = 'the client does not send ApiVersions';
+const tooOld = 'the client does not work with brokers of this release';
 
 /** Lets a consumer run until it has read and committed, or cannot. */
 async function readAndCommit(context: ClientContext, topic: Topic): Promise<void> {
   const { subject, proxy } = context;
   await topic.write(3);
+  proxy.situation({ ...answerTo('Fetch'), unless: tooOld });
   await Consumer.open(context, topic);
   await subject.until(() => proxy.sent('OffsetCommit').length > 0 && proxy.sent('Heartbeat').length > 0);
-  subject.requireFaults();
 }
 
 export const versionCases: readonly ClientCase[] = [
@@ -92,6 +94,7 @@ export const versionCases: readonly ClientCase[] = [
       const { expect, proxy } = context;
       const topic = await Topic.create(context);
       proxy.on('ApiVersions', (call) => asOlderBroker(call, asRelease23), { unless });
+      proxy.situation({ ...answerTo('Produce'), unless: tooOld });
       const producer = await Producer.open(context, topic, { idempotent: true });
       await producer.send();
       await producer.results();
@@ -132,8 +135,6 @@ export const versionCases: readonly ClientCase[] = [
         { isOptional: true },
       );
       await readAndCommit(context, topic);
-      if (proxy.sent('Fetch').length === 0 && beyond(context, asRelease39, older).length === 0)
-        context.untestable('the client did not get as far as a Fetch');
       expectNone(expect, 'CLT-005', beyond(context, asRelease39, older));
     },
   }),

@@ -3,7 +3,7 @@
  * requirement of the chapter on clients, so that each mutant of it breaks one.
  */
 import { createInterface } from 'node:readline';
-import type { ClientEvent } from '../../driver/client-adapter.ts';
+import { type ClientEvent, clientFeatures } from '../../driver/client-adapter.ts';
 import { ExampleConsumer } from './consumer.ts';
 import { ExampleProducer } from './producer.ts';
 
@@ -17,6 +17,7 @@ const operations: Readonly<Record<string, (args: never) => unknown>> = {
     name: 'kafka-tck example client',
     version: '0.1.0',
     operations: Object.keys(operations),
+    features: clientFeatures,
   }),
   'consumer.open': (settings) => {
     new ExampleConsumer(settings, emit)

@@ -66,7 +66,7 @@ export class Broker {
 
   async #exchange(api: string, version: number, body: Tree): Promise<Tree> {
     const request = encodeRequest(api, version, body, { correlationId: 0, clientId: 'example' });
-    const timer = setTimeout(() => this.#socket.close(), this.#timeoutMs); // CLT-030
+    const timer = setTimeout(() => this.#socket.close(), this.#timeoutMs); // CLT-030, CLT-089, CLT-090
     const answer = await this.#socket.exchange(request).catch(() => undefined);
     clearTimeout(timer);
     this.isClosed = answer === undefined; // CLT-021

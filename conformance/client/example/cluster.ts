@@ -46,7 +46,7 @@ export class Cluster {
       } catch (error) {
         if (!(error instanceof Retriable)) throw error; // CLT-001, CLT-002
         if (performance.now() > deadlineMs) throw error; // CLT-029
-        this.#renewAtMs = 0; // CLT-016, CLT-013
+        this.#renewAtMs = 0; // CLT-016, CLT-013, CLT-086
         this.#coordinator = undefined; // CLT-023
         this.#attempts += 1; // CLT-006
         await sleep(this.#settings.retryBackoffMs); // CLT-025, CLT-026

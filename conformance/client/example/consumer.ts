@@ -2,13 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientArgs, ClientEvent } from '../../driver/client-adapter.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf, textOf } from '../proxy/answers.ts';
+import { rowsOf } from '../proxy/answers.ts';
 import { Cluster } from './cluster.ts';
 import { Fatal, nameOf, throwIfError } from './errors.ts';
 import { type Position, takeRecords } from './fetched-records.ts';
 import { Membership } from './membership.ts';
 
-const EARLIEST = -2n;
+const timestampOf = { earliest: -2n, latest: -1n };
 const maxWaitMs = 100;
 const newSession = { sessionId: 0, sessionEpoch: 0 };
 
@@ -25,7 +25,7 @@ export class ExampleConsumer {
     this.#settings = settings;
     this.#emit = emit;
     this.#cluster = new Cluster(settings);
-    this.#group = new Membership(this.#cluster, settings.group, settings.topic);
+    this.#group = new Membership(this.#cluster, settings);
   }
 
   /** Ends only with an error. */
@@ -41,7 +41,7 @@ export class ExampleConsumer {
       this.#sessions.clear();
     }
     const led = this.#group.assigned!.filter((partition) => this.#leaderOf(partition) >= 0); // CLT-009, CLT-008
-    for (const partition of led) if (!this.#positions.has(partition)) await this.#begin(partition);
+    for (const partition of led) if (!this.#positions.has(partition)) await this.#begin(partition); // CLT-084
     const partitions = [...this.#positions.keys()];
     if (partitions.length === 0) await sleep(maxWaitMs);
     for (const leader of new Set(partitions.map((partition) => this.#leaderOf(partition))))
@@ -63,9 +63,12 @@ export class ExampleConsumer {
   }
 
   async #reset(partitionIndex: number): Promise<bigint> {
-    if (this.#settings.reset === 'none') throw new Fatal('the partition has no position'); // CLT-055
+    const { reset } = this.#settings;
+    if (reset === 'none') throw new Fatal('the partition has no position'); // CLT-055
     const leader = await this.#cluster.broker(this.#leaderOf(partitionIndex));
-    const topics = [{ name: this.#settings.topic, partitions: [{ partitionIndex, timestamp: EARLIEST }] }];
+    const topics = [
+      { name: this.#settings.topic, partitions: [{ partitionIndex, timestamp: timestampOf[reset] }] },
+    ]; // CLT-083
     const answer = await leader.ask('ListOffsets', { replicaId: -1, topics });
     const [row] = rowsOf(rowsOf(answer.topics)[0]!.partitions);
     throwIfError(row!.errorCode); // CLT-020
@@ -102,15 +105,14 @@ export class ExampleConsumer {
     const partition = row.partitionIndex as number;
     const position = this.#positions.get(partition)!;
     if (nameOf(row.errorCode) === 'OFFSET_OUT_OF_RANGE') {
-      position.offset = await this.#reset(partition); // CLT-054
+      this.#positions.set(partition, { offset: await this.#reset(partition), epoch: -1 }); // CLT-054, CLT-085
       return;
     }
     throwIfError(row.errorCode); // CLT-019, CLT-017
     const { epoch = -1, endOffset } = (row.divergingEpoch ?? {}) as Tree;
     if ((epoch as number) >= 0) position.offset = endOffset as bigint; // CLT-056
     const records = takeRecords(row, position);
-    for (const { offset, value } of records)
-      this.#emit({ event: 'record', partition, offset: Number(offset), value: textOf(value) }); // CLT-052
+    for (const record of records) this.#emit({ event: 'record', partition, ...record });
     if (records.length > 0) await this.#group.commit(partition, position.offset); // CLT-063
   }
 }

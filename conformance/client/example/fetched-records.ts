@@ -1,7 +1,8 @@
 /** Takes the records for the application out of one partition of an answer to Fetch, and moves the position past what was read. */
-import { lastOffset, type ParsedRecord, readBatches } from '../../wire/batch.ts';
+import { lastOffset, type ParsedBatch, type ParsedRecord, readBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../proxy/answers.ts';
+import { rowsOf, textOf } from '../proxy/answers.ts';
+import type { TopicRecord } from '../topic.ts';
 import { Fatal } from './errors.ts';
 
 export interface Position {
@@ -11,11 +12,25 @@ export interface Position {
   epoch: number;
 }
 
-export function takeRecords(partition: Tree, position: Position): ParsedRecord[] {
+type Taken = Omit<TopicRecord, 'partition'>;
+
+function forApplication(batch: ParsedBatch, record: ParsedRecord): Taken {
+  const createTime = batch.baseTimestamp + record.timestampDelta; // CLT-073
+  return {
+    offset: Number(record.offset),
+    key: textOf(record.key), // CLT-070
+    value: textOf(record.value), // CLT-052, CLT-076
+    headers: record.headers.map(({ key, value }) => ({ key, value: textOf(value) })), // CLT-071, CLT-072
+    timestamp: Number(batch.timestampType === 'LogAppendTime' ? batch.maxTimestamp : createTime), // CLT-074
+    timestampType: batch.timestampType, // CLT-075
+  };
+}
+
+export function takeRecords(partition: Tree, position: Position): Taken[] {
   const { batches } = readBatches((partition.records ?? new Uint8Array(0)) as Uint8Array); // CLT-044, CLT-051
   let pending = rowsOf(partition.abortedTransactions);
   const aborting = new Set<unknown>();
-  const taken: ParsedRecord[] = [];
+  const taken: Taken[] = [];
   for (const batch of batches) {
     if (!batch.crcValid || batch.error !== undefined)
       throw new Fatal(`the batch at offset ${batch.baseOffset} is damaged`); // CLT-053
@@ -25,7 +40,8 @@ export function takeRecords(partition: Tree, position: Position): ParsedRecord[]
     if (batch.control) aborting.delete(batch.producerId); // CLT-050
     const isAborted = batch.transactional && aborting.has(batch.producerId); // CLT-049
     const isHidden = batch.control || isAborted; // CLT-048
-    if (!isHidden) taken.push(...batch.records.filter(({ offset }) => offset >= position.offset)); // CLT-047
+    const records = batch.records.filter(({ offset }) => offset >= position.offset); // CLT-047
+    if (!isHidden) taken.push(...records.map((record) => forApplication(batch, record)));
     position.offset = lastOffset(batch) + 1n; // CLT-045, CLT-046
     position.epoch = batch.partitionLeaderEpoch;
   }

@@ -1,4 +1,5 @@
 /** The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads and commits offsets. */
+import type { ClientArgs } from '../../driver/client-adapter.ts';
 import { subscription } from '../../testkit/groups/classic-member.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../wire/codec.ts';
@@ -15,20 +16,22 @@ export class Membership {
   readonly #cluster: Cluster;
   readonly #groupId: string;
   readonly #topic: string;
+  readonly #sessionTimeoutMs: number;
   #memberId = '';
   #generationId = -1;
   #partitionsAtJoin = 0;
 
-  constructor(cluster: Cluster, groupId: string, topic: string) {
+  constructor(cluster: Cluster, { group, topic, sessionTimeoutMs = 30_000 }: ClientArgs<'consumer.open'>) {
     this.#cluster = cluster;
-    this.#groupId = groupId;
+    this.#groupId = group;
+    this.#sessionTimeoutMs = sessionTimeoutMs;
     this.#topic = topic;
   }
 
   async join(): Promise<void> {
     const protocols = [{ name: 'round-robin', metadata: subscription(this.#topic) }];
     const joined = await this.#ask('JoinGroup', {
-      sessionTimeoutMs: 30_000,
+      sessionTimeoutMs: this.#sessionTimeoutMs,
       rebalanceTimeoutMs: 30_000,
       protocolType: 'consumer',
       protocols,
@@ -70,7 +73,7 @@ export class Membership {
   async commit(partitionIndex: number, committedOffset: bigint): Promise<void> {
     const topics = [{ name: this.#topic, partitions: [{ partitionIndex, committedOffset }] }];
     const answer = await this.#ask('OffsetCommit', { generationIdOrMemberEpoch: this.#generationId, topics });
-    this.#check(rowsOf(rowsOf(answer.topics)[0]!.partitions)[0]!.errorCode);
+    this.#check(rowsOf(rowsOf(answer.topics)[0]!.partitions)[0]!.errorCode); // CLT-087, CLT-088
   }
 
   #share(member: number, members: number): Uint8Array {

@@ -1,11 +1,18 @@
 /** The producer of the example client: one request at a time, in the order of the calls. */
-import type { ClientArgs, ClientEvent } from '../../driver/client-adapter.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import type { ClientArgs, ClientEvent, NewRecord } from '../../driver/client-adapter.ts';
+import { buildBatch, type RecordSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../proxy/answers.ts';
 import { Cluster } from './cluster.ts';
 import { throwIfError } from './errors.ts';
 import { ProducerIdentity } from './producer-identity.ts';
+
+const forLog = ({ key = null, value, headers = [], timestamp = Date.now() }: NewRecord): RecordSpec => ({
+  key, // CLT-077
+  value, // CLT-078
+  headers, // CLT-079
+  timestamp: BigInt(timestamp), // CLT-080
+});
 
 export class ExampleProducer {
   readonly #settings: ClientArgs<'producer.open'>;
@@ -37,20 +44,20 @@ export class ExampleProducer {
   }
 
   async #deliver({ topic, records }: ClientArgs<'producer.send'>): Promise<void> {
-    const open = new Map<number, string[]>();
-    for (const { partition, value } of records) open.set(partition, [...(open.get(partition) ?? []), value]);
+    const open = new Map<number, NewRecord[]>();
+    for (const each of records) open.set(each.partition, [...(open.get(each.partition) ?? []), each]);
     try {
       const deadlineMs = performance.now() + this.#settings.deliveryTimeoutMs;
       while (open.size > 0) await this.#cluster.retrying(() => this.#attempt(topic, open), deadlineMs);
     } catch (error) {
       this.#identity.batchFailed();
-      for (const value of [...open.values()].flat())
+      for (const { value } of [...open.values()].flat())
         this.#emit({ event: 'failed', value, message: (error as Error).message });
     }
   }
 
   /** Sends the batches of one leader, and removes those that are stored. */
-  async #attempt(topic: string, open: Map<number, readonly string[]>): Promise<void> {
+  async #attempt(topic: string, open: Map<number, readonly NewRecord[]>): Promise<void> {
     await this.#cluster.renew(topic);
     await this.#identity.obtain(); // CLT-036
     const leaderOf = (partition: number): number => this.#cluster.leaders.get(partition)?.id ?? -1;
@@ -59,8 +66,9 @@ export class ExampleProducer {
     const broker = await this.#cluster.broker(leader);
     await this.#identity.addPartitions(topic, partitions);
     const partitionData = partitions.map((index) => {
-      const records = open.get(index)!.map((value) => ({ value, timestamp: BigInt(Date.now()) }));
-      return { index, records: buildBatch({ ...this.#identity.headerFor(index), records }) };
+      const records = open.get(index)!.map(forLog);
+      const codec = this.#settings.compression ?? 'none'; // CLT-081
+      return { index, records: buildBatch({ ...this.#identity.headerFor(index), codec, records }) };
     });
     const { transactionalId, requestTimeoutMs: timeoutMs } = this.#settings;
     const answer = await broker.ask('Produce', {
@@ -75,11 +83,12 @@ export class ExampleProducer {
     for (const row of rows) if (open.has(row.index as number)) throwIfError(row.errorCode); // CLT-035
   }
 
-  #stored({ index, baseOffset }: Tree, open: Map<number, readonly string[]>): void {
+  #stored({ index, baseOffset, logAppendTimeMs }: Tree, open: Map<number, readonly NewRecord[]>): void {
     const values = open.get(index as number)!;
     open.delete(index as number);
     this.#identity.advance(index as number, values.length); // CLT-032
-    for (const [at, value] of values.entries())
-      this.#emit({ event: 'sent', value, offset: Number(baseOffset) + at }); // CLT-031
+    const timestamp = Number(logAppendTimeMs); // CLT-082
+    for (const [at, { value }] of values.entries())
+      this.#emit({ event: 'sent', value, offset: Number(baseOffset) + at, timestamp }); // CLT-031
   }
 }

@@ -1,5 +1,5 @@
 /** Answers that a broker gives in an error, built from the request, and changes of real answers. */
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { Call } from './fault.ts';
@@ -44,6 +44,16 @@ export function refusal({ api, version, request }: Call, name: ErrorName): Tree 
       return {
         topics: rowsOf(request.topics).map((topic) => ({
           name: topic.name!,
+          partitions: rowsOf(topic.partitions).map(({ partitionIndex }) => ({
+            partitionIndex: partitionIndex!,
+            errorCode,
+          })),
+        })),
+      };
+    case 'OffsetCommit':
+      return {
+        topics: rowsOf(request.topics).map((topic) => ({
+          ...picked(topic, 'name', 'topicId'),
           partitions: rowsOf(topic.partitions).map(({ partitionIndex }) => ({
             partitionIndex: partitionIndex!,
             errorCode,
@@ -109,5 +119,13 @@ export const batchesIn = ({ request }: Pick<Call, 'request'>): ParsedBatch[] =>
   rowsOf(request.topicData)
     .flatMap(({ partitionData }) => rowsOf(partitionData))
     .flatMap(({ records }) => parseBatches((records ?? noRecords) as Uint8Array, { tolerant: true }));
+
+/** The names of the errors anywhere in an answer. */
+export function errorsIn(value: Value): string[] {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
+  return Object.entries(value).flatMap(([name, inner]) =>
+    name === 'errorCode' && inner !== 0 ? [errorName(inner as number) ?? String(inner)] : errorsIn(inner),
+  );
+}
 
 export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();

@@ -1,5 +1,6 @@
 /** What a case does to the requests of one API, and how often the client has got the result. */
 import type { Tree } from '../../wire/tree.ts';
+import { Situation } from './situation.ts';
 
 /** A request of the client, as it has arrived at the proxy of one broker. */
 export interface Call {
@@ -26,8 +27,7 @@ export interface FaultOptions {
 export class Fault {
   readonly api: string;
   readonly react: (call: Call) => Reaction | Promise<Reaction>;
-  readonly unless: string | undefined;
-  readonly isOptional: boolean;
+  readonly situation: Situation;
   /** How often the client has met it. */
   count = 0;
   #times: number;
@@ -35,12 +35,11 @@ export class Fault {
   constructor(
     api: string,
     react: Fault['react'],
-    { times = Number.POSITIVE_INFINITY, unless, isOptional = false }: FaultOptions,
+    { times = Number.POSITIVE_INFINITY, unless }: FaultOptions,
   ) {
     this.api = api;
     this.react = react;
-    this.unless = unless;
-    this.isOptional = isOptional;
+    this.situation = new Situation({ what: `the changed answer to ${api}`, unless });
     this.#times = times;
   }
 

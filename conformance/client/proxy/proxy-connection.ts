@@ -12,8 +12,10 @@ import { RawClient } from '../../wire/raw-client.ts';
 import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';
+import type { RunnerDelay } from '../runner-delay.ts';
 import { rowsOf } from './answers.ts';
 import type { Call, Fault, Reaction } from './fault.ts';
+import type { Situation } from './situation.ts';
 
 const UNSUPPORTED_VERSION = 35;
 /** No case makes a client send more in one request. */
@@ -42,9 +44,12 @@ export interface Exchange {
 /** What all connections of a proxy share. */
 export interface ProxyState {
   readonly nodes: readonly NodeAddress[];
+  readonly delay: RunnerDelay;
   readonly ports: ReadonlyMap<number, number>;
   readonly faults: readonly Fault[];
+  readonly situations: readonly Situation[];
   readonly exchanges: Exchange[];
+  readonly outage: 'close' | 'silence' | undefined;
   readonly grantsSessions: boolean;
   failure: unknown;
 }
@@ -53,18 +58,19 @@ export interface ProxyState {
 class BrokerClosed extends Error {}
 
 export class ProxyConnection {
+  readonly node: number;
   readonly #proxy: ProxyState;
-  readonly #node: number;
   readonly #number: number;
   readonly #socket: Socket;
   readonly #brokers = new Map<number, RawClient>();
   #turn: Promise<void> = Promise.resolve();
   /** The API of a request that gets no answer. */
   #unanswered: string | undefined;
+  #isSilent = false;
 
   constructor(proxy: ProxyState, node: number, number: number, socket: Socket) {
     this.#proxy = proxy;
-    this.#node = node;
+    this.node = node;
     this.#number = number;
     this.#socket = socket;
   }
@@ -77,6 +83,8 @@ export class ProxyConnection {
     });
     this.#socket.on('data', (bytes: Buffer) => {
       const arrivedMs = performance.now();
+      // A machine that is back knows nothing of the connection, and resets it.
+      if (this.#isSilent && this.#proxy.outage === undefined) this.#socket.destroy();
       for (const frame of frames.take(bytes))
         this.#turn = this.#turn
           .then(() => this.#handle(frame, arrivedMs))
@@ -85,13 +93,23 @@ export class ProxyConnection {
     });
   }
 
+  /** Closes the connection, or gives no answer on it any more. */
+  lose(kind: 'close' | 'silence'): void {
+    if (kind === 'close') this.#socket.destroy();
+    else this.#isSilent = true;
+  }
+
+  get #isLost(): boolean {
+    return this.#socket.destroyed || this.#isSilent;
+  }
+
   #failed(error: unknown): void {
     if (!(error instanceof BrokerClosed)) this.#proxy.failure ??= error;
     this.#socket.destroy();
   }
 
   async #handle(requestBytes: Uint8Array, arrivedMs: number): Promise<void> {
-    if (this.#socket.destroyed) return;
+    if (this.#isLost) return;
     if (this.#proxy.exchanges.length > manyExchanges) await new Promise((resolve) => setTimeout(resolve, 20));
     const decoded = decodedOrNot(requestBytes);
     if (this.#unanswered !== undefined) {
@@ -100,12 +118,12 @@ export class ProxyConnection {
       return;
     }
     if (decoded === undefined)
-      return void this.#socket.write(framed(await this.#ask(this.#node, requestBytes)));
+      return void this.#socket.write(framed(await this.#ask(this.node, requestBytes)));
     const { api, version, header, body: request, bodyStart } = decoded;
     const exchange: Exchange = {
       api,
       version,
-      node: this.#node,
+      node: this.node,
       connection: this.#number,
       request,
       requestBytes,
@@ -113,7 +131,8 @@ export class ProxyConnection {
       arrivedMs,
     };
     this.#proxy.exchanges.push(exchange);
-    const outcome = await this.#outcomeOf(exchange);
+    const reaction = await this.#outcomeOf(exchange);
+    const outcome = this.#isSilent ? 'silence' : reaction;
     exchange.outcome = outcome;
     exchange.answeredMs = performance.now();
     if (outcome === 'close') this.#socket.destroy();
@@ -123,6 +142,9 @@ export class ProxyConnection {
       const correlationId = header.correlationId as number;
       exchange.responseBytes = encodeResponse(api, written, this.#withOwnPorts(outcome), { correlationId });
       this.#socket.write(framed(exchange.responseBytes));
+      const answered = { api, version, node: this.node, request, answer: outcome };
+      for (const situation of this.#isLost ? [] : this.#proxy.situations)
+        if (!situation.isReceived && situation.facts.isIn?.(answered)) situation.receive();
     }
   }
 
@@ -138,7 +160,10 @@ export class ProxyConnection {
     for (const fault of this.#proxy.faults) {
       const reaction = fault.api === api && fault.isActive ? await fault.react(call) : undefined;
       if (reaction === undefined) continue;
-      if (!this.#socket.destroyed) fault.count += 1;
+      if (!this.#isLost) {
+        fault.count += 1;
+        fault.situation.receive();
+      }
       exchange.isChanged = true;
       return reaction;
     }
@@ -152,7 +177,9 @@ export class ProxyConnection {
       sent === request
         ? requestBytes
         : encodeRequest(api, version, sent, { correlationId: 0, clientId: null });
-    const answer = await this.#ask(node, bytes);
+    const waitsForGroup = api === 'JoinGroup' || api === 'SyncGroup';
+    const allowedMs = waitsForGroup ? Number.POSITIVE_INFINITY : Number(request.maxWaitMs ?? 0);
+    const answer = await this.#proxy.delay.during(allowedMs, this.#ask(node, bytes));
     return decodeResponse(api, writtenVersion({ api, version }, answer), answer).body;
   }
 

@@ -5,36 +5,40 @@
  * Errors  a frame that is no request closes its connection. An exception of a fault is kept in `failure`.
  */
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import type { NodeAddress } from '../../driver/operations.ts';
+import type { RunnerDelay } from '../runner-delay.ts';
 import { Fault, type FaultOptions } from './fault.ts';
 import { Gate } from './gate.ts';
 import { type Exchange, ProxyConnection, type ProxyState } from './proxy-connection.ts';
+import { Situation, type SituationFacts } from './situation.ts';
 
 const host = '127.0.0.1';
 
 export class BrokerProxy implements ProxyState {
   readonly nodes: readonly NodeAddress[];
+  readonly delay: RunnerDelay;
   readonly exchanges: Exchange[] = [];
   readonly faults: Fault[] = [];
+  readonly situations: Situation[] = [];
   readonly ports = new Map<number, number>();
   /** Otherwise brokers answer as if their cache of fetch sessions were full, so that each Fetch stands alone. */
   grantsSessions = false;
   failure: unknown;
-  /** Connections to the ports of `closingAddress`. */
-  closedAtOnce = 0;
+  outage: ProxyState['outage'];
   readonly #servers: Server[] = [];
-  /** Each with its broker. */
-  readonly #sockets = new Map<Socket, number>();
+  readonly #open = new Set<ProxyConnection>();
   #connections = 0;
+  #closing: Situation | undefined;
 
-  private constructor(nodes: readonly NodeAddress[]) {
+  private constructor(nodes: readonly NodeAddress[], delay: RunnerDelay) {
     this.nodes = nodes;
+    this.delay = delay;
   }
 
-  static async open(nodes: readonly NodeAddress[]): Promise<BrokerProxy> {
-    const proxy = new BrokerProxy(nodes);
-    for (const { id } of nodes) await proxy.listen(id);
+  static async open(nodes: readonly NodeAddress[], delay: RunnerDelay): Promise<BrokerProxy> {
+    const proxy = new BrokerProxy(nodes, delay);
+    for (const { id } of nodes) await proxy.#listen(id);
     return proxy;
   }
 
@@ -46,7 +50,15 @@ export class BrokerProxy implements ProxyState {
   on(api: string, react: Fault['react'], options: FaultOptions = {}): Fault {
     const fault = new Fault(api, react, options);
     this.faults.push(fault);
+    if (!options.isOptional) this.situations.push(fault.situation);
     return fault;
+  }
+
+  /** The case is about something that the client has to receive from now on. */
+  situation(facts: SituationFacts): Situation {
+    const situation = new Situation(facts);
+    this.situations.push(situation);
+    return situation;
   }
 
   /** Holds the requests of this API from now on, so that the case can change the cluster while one is on its way. */
@@ -63,22 +75,50 @@ export class BrokerProxy implements ProxyState {
 
   /** Gives the broker a new port. Its former port closes each connection; it stays taken, or the proxy of another case could get it. */
   async listen(node: number): Promise<void> {
+    await this.#listen(node);
+    this.#affect(
+      [...this.#open].filter((each) => each.node === node),
+      'close',
+    );
+  }
+
+  /** No broker can be reached until the returned function is called: connections are closed, or get no answer ever again. */
+  beginOutage(kind: 'close' | 'silence'): () => void {
+    this.outage = kind;
+    this.#affect([...this.#open], kind);
+    return () => {
+      this.outage = undefined;
+    };
+  }
+
+  #affect(connections: readonly ProxyConnection[], kind: 'close' | 'silence'): void {
+    const lost = this.situation({ what: 'a lost connection' });
+    if (connections.length > 0) lost.receive();
+    for (const connection of connections) connection.lose(kind);
+  }
+
+  async #listen(node: number): Promise<void> {
     const server = createServer({ noDelay: true }, (socket) => {
       if (socket.localPort !== this.ports.get(node)) return void socket.destroy();
-      this.#sockets.set(socket, node);
-      socket.on('close', () => this.#sockets.delete(socket));
-      new ProxyConnection(this, node, ++this.#connections, socket).serve();
+      const connection = new ProxyConnection(this, node, ++this.#connections, socket);
+      this.#open.add(connection);
+      socket.on('close', () => this.#open.delete(connection));
+      connection.serve();
+      if (this.outage !== undefined) connection.lose(this.outage);
     });
     this.#servers.push(server);
     await once(server.listen(0, host), 'listening');
-    for (const [socket, its] of this.#sockets) if (its === node) socket.destroy();
     this.ports.set(node, (server.address() as AddressInfo).port);
   }
 
   /** The address of a broker that is down, behind a load balancer that still accepts connections. */
   async closingAddress(): Promise<string> {
+    this.#closing ??= this.situation({
+      what: 'a closed connection',
+      unless: 'the client chose the address that serves first',
+    });
     const server = createServer((socket) => {
-      this.closedAtOnce += 1;
+      this.#closing!.receive();
       socket.destroy();
     });
     this.#servers.push(server);
@@ -88,6 +128,6 @@ export class BrokerProxy implements ProxyState {
 
   close(): void {
     for (const server of this.#servers) server.close();
-    for (const socket of this.#sockets.keys()) socket.destroy();
+    for (const connection of this.#open) connection.lose('close');
   }
 }

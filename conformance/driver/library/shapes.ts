@@ -58,6 +58,16 @@ export const object = <const Described extends Fields>(
     additionalProperties: false,
   });
 
+/** An object with these fields, and with any of the optional ones. */
+export const objectWith = <const Required extends Fields, const Optional extends Fields>(
+  required: Required,
+  optional: Optional,
+): Shape<
+  { readonly [Name in keyof Required]: ValueOf<Required[Name]> } & {
+    readonly [Name in keyof Optional]?: ValueOf<Optional[Name]>;
+  }
+> => shape({ ...object({ ...required, ...optional }).schema, required: Object.keys(required) });
+
 /** The value with the fields of its objects in the order of the schema, so that a simple adapter needs no JSON parser. */
 export function inSchemaOrder(schema: Shape<unknown>['schema'], value: unknown): unknown {
   const { properties, items } = schema as {

@@ -1,0 +1,46 @@
+/**
+ * Uses a client without any fault. An error meets most MUSTs, and so does silence where a rule forbids something. Neither says anything
+ * about a client that fails here too.
+ *
+ * Errors  the case ends as inconclusive, with what the client has done instead.
+ */
+import { CaseEnded } from '../driver/endings.ts';
+import type { ClientCase, ClientContext } from './client-case.ts';
+import { Consumer } from './consumer.ts';
+import { Producer } from './producer.ts';
+import { Topic } from './topic.ts';
+
+async function consume(context: ClientContext, topic: Topic): Promise<void> {
+  const consumer = await Consumer.reading(context, topic);
+  await topic.write(3);
+  await consumer.catchUp();
+}
+
+async function produce(context: ClientContext, topic: Topic): Promise<void> {
+  await (await Producer.writing(context, topic)).store();
+}
+
+async function commit(context: ClientContext, topic: Topic): Promise<void> {
+  const producer = await Producer.open(context, topic, { transactionalId: context.topicName('transaction') });
+  await producer.performs('begin');
+  await producer.store();
+  await producer.performs('commit');
+}
+
+/** The plain use of the operations of this case. */
+export function plainUseFor({ operations }: ClientCase): ClientCase {
+  const ofProducer = operations.includes('producer.transaction') ? commit : produce;
+  const use = operations.includes('consumer.open') ? consume : ofProducer;
+  return {
+    id: `clients/plain-use-of-${operations.at(-1)!.replace('.', '-')}`,
+    why: 'Nothing goes wrong.',
+    checks: [],
+    operations,
+    async run(context) {
+      await use(context, await Topic.create(context));
+      const [error] = context.subject.allErrors;
+      if (error !== undefined)
+        throw new CaseEnded({ kind: 'inconclusive', reason: `it reported "${error}"` });
+    },
+  };
+}

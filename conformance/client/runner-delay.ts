@@ -1,0 +1,42 @@
+/**
+ * Measures how long the runner keeps a client waiting: while its own event loop is late, or a broker is late with an answer.
+ *
+ * Units   real milliseconds.
+ */
+
+const tickMs = 50;
+/** A timer or an answer may take this much longer on an idle machine. */
+const toleranceMs = 25;
+
+export class RunnerDelay {
+  totalMs = 0;
+  /** The longest time that a timer or one answer was late. */
+  longestMs = 0;
+  readonly #pending = new Set<{ readonly dueMs: number }>();
+  readonly #timer = setInterval(() => this.#tick(), tickMs).unref();
+  #tickedMs = performance.now();
+
+  /** Waits for the answer of a broker, which may take `allowedMs` by the rules of the protocol. */
+  async during<Answer>(allowedMs: number, answer: Promise<Answer>): Promise<Answer> {
+    const request = { dueMs: performance.now() + allowedMs + toleranceMs };
+    this.#pending.add(request);
+    return await answer.finally(() => this.#pending.delete(request));
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  #tick(): void {
+    const nowMs = performance.now();
+    const passedMs = nowMs - this.#tickedMs;
+    const lateMs = Math.max(
+      0,
+      passedMs - tickMs - toleranceMs,
+      ...[...this.#pending].map(({ dueMs }) => nowMs - dueMs),
+    );
+    this.totalMs += Math.min(passedMs, lateMs);
+    this.longestMs = Math.max(this.longestMs, lateMs);
+    this.#tickedMs = nowMs;
+  }
+}

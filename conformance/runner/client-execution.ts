@@ -1,0 +1,79 @@
+/**
+ * Runs a case for clients once, with its own processes, proxy, topic and group, and keeps only the observations that the client has earned.
+ *
+ * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
+ */
+import type { CaseContext } from '../case.ts';
+import type { ClientCase } from '../client/client-case.ts';
+import type { BrokerProxy } from '../client/proxy/proxy.ts';
+import type { RunningClient } from '../client/running-client.ts';
+import { TestBed } from '../client/test-bed.ts';
+import type { ClientSubject } from '../driver/client-adapter.ts';
+import type { Ending } from '../driver/endings.ts';
+import type { Session } from '../driver/session.ts';
+import { type Executed, execute } from './execute.ts';
+import type { AxisValues } from './plan.ts';
+import type { RunOptions } from './run-options.ts';
+import type { Trace } from './verdicts.ts';
+
+const caseLimitMs = 180_000;
+
+export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale'> {
+  readonly subject: ClientSubject;
+  /** Three brokers. */
+  readonly session: Session;
+}
+
+export interface ClientExecuted extends Pick<Executed, 'trace' | 'scenario'> {
+  readonly testBed: TestBed;
+  readonly proxy: BrokerProxy;
+  readonly subject: RunningClient;
+}
+
+export async function executeOnClient(
+  definition: ClientCase,
+  axis: AxisValues,
+  attempt: number,
+  { subject: library, session, seed, timeoutScale }: ClientSetting,
+): Promise<ClientExecuted> {
+  const testBed = new TestBed(library, session.nodes, timeoutScale);
+  const proxy = await testBed.newProxy();
+  const subject = testBed.newClient(proxy);
+  const run = async (context: CaseContext): Promise<void> => {
+    await definition.run({ ...context, proxy, subject, testBed });
+    if (definition.checks.length > 0 && proxy.situations.length === 0)
+      throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
+  };
+  const { trace, scenario } = await execute({
+    definition: { ...definition, run },
+    axis,
+    session,
+    seed,
+    prefix: attempt === 1 ? 'ktck-' : `ktck-${attempt}-`,
+    tidy: false,
+    limitMs: (definition.limitMs ?? caseLimitMs) * Math.max(1, timeoutScale),
+  });
+  testBed.delay.stop();
+  await testBed.clear();
+  return { trace: earned(trace, subject), testBed, proxy, subject, ...(scenario && { scenario }) };
+}
+
+/** A case that ends so says nothing about any requirement. */
+export const withoutVerdict = (trace: Trace, ending: Ending): Trace => ({
+  ...trace,
+  observations: [],
+  ending,
+});
+
+/** Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. */
+function earned(trace: Trace, { unreached }: RunningClient): Trace {
+  const { ending, fault, observations } = trace;
+  if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
+    return withoutVerdict(trace, {
+      kind: 'inconclusive',
+      reason: `a broker behind the proxy failed: ${ending.message}`,
+    });
+  const isComplete = fault === undefined && (ending === undefined || ending.kind === 'stopped');
+  if (isComplete) return unreached ? withoutVerdict(trace, unreached) : trace;
+  return { ...trace, observations: observations.filter(({ passed }) => !passed) };
+}
