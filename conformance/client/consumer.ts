@@ -14,7 +14,6 @@ export class Consumer {
   readonly group: string;
   readonly #context: ClientContext;
   readonly #topic: Topic;
-  #forgotten: readonly TopicRecord[] = [];
 
   constructor(context: ClientContext, topic: Topic) {
     this.#context = context;
@@ -53,14 +52,7 @@ export class Consumer {
   }
 
   get delivered(): TopicRecord[] {
-    return this.#context.subject
-      .named('record')
-      .filter((record) => !this.#forgotten.some((one) => isSame(one, record)));
-  }
-
-  /** The records that it has delivered so far do not count any more, because their topic is gone. */
-  forget(): void {
-    this.#forgotten = this.#context.subject.named('record');
+    return this.#context.subject.named('record');
   }
 
   /** The records of the topic that it has not delivered. */

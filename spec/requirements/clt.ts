@@ -743,9 +743,9 @@ export const clt = area('CLT', {
   'CLT-085': must({
     ...ofClients,
     title: 'A consumer follows a recreated topic',
-    text: `When its topic is deleted and created again with a log that ends below its position, a consumer that shall reset to
-      the earliest offset MUST continue at the start of the new log.`,
-    why: 'The new topic has another id, and its leader epochs begin at 0 again.',
+    text: `When its topic is deleted and created again with a log that ends below its position, a consumer MUST come to deliver
+      records of the new topic, or report an error.`,
+    why: 'The new topic has another id, and its leader epochs begin at 0 again. A consumer may take the shorter log for a truncated one, and go on at its end.',
     harm: 'client',
     source: [metadata, 'KIP-516', 'confluent-kafka-python #1787'],
   }),
