@@ -24,7 +24,7 @@ export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale'>
   readonly session: Session;
 }
 
-export interface ClientExecuted extends Pick<Executed, 'trace' | 'scenario'> {
+export interface ClientExecuted extends Required<Pick<Executed, 'trace' | 'scenarios'>> {
   readonly testBed: TestBed;
   readonly proxy: BrokerProxy;
   readonly subject: RunningClient;
@@ -44,7 +44,7 @@ export async function executeOnClient(
     if (definition.checks.length > 0 && proxy.situations.length === 0)
       throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
   };
-  const { trace, scenario } = await execute({
+  const { trace, scenarios = [] } = await execute({
     definition: { ...definition, run },
     axis,
     session,
@@ -55,7 +55,7 @@ export async function executeOnClient(
   });
   testBed.delay.stop();
   await testBed.clear();
-  return { trace: earned(trace, subject), testBed, proxy, subject, ...(scenario && { scenario }) };
+  return { trace: earned(trace, subject), testBed, proxy, subject, scenarios };
 }
 
 /** A case that ends so says nothing about any requirement. */

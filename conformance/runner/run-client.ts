@@ -116,11 +116,11 @@ class ClientRun {
 
   async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
     const { claims, store, keepEveryFrame } = this.#options;
-    const { proxy, subject, scenario, timing } = attempt;
+    const { proxy, subject, scenarios, timing } = attempt;
     const judged = judge(definition, await this.#fairTrace(definition, attempt), claims);
     const judgement = { ...judged, checks: judged.checks.map(inPlainWords) };
     const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
-    if (scenario && !isCalm) this.#options.keepScenario(scenario);
+    for (const scenario of isCalm ? [] : scenarios) this.#options.keepScenario(scenario);
     const evidence =
       isCalm && !keepEveryFrame ? [] : clientEvidence(proxy.exchanges, subject, store, keepEveryFrame);
     return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: this.#options });
