@@ -122,6 +122,7 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
       .filter((path) => !rendered.some((page) => page.path === path))
       .map((path) => reader.page(path, basename(path, '.md'), 'Results')),
     ...reader.paths('docs/guides/*.md').map((path) => reader.page(path, slugOf(path), 'Guides')),
+    reader.page('docs/commands.md', 'commands', 'Guides'),
     reader.page('docs/subject-file.md', 'subject-file', 'Guides'),
     reader.page('docs/verdicts.md', 'verdicts', 'Guides'),
     { ...reader.page('docs/glossary.md', 'glossary', 'Guides'), names: ['glossary'] },

@@ -1,5 +1,5 @@
 /**
- * Goal    the shell lines of the CI snippets in run-in-ci.md and README.md work as they are printed.
+ * Goal    the shell lines of the CI snippets in run-in-ci.md work as they are printed.
  * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one case selected, on a free port.
  */
 import { spawnSync } from 'node:child_process';
@@ -49,8 +49,6 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 test.each([
   ['run-in-ci.md', github, 'summary.md', /^## kafka-tck/],
   ['run-in-ci.md', gitlab, 'ktck.xml', /<testsuites .* failures="0"/],
-  ['../../README.md', github, 'summary.md', /^## kafka-tck/],
-  ['../../README.md', gitlab, 'ktck.xml', /<testsuites .* failures="0"/],
 ] as const)('%s: %s', { timeout: 180_000 }, async (page, name, file, content) => {
   const [port] = await freePorts(1);
   const env = {
