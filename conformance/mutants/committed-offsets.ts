@@ -243,4 +243,12 @@ export const committedOffsetMutants: readonly Mutant[] = [
     to: 'false',
     killedBy: 'committed-offsets/expiry-of-other-protocols',
   },
+  {
+    id: 'GOF-002-b',
+    requirement: 'GOF-002',
+    file: fetch,
+    from: "committedLeaderEpoch: -1,\n  metadata: '',",
+    to: 'committedLeaderEpoch: -1,\n  metadata: null,',
+    killedBy: 'committed-offsets/what-is-fetched',
+  },
 ];

@@ -492,4 +492,13 @@ export const configMutants: readonly Mutant[] = [
     mode: 'zk',
     release: '3.9.2',
   },
+  {
+    // Every topic seems to set its cleanup.policy.
+    id: 'CFG-017-b',
+    requirement: 'CFG-017',
+    file: describe,
+    from: 'configSource: synonyms[0]?.source ?? SOURCE_NUMBERS.default,',
+    to: "configSource: synonyms[0]?.name === 'log.cleanup.policy' ? 1 : (synonyms[0]?.source ?? SOURCE_NUMBERS.default),",
+    killedBy: 'config/not-overridden',
+  },
 ];

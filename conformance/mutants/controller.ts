@@ -494,4 +494,13 @@ export const controllerMutants: readonly Mutant[] = [
     to: 'added >= limit',
     killedBy: 'controller/bounds-of-requests',
   },
+  {
+    // One change at a time.
+    id: 'TOP-059-a',
+    requirement: 'TOP-059',
+    file: 'reference/cluster/controller/controller.ts',
+    from: 'const { results, records } = decideCreateTopics(',
+    to: 'if (this.#committedOffset < this.#options.quorum.log.logEndOffset) return { result: command.topics.map(({ name }) => ({ name, errorCode: -1 })), records: [] }; const { results, records } = decideCreateTopics(',
+    killedBy: 'controller/many-at-once',
+  },
 ];

@@ -274,4 +274,12 @@ export const electionMutants: readonly Mutant[] = [
     to: 'true',
     killedBy: 'election/altered-partitions',
   },
+  {
+    id: 'ELE-032-a',
+    requirement: 'ELE-032',
+    file: request,
+    from: "isPreferred ? 'preferred' : 'unclean'",
+    to: "isPreferred ? 'preferred' : 'online'",
+    killedBy: 'election/unclean-elections',
+  },
 ];

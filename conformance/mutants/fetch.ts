@@ -334,4 +334,12 @@ export const fetchMutants: readonly Mutant[] = [
     to: 'if (last === undefined) {',
     killedBy: 'fetch/several-topics',
   },
+  {
+    id: 'FET-042-a',
+    requirement: 'FET-042',
+    file: handler,
+    from: 'result.records ?? NO_RECORDS',
+    to: 'result.records ?? null',
+    killedBy: 'fetch/empty-records',
+  },
 ];

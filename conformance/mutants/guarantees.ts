@@ -371,4 +371,13 @@ export const guaranteeMutants: readonly Mutant[] = [
     killedBy: 'election/killed-leader',
     fundamental: 'no new topic is in sync',
   },
+  {
+    // The retry of a batch succeeds before the batch is replicated.
+    id: 'GUA-016-c',
+    requirement: 'GUA-016',
+    file: 'reference/partitions/produce/produce.ts',
+    from: 'if (command.acks === -1) {',
+    to: 'if (command.acks === -1 && !info.duplicate) {',
+    killedBy: 'guarantees/lone-leader',
+  },
 ];

@@ -285,4 +285,13 @@ export const markersMutants: readonly Mutant[] = [
     to: 'true',
     killedBy: 'log/state-after-restarts',
   },
+  {
+    // A Fetch that has waited reads up to the high watermark.
+    id: 'MARK-003-c',
+    requirement: 'MARK-003',
+    file: 'reference/partitions/fetch/delayed-fetch.ts',
+    from: 'this.#params = params;',
+    to: "this.#params = { ...params, isolation: 'read_uncommitted' };",
+    killedBy: 'markers/waiting-reader',
+  },
 ];

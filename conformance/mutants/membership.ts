@@ -306,4 +306,21 @@ export const membershipMutants: readonly Mutant[] = [
     to: 'delta, {});',
     killedBy: 'membership/played-controller',
   },
+  {
+    // The sessions have ended when a controller becomes active.
+    id: 'REG-044-a',
+    requirement: 'REG-044',
+    file: 'reference/cluster/membership/membership.ts',
+    from: 'if (!fenced) this.#touch(id, now);',
+    to: 'if (!fenced) this.#touch(id, now).endsAt = now.monotonicMs;',
+    killedBy: 'membership/new-controller',
+  },
+  {
+    id: 'REG-043-a',
+    requirement: 'REG-043',
+    file: 'reference/node/apis/metadata.ts',
+    from: 'partition.replicas.filter(isOffline)',
+    to: '[]',
+    killedBy: 'election/killed-leader',
+  },
 ];

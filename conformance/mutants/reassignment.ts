@@ -168,4 +168,13 @@ export const reassignmentMutants: readonly Mutant[] = [
     to: 'find(',
     killedBy: 'controller/bounds-of-requests',
   },
+  {
+    // A follower refuses the gaps of a compacted log.
+    id: 'RAS-021-a',
+    requirement: 'RAS-021',
+    file: 'reference/storage/log/append-fetched.ts',
+    from: 'if (first < next ||',
+    to: 'if (first !== next ||',
+    killedBy: 'reassignment/compacted-log',
+  },
 ];

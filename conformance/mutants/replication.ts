@@ -286,4 +286,13 @@ export const replicationMutants: readonly Mutant[] = [
     to: "if (found < logEndOffset) return 'progress';",
     killedBy: 'replication/out-of-range',
   },
+  {
+    // A transaction stays open although its records are removed.
+    id: 'REP-027-a',
+    requirement: 'REP-027',
+    file: 'reference/storage/log/truncate.ts',
+    from: 'state.transactions = loaded.transactions;',
+    to: 'if (state.transactions.lastStableOffset(2 ** 40, logStartOffset) === 2 ** 40) state.transactions = loaded.transactions;',
+    killedBy: 'replication/alternating-leaders',
+  },
 ];

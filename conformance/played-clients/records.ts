@@ -129,7 +129,7 @@ export class Reader {
     if (rowsOf(rowsOf(response.responses)[0]?.partitions).length === 0) return;
     const { batches, partition: result } = readFetch(response);
     if (result.records === null && this.#player.facts.rejectsNullRecords)
-      throw new Broken('Fetch without an error has null records, not empty ones', 'WIRE-011');
+      throw new Broken('Fetch without an error has null records, not empty ones', 'FET-042');
     const isVisible = isCommitted(this.#readsCommitted ? rowsOf(result.abortedTransactions) : []);
     for (const batch of batches) this.#take(batch, isVisible(batch));
   }

@@ -125,10 +125,10 @@ export const drc = area('DRC', {
   }),
   'DRC-010': must({
     title: 'A former leader does not confirm a deletion',
-    text: `If an Apache broker ceases to lead a partition while a DeleteRecords waits for its followers, it MUST answer with
+    text: `If a broker ceases to lead a partition while a DeleteRecords waits for its followers, it MUST answer with
       NOT_LEADER_OR_FOLLOWER (6), UNKNOWN_TOPIC_OR_PARTITION (3) or REQUEST_TIMED_OUT (7).`,
     why: 'The next leader may still have the records.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],

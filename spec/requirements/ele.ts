@@ -336,4 +336,19 @@ export const ele = area('ELE', {
     seenBy: ['wire'],
     source: ['KIP-966'],
   }),
+  'ELE-032': must({
+    title: 'An unclean election gives a partition to a replica outside the ISR',
+    text: `If a partition has no leader and the broker of a replica outside the ISR runs, this replica MUST become the leader and the
+      whole ISR when unclean.leader.election.enable is true for the topic, and after ElectLeaders with the type UNCLEAN. While no
+      broker of a replica runs, this request MUST get ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
+    why: 'An operator may prefer the loss of records to a partition that does not serve.',
+    profile: 'isr',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'KIP-460',
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#electLeader',
+    ],
+  }),
 });

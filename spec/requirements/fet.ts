@@ -5,7 +5,9 @@
  * Units   offsets count records, every end is exclusive; limits are bytes; waits are milliseconds.
  * Source  `kafka@1eb7644`, ReplicaManager, Partition, LocalLog, DelayedFetch, KafkaApis; KIP-74, KIP-98, KIP-227, KIP-320, KIP-516.
  */
+
 import { area, must, should } from './define.ts';
+import { inkless, redpanda } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
 const server = 'kafka@1eb7644:core/src/main/scala/kafka/server';
@@ -419,5 +421,20 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest'],
+  }),
+  'FET-042': must({
+    title: 'A partition without records has empty records, not null',
+    text: `For a partition with error 0 and no records to return, the field records of a Fetch response MUST be empty, and MUST NOT be
+      null.`,
+    why: 'The schema allows null, but kafka-python ends with a TypeError on it.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#recordsOrFail',
+      redpanda('kafka/server/handlers/fetch.cc'),
+      inkless('consume/FetchCompleter.java'),
+    ],
   }),
 });

@@ -446,9 +446,10 @@ export const gua = area('GUA', {
     source: [transactions, redpanda('cluster/tx_topic_manager.cc'), inklessFeatures],
   }),
   'GUA-061': must({
-    title: 'Topics can be created and deleted while one broker is lost',
-    text: `If one of three or more brokers is lost, also the one that is the controller, CreateTopics for a topic with one replica and
-      DeleteTopics MUST come to succeed, without the return of the lost broker.`,
+    title: 'Topics can be created and deleted while one node is lost',
+    text: `If one of three or more brokers is lost, also the one that is the controller, or one of three or more nodes that are only
+      controllers, CreateTopics for a topic with one replica and DeleteTopics MUST come to succeed, without the return of the lost
+      node.`,
     why: 'Applications create their topics when they start, and cannot know which broker controls the cluster.',
     profile: 'protocol',
     harm: 'client',

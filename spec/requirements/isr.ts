@@ -27,10 +27,10 @@ export const isr = area('ISR', {
   }),
   'ISR-002': must({
     title: 'A follower of a busy partition stays in the ISR',
-    text: `A follower whose fetch offset has reached the log end offset that the leader had at the Fetch before MUST count as
-      caught up at the time of that Fetch.`,
+    text: `A follower that has reached the log end offset that the leader had at its fetch before MUST count as caught up at the time of
+      that fetch.`,
     why: 'While records are appended all the time, no follower ever has all of them.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'client',
     applies: both,
     seenBy: ['wire', 'lifecycle', 'time'],
@@ -164,11 +164,11 @@ export const isr = area('ISR', {
   }),
   'ISR-026': must({
     title: 'A follower leaves offsets and deletions to the leader',
-    text: `An Apache broker that has a replica of the partition but does not lead it MUST answer ListOffsets of a consumer,
-      OffsetForLeaderEpoch, DeleteRecords and the Fetch of another replica with NOT_LEADER_OR_FOLLOWER (6), and MUST NOT
-      delete records.`,
+    text: `A broker that has a replica of the partition but does not lead it MUST answer ListOffsets of a consumer, OffsetForLeaderEpoch
+      and DeleteRecords with NOT_LEADER_OR_FOLLOWER (6), and MUST NOT delete records. If its followers use Fetch, the Fetch of
+      another replica MUST get this error too.`,
     why: 'The log of a follower may be behind that of the leader, or differ from it.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],

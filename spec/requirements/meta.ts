@@ -5,7 +5,9 @@
  *         authorizer.
  * Units   epochs count leaderships; topic ids are 128-bit.
  */
+
 import { area, must, should } from './define.ts';
+import { inklessFeatures, redpanda } from './other-brokers.ts';
 
 const KAFKA_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
 const REQUESTS = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests';
@@ -406,5 +408,16 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [CACHE],
+  }),
+  'META-034': should({
+    title: 'The advertised versions include those by which librdkafka detects features',
+    text: `A broker that advertises Produce, Fetch or FindCoordinator SHOULD include Produce 3, Fetch 4 and FindCoordinator 0 in its
+      ranges.`,
+    why: 'Without them librdkafka 2.0 writes the old message format, or looks for no coordinator, although it knows newer versions.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: ['librdkafka: src/rdkafka_feature.c', redpanda('kafka/server/handlers/fetch.h'), inklessFeatures],
   }),
 });

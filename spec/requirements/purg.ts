@@ -108,11 +108,12 @@ export const purg = area('PURG', {
   }),
   'PURG-009': must({
     title: 'An election answers the Fetch requests that the former leader cannot serve',
-    text: `When an Apache broker ceases to lead a partition, it MUST answer a waiting Fetch without waiting for its timeout: with FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with
-      NOT_LEADER_OR_FOLLOWER (6) if it names none and is below version 11. When its replica is removed, a waiting Fetch
-      without a leader epoch MUST get NOT_LEADER_OR_FOLLOWER (6) or UNKNOWN_TOPIC_OR_PARTITION (3) in the same way.`,
+    text: `When a broker ceases to lead a partition, it MUST answer a waiting Fetch without waiting for its timeout: with
+      FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with NOT_LEADER_OR_FOLLOWER (6) if it names none and
+      is below version 11. When its replica is removed, a waiting Fetch without a leader epoch MUST get NOT_LEADER_OR_FOLLOWER (6)
+      or UNKNOWN_TOPIC_OR_PARTITION (3) in the same way.`,
     why: 'The consumer would read nothing until max_wait_ms has passed.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'time'],

@@ -4,7 +4,9 @@
  * Shape   spliced by id into `spec/text/22-reassignment.md`.
  * Units   broker ids.
  */
+
 import { area, must } from './define.ts';
+import { inklessFeatures, redpandaDocs } from './other-brokers.ts';
 
 const REPLICATION =
   'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
@@ -254,5 +256,21 @@ export const ras = area('RAS', {
     applies: kraft,
     seenBy: ['wire'],
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ControllerApis.scala'],
+  }),
+  'RAS-021': must({
+    title: 'A partition is the same after a move',
+    text: `A reassignment to brokers that had no replica MUST come to end, also if compaction has left gaps in the log or the log start
+      offset is inside a batch. The partition MUST then have the same records, log start offset, last stable offset, aborted
+      transactions and offsets by time, and MUST recognise a retry of the last batch of an idempotent producer.`,
+    why: 'Operators move partitions while applications use them.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower',
+      redpandaDocs('manage/pages/cluster-maintenance/cluster-balancing.adoc'),
+      inklessFeatures,
+    ],
   }),
 });

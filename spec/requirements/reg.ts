@@ -409,4 +409,28 @@ export const reg = area('REG', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ClusterDelta.java', 'KIP-631'],
   }),
+  'REG-043': must({
+    title: 'Metadata shows the replicas of a lost broker as offline',
+    text: `After a broker was killed or stopped, Metadata MUST come to lack it among the brokers, and from version 5 on to name it in
+      offline_replicas of its partitions. When it has returned, offline_replicas MUST come to lack it.`,
+    why: 'Operators tell a lost broker from a slow one by this list.',
+    profile: 'isr',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-112'],
+  }),
+  'REG-044': must({
+    title: 'The failover of a controller leaves partitions as they are',
+    text: `If the active one of several nodes that are only controllers is lost while all brokers run, the leader, the leader epoch and
+      the ISR of each partition MUST stay as they are.`,
+    why: 'A new controller that distrusts the brokers makes every partition unavailable at once.',
+    profile: 'isr',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#activate',
+    ],
+  }),
 });

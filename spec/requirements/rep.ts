@@ -18,7 +18,7 @@ export const rep = area('REP', {
     text: `If the log of a follower and that of its leader have different records from an offset on, the follower MUST
       remove its records from that offset on, and MUST NOT remove a record below it.`,
     why: 'A leader that died may have records that nobody else had. Two replicas would return different records for one offset.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
@@ -30,7 +30,7 @@ export const rep = area('REP', {
     text: `If the log end offset of a follower is below the log start offset of its leader, the follower MUST remove all
       its records and continue at the log start offset of the leader.`,
     why: 'The records between the two were deleted on the leader, so no replica can deliver them.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
@@ -148,10 +148,10 @@ export const rep = area('REP', {
   }),
   'REP-012': must({
     title: 'A follower takes over high watermark and log start offset',
-    text: `A follower MUST take over the high watermark of a Fetch response, but not above its own log end offset, and the
-      log start offset if it is higher than its own.`,
+    text: `A follower MUST take over the high watermark of its leader, but not above its own log end offset, and the log start offset if
+      it is higher than its own.`,
     why: 'It may be the next leader, and must neither return uncommitted nor deleted records.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'client',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
@@ -336,5 +336,17 @@ export const rep = area('REP', {
     source: [
       'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#fetchOffsetAndTruncate',
     ],
+  }),
+  'REP-027': must({
+    title: 'A replica that has removed records answers from those that it has kept',
+    text: `If a replica has removed records that its leader did not have, and leads later, its last stable offset, its aborted
+      transactions, its producers, its offsets by time and the ends of its leader epochs MUST be those that follow from the batches
+      in its log.`,
+    why: 'An index or a transaction that outlives its records sends consumers to wrong offsets, or stops them for good.',
+    profile: 'isr',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
   }),
 });

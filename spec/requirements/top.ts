@@ -6,7 +6,9 @@
  *         ZooKeeper's; 011 and 012 need more brokers.
  * Units   timeouts are milliseconds.
  */
+
 import { area, must, should } from './define.ts';
+import { inklessFeatures, redpandaDocs } from './other-brokers.ts';
 
 const REPLICATION =
   'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
@@ -642,5 +644,20 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
+  }),
+  'TOP-059': must({
+    title: 'Requests for different topics do not disturb each other',
+    text: `CreateTopics and DeleteTopics for different topics that are in flight on several connections at once MUST each succeed as
+      they would alone, and MUST NOT make a Produce to another topic fail.`,
+    why: 'Applications do not take turns to create their topics, and do not repeat a request after most errors.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#createTopics',
+      redpandaDocs('get-started/pages/architecture.adoc'),
+      inklessFeatures,
+    ],
   }),
 });

@@ -3,12 +3,17 @@ import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** Topic → [partition, offset, error code], in the order of the names. */
+/** Topic → [partition, offset, error code, metadata if there is no offset], in the order of the names. */
 const shown = (topics: Tree[string] | undefined): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     (topics as readonly Tree[]).map(({ name, topicId, partitions }) => [
       name ?? topicId,
-      (partitions as readonly Tree[]).map((one) => [one.partitionIndex, one.committedOffset, one.errorCode]),
+      (partitions as readonly Tree[]).map((one) => [
+        one.partitionIndex,
+        one.committedOffset,
+        one.errorCode,
+        one.committedOffset === -1n ? one.metadata : '',
+      ]),
     ]),
   );
 
@@ -48,11 +53,11 @@ export default defineCase({
       expect('GOF-002', [beside?.errorCode, beside?.topics], 'answer for another group').equals([0, []]);
       return shown(answers.find((one) => one.groupId === groupId)?.topics);
     };
-    const none = [-1n, 0] as const;
+    const none = [-1n, 0, ''] as const;
     const wanted = {
       [keys[0]!]: [
         [0, ...none],
-        [1, 8n, 0],
+        [1, 8n, 0, ''],
       ],
       [keys[1]!]: [[0, ...none]],
     };
@@ -66,6 +71,6 @@ export default defineCase({
     };
     expect('GOF-002', await fetch(unused.id, some), 'offsets of an unknown group').equals(nothing);
     if (version < 2) return;
-    expect('GOF-002', await fetch(id, null), 'all offsets').equals({ [keys[0]!]: [[1, 8n, 0]] });
+    expect('GOF-002', await fetch(id, null), 'all offsets').equals({ [keys[0]!]: [[1, 8n, 0, '']] });
   },
 });

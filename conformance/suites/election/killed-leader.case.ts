@@ -14,8 +14,9 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 export default defineCase({
   id: 'election/killed-leader',
   why: 'An acknowledged record must survive the broker that acknowledged it.',
-  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064'],
+  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064', 'REG-043'],
   nodes: 3,
+  apis: { Metadata: 5 },
   needs: ['crash'],
   destructive: true,
   minEvidence: { killedLeaders: 2 },
@@ -54,6 +55,11 @@ export default defineCase({
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
       const listed = await eventualBrokers(client, (ids) => ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
+      const { offline } = await eventualPartition(client, topic, (state) => state.offline.includes(killed));
+      expect('REG-043', [listed, offline], 'brokers and offline replicas after a kill').equals([
+        others,
+        [killed],
+      ]);
       const left = await eventualPartition(client, idle, (state) => !state.isr.includes(killed));
       expect(
         'ISR-008',
@@ -66,6 +72,8 @@ export default defineCase({
       evidence('killedLeaders');
       await cluster.start(killed);
       await untilInSync(client, topic, cluster.nodes, 'ISR-003');
+      const back = await eventualPartition(client, topic, (state) => state.offline.length === 0);
+      expect('REG-043', back.offline, 'offline replicas after the return').equals([]);
     }
   },
 });

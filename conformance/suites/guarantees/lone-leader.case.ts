@@ -2,12 +2,22 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
 
 const writes = 3;
 /** Short, so that the cluster has not yet noticed that the others are lost when the leader is killed. */
 const timeoutMs = 500;
+
+const retriedValue = 'retried';
+
+/** The first batch of an idempotent producer. A leader that recognises its retry must not take it for replicated. */
+async function firstBatchOf(partition: Partition, node: number): Promise<Uint8Array> {
+  const { producerId, producerEpoch } = await producerIdFrom(partition.brokers, node);
+  return batch([await partition.recordOf(retriedValue)], { producerId, producerEpoch, baseSequence: 0 });
+}
 
 export default defineCase({
   id: 'guarantees/lone-leader',
@@ -30,6 +40,7 @@ export default defineCase({
     const connections = await brokers.acceptedConnections(leader, writes);
     const latestAt = async (node: number): Promise<bigint | undefined> =>
       succeeded(await partition.listLatest(node))?.offset;
+    const retried = client.versions('InitProducerId') && (await firstBatchOf(partition, leader));
     const safeEnd = (await traffic.write()).offset + 1n;
     if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
 
@@ -42,6 +53,10 @@ export default defineCase({
     await traffic.send(connections, { timeoutMs });
     evidence('writesAlone', writes);
     await traffic.collect(2 * timeoutMs);
+    for (const bytes of retried ? [retried, retried] : []) {
+      const row = succeeded(await partition.produce(leader, bytes, { timeoutMs }));
+      if (row) traffic.acknowledged.push({ offset: row.baseOffset, value: retriedValue });
+    }
     await traffic.readAt(leader);
     const latestAlone = (await latestAt(leader)) ?? 0n;
 

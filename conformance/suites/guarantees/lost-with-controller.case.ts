@@ -1,17 +1,9 @@
-import { type CaseContext, defineCase } from '../../case.ts';
+import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { metadataTopic } from '../../testkit/cluster/controllers.ts';
-import { createDurableTopic, type View } from '../../testkit/cluster/durable-topics.ts';
+import { controllerOf } from '../../testkit/cluster/controllers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
-
-/** The broker that controls the cluster. In KRaft mode Metadata names any broker, and DescribeQuorum the right one. */
-async function controllingBroker({ client }: CaseContext, brokers: Brokers, view: View): Promise<number> {
-  const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-  const quorum = client.versions('DescribeQuorum') && (await brokers.askAny('DescribeQuorum', 0, { topics }));
-  const named = [quorum?.topics[0]?.partitions[0]?.leaderId, view.controllerId];
-  return named.find((id) => id !== undefined && brokers.running.includes(id)) ?? brokers.running[0]!;
-}
 
 export default defineCase({
   id: 'guarantees/lost-with-controller',
@@ -23,14 +15,13 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { cluster, expect, topicName, untestable } = context;
+    const { client, cluster, expect, topicName, untestable } = context;
     const brokers = new Brokers(context);
     const topic = topicName();
     const view = await createDurableTopic(brokers, topic, { partitions: 3 });
-    const controllers =
-      cluster.controllers.length > 0
-        ? cluster.controllers
-        : [await controllingBroker(context, brokers, view)];
+    const named = await controllerOf(client);
+    const amongBrokers = cluster.nodes.includes(named) ? named : cluster.nodes[0]!;
+    const controllers = cluster.controllers.length > 0 ? cluster.controllers : [amongBrokers];
     const chosen = view.partitions.find(({ leader }) => !controllers.includes(leader));
     if (chosen === undefined) return untestable('the controller leads every partition');
     const traffic = await Traffic.begin(new Partition(brokers, topic, chosen.partition));

@@ -1,13 +1,49 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { listOffsetsBody } from '../../driver/data-requests.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import type { Tree } from '../../wire/tree.ts';
+
+async function expectLookupsRefused(
+  { client, expect }: CaseContext,
+  connection: Connection,
+  topic: string,
+): Promise<void> {
+  const listVersion = client.version('ListOffsets', 7);
+  const requests: [api: string, version: number, body: Tree][] = [
+    [
+      'ListOffsets',
+      listVersion,
+      listOffsetsBody(listVersion, { topic, partition: 0, timestamp: -1n }) as Tree,
+    ],
+    [
+      'OffsetForLeaderEpoch',
+      2,
+      { topics: [{ topic, partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }] }] },
+    ],
+    [
+      'DeleteRecords',
+      1,
+      { topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }], timeoutMs: 1_000 },
+    ],
+  ];
+  for (const [api, version, body] of requests) {
+    if ((client.versions(api)?.max ?? -1) < version) continue;
+    const { topics } = await connection.request(api, Math.max(version, client.versions(api)!.min), body);
+    expect('ISR-026', onlyRow(topics)?.errorCode, `error code of ${api} at a follower`).isError(
+      'NOT_LEADER_OR_FOLLOWER',
+    );
+  }
+}
 
 export default defineCase({
   id: 'isr/not-the-leader',
   why: 'Two brokers that append to the same partition would give one offset to two records.',
-  checks: ['ISR-022'],
+  checks: ['ISR-022', 'ISR-026'],
   nodes: 3,
   minEvidence: { refused: 4 },
 
@@ -27,6 +63,7 @@ export default defineCase({
         expect('ISR-022', baseOffset, 'base offset').equals(-1n);
         evidence('refused');
       }
+      await expectLookupsRefused(context, connection, topic);
     }
     const { offset } = await client.listOffset(topic, 0, -1n);
     expect('ISR-022', offset, 'log end offset after the refused requests').equals(1n);

@@ -30,10 +30,17 @@ const ofOldestClients: readonly (readonly [api: string, key: number, version: nu
   ['DeleteGroups', 42, 1],
 ];
 
+/** librdkafka turns a feature off if the range of the broker lacks this version. */
+const ofFeatures: typeof ofOldestClients = [
+  ['Produce', 0, 3],
+  ['Fetch', 1, 4],
+  ['FindCoordinator', 10, 0],
+];
+
 export default defineCase({
   id: 'metadata/versions-of-common-clients',
   why: 'A client that finds no common version of an API takes the API for missing.',
-  checks: ['META-027', 'META-028'],
+  checks: ['META-027', 'META-028', 'META-034'],
 
   async run({ client, expect }) {
     const advertised = rowsOf((await client.call('ApiVersions', 0, {})).apiKeys);
@@ -42,5 +49,10 @@ export default defineCase({
     expect('META-027', lowestOf(0), 'lowest version of Produce').equals(0);
     for (const [api, key, version] of ofOldestClients)
       expect('META-028', lowestOf(key), `lowest version of ${api}`).atMost(version);
+    for (const [api, key, version] of ofFeatures) {
+      const highest = Number(advertised.find(({ apiKey }) => apiKey === key)?.maxVersion ?? version);
+      expect('META-034', lowestOf(key), `lowest version of ${api}`).atMost(version);
+      expect('META-034', highest, `highest version of ${api}`).atLeast(version);
+    }
   },
 });

@@ -15,7 +15,7 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 export default defineCase({
   id: 'reassignment/add-and-remove',
   why: 'Partitions move between brokers while clients use them, and always keep their copies.',
-  checks: ['RAS-002', 'RAS-003', 'RAS-004', 'RAS-005', 'RAS-006'],
+  checks: ['RAS-002', 'RAS-003', 'RAS-004', 'RAS-005', 'RAS-006', 'RAS-014'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
   needs: ['pause'],
@@ -46,6 +46,15 @@ export default defineCase({
     const all = sorted([first, second, third]);
     expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
     expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);
+    const listed = async (partitionIndexes: number[]): Promise<unknown[]> => {
+      const body = { timeoutMs: 30_000, topics: [{ name: topic, partitionIndexes }] };
+      const { topics } = await client.call('ListPartitionReassignments', body);
+      return topics.flatMap(({ partitions }) =>
+        partitions.map((one) => [one.addingReplicas, one.removingReplicas]),
+      );
+    };
+    expect('RAS-014', await listed([0]), 'added and removed replicas').equals([[[third], [second]]]);
+    expect('RAS-014', await listed([1]), 'reassignments of another partition').equals([]);
     await producer.write(1, 'b');
     const still = await partitionState(client, topic);
     expect(

@@ -10,6 +10,9 @@ export const electingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0 };
 /** For cases that stop no broker: a busy machine must not move the leadership. */
 export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
 
+/** For cases in which a follower gets no records, and must stay in the ISR. */
+export const steadyReplicas = { ...steadyBrokers, 'replica.lag.time.max.ms': '300000' };
+
 /** Elects another replica of partition 0. */
 export async function moveLeader({ client }: CaseContext, name: string, node: number): Promise<void> {
   const { replicas } = await partitionState(client, name);

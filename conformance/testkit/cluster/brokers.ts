@@ -110,10 +110,12 @@ export class Brokers extends FailoverClient {
     return holder !== undefined && this.#lost.size === 1 && !this.#lost.has(holder);
   }
 
-  /** Changes of topics are promised while one of three or more brokers is lost. */
+  /** Changes of topics are promised while one of three or more brokers, or controllers, is lost. */
   topicChange(what: string): Awaited {
-    const isPromised = this.#lost.size === 1 && this.running.length >= 2;
-    return isPromised ? promised('GUA-061', `${what} while one broker is lost`) : preparation(what);
+    const { nodes, controllers } = this.#cluster;
+    const peers = this.running.length < nodes.length ? nodes : controllers;
+    const isPromised = this.#lost.size === 1 && peers.length >= 3;
+    return isPromised ? promised('GUA-061', `${what} while one node is lost`) : preparation(what);
   }
 
   /** Connections that the broker has accepted, so that it finds their requests at once after a pause. */

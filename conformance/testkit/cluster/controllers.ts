@@ -10,7 +10,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection, RequestOptions } from '../../driver/client.ts';
+import type { Client, Connection, RequestOptions } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { apiNameOf, commonRange, specifiedRange } from '../../driver/ranges.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -87,6 +87,15 @@ export class ControllerConnection {
   async close(): Promise<void> {
     await this.#connection.close();
   }
+}
+
+/** The active controller, as far as clients are told. In KRaft mode Metadata names any broker, and DescribeQuorum the right node. */
+export async function controllerOf(client: Client): Promise<number> {
+  const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
+  const quorum = client.versions('DescribeQuorum') && (await client.call('DescribeQuorum', 0, { topics }));
+  const partition = quorum?.topics[0]?.partitions[0];
+  if (partition?.errorCode === NONE) return partition.leaderId;
+  return (await client.call('Metadata', client.version('Metadata', 12), { topics: [] })).controllerId ?? -1;
 }
 
 /** A Fetch of the metadata log by a node; `partition` and `request` replace fields. */

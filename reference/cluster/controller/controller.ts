@@ -134,7 +134,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
     const { configs, defaults, random } = this.#options;
     this.submit((view) => {
-      const { results, records } = decideCreateTopics(command, { view, configs, defaults, random }); // GUA-061
+      const { results, records } = decideCreateTopics(command, { view, configs, defaults, random }); // GUA-061, TOP-059
       return { result: results, records };
     }, reply);
   }

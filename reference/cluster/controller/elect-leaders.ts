@@ -60,7 +60,7 @@ function electOne(
   if (partition === undefined) return topicFault(3, `No such partition as ${name}-${partitionId}`);
   const { leader, replicas } = partition;
   if (isPreferred ? leader === replicas[0] : leader >= 0) return NOT_NEEDED; // ELE-020
-  const kind = isPreferred ? 'preferred' : 'unclean'; // ELE-026
+  const kind = isPreferred ? 'preferred' : 'unclean'; // ELE-026, ELE-032
   const records = partitionChange(view, { topic, partition }, {}, { kind });
   if (records.length > 0) return records;
   return isPreferred ? NO_PREFERRED : NO_ELIGIBLE; // ELE-021

@@ -50,7 +50,7 @@ export class Membership implements Actor {
   start(now: Now): void {
     this.#sessions.clear();
     for (const { id, fenced } of this.#options.controller.image.brokers.values()) {
-      if (!fenced) this.#touch(id, now); // GUA-063
+      if (!fenced) this.#touch(id, now); // GUA-063, REG-044
     }
   }
 

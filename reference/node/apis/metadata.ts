@@ -186,7 +186,7 @@ export function partitionAnswer(
     leaderEpoch: partition.leaderEpoch, // META-008
     replicaNodes: partition.replicas,
     isrNodes: partition.isr,
-    offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline), // META-029
+    offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline), // META-029, REG-043
   };
 }
 

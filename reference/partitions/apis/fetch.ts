@@ -178,7 +178,7 @@ const partitionOf = (
   logStartOffset: result.logStartOffset,
   abortedTransactions: abortedOf(result, isolation),
   preferredReadReplica: result.preferredReplica ?? -1,
-  records: result.records ?? NO_RECORDS,
+  records: result.records ?? NO_RECORDS, // FET-042
   divergingEpoch: result.diverging,
   currentLeader: needsLeader(result)
     ? hints?.leaderOf(result.target.topic!, result.target.partition)

@@ -34,7 +34,7 @@ export function appendFetched(
   now: Now,
 ): LogError | undefined {
   const first = acrossStart(state, records);
-  const sound = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest);
+  const sound = validPrefixBytes(records, first ?? state.logEndOffset, epoch, state.ports.digest); // RAS-021
   if (typeof sound !== 'number') return sound;
   if (sound === 0) return undefined;
   if (first !== undefined) {

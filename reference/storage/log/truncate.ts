@@ -94,6 +94,6 @@ export function endAt(state: LogState, end: Offset, changed: readonly LogSegment
     nowMs: now.wallMs,
     producerIdExpirationMs: Number.POSITIVE_INFINITY, // The next tick removes them.
   });
-  state.transactions = loaded.transactions; // REP-018
+  state.transactions = loaded.transactions; // REP-018, REP-027
   state.lastSnapshotOffset = loaded.lastSnapshotOffset;
 }

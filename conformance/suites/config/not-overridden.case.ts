@@ -1,0 +1,22 @@
+import { defineCase } from '../../case.ts';
+import { described, TOPIC } from '../../testkit/admin/configs.ts';
+
+const ofTheTopic = 1;
+
+export default defineCase({
+  id: 'config/not-overridden',
+  why: 'Tools take each configuration with the source 1 for an override, and copy or remove it.',
+  checks: ['CFG-017'],
+  apis: { DescribeConfigs: 1 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const topic = topicName();
+    await client.createTopic(topic, { subjectDefaults: true });
+    const entries = [...(await described(client, TOPIC, topic)).values()];
+    if (entries.length === 0) untestable('DescribeConfigs lists no configuration of a topic');
+    const overrides = entries
+      .filter(({ configSource }) => configSource === ofTheTopic)
+      .map(({ name }) => name);
+    expect('CFG-017', overrides, 'configurations with the source 1 of a topic that sets none').equals([]);
+  },
+});

@@ -1,0 +1,77 @@
+import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import {
+  eventualPartition,
+  readUpTo,
+  untilInSync,
+  untilListed,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+
+export default defineCase({
+  id: 'election/unclean-elections',
+  why: 'After an unclean election the former leader must give up even committed records, or the replicas differ.',
+  checks: ['ELE-032', 'REP-001'],
+  nodes: 3,
+  down: 2,
+  needs: ['lifecycle'],
+  apis: { ElectLeaders: 1, Fetch: 11 },
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName }) {
+    const [, behind, last] = cluster.nodes as [number, number, number];
+    const [allowed, requested] = [topicName('allowed'), topicName('requested')];
+    const topics = [allowed, requested];
+    const store = async (topic: string, value: string) =>
+      await client.store(topic, 0, await aBatch(client, value));
+    for (const topic of topics) {
+      const configs = {
+        'min.insync.replicas': '1',
+        'unclean.leader.election.enable': String(topic === allowed),
+      };
+      await client.createTopic(topic, { replicas: [last, behind], configs });
+      await store(topic, 'both');
+    }
+    await cluster.stop(behind, 'clean');
+    for (const topic of topics) {
+      await untilInSync(client, topic, [last]);
+      for (const value of ['lost', 'gone']) await store(topic, value);
+    }
+    await cluster.stop(last, 'clean');
+    await untilPartition(
+      client,
+      requested,
+      ({ leader }) => leader === -1,
+      promised('ELE-002', 'a partition without a leader'),
+    );
+    const elect = async () => await errorOfElection(client, requested, 'unclean');
+    expect('ELE-032', await elect(), 'error code while no replica runs').isError(
+      'ELIGIBLE_LEADERS_NOT_AVAILABLE',
+    );
+
+    await cluster.start(behind);
+    await untilListed(client, behind);
+    expect('ELE-032', await elect(), 'error code of the election')
+      .isError('NONE')
+      .orStop();
+    for (const topic of topics) {
+      const { leader, isr } = await eventualPartition(client, topic, (state) => state.leader === behind);
+      expect('ELE-032', [leader, isr], `leader and ISR of ${topic}`)
+        .equals([behind, [behind]])
+        .orStop();
+      await store(topic, 'new');
+    }
+
+    await cluster.start(last);
+    const connection = await client.connect(last);
+    for (const topic of topics) {
+      await untilInSync(client, topic, [last, behind], 'REP-001');
+      await store(topic, 'last');
+      const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
+      expect('REP-001', read, `records of ${topic} at the former leader`).equals(['both', 'new', 'last']);
+    }
+  },
+});

@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
+
+const lagTimeMaxMs = 4_000;
+const delayMs = 100;
+
+export default defineCase({
+  id: 'isr/follower-that-keeps-up',
+  why: 'A distant follower of a busy partition never has all records, and an idle one gets none. Neither is behind.',
+  checks: ['ISR-001', 'ISR-002'],
+  nodes: 3,
+  needs: ['links'],
+  config: { 'replica.lag.time.max.ms': String(lagTimeMaxMs), 'broker.session.timeout.ms': '120000' },
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName }) {
+    const [leader, distant, silent] = cluster.nodes as [number, number, number];
+    const [busy, idle] = [topicName('busy'), topicName('idle')];
+    for (const [topic, follower] of [
+      [busy, distant],
+      [idle, silent],
+    ] as const) {
+      await client.createTopic(topic, { replicas: [leader, follower] });
+      await client.store(topic, 0, await aBatch(client));
+      await untilInSync(client, topic, [leader, follower]);
+    }
+
+    await cluster.slow(leader, distant, delayMs);
+    await cluster.cut(leader, silent);
+    const isrOf = async (topic: string) => (await partitionState(client, topic)).isr;
+    const endMs = (await client.now()).monotonicMs + 2 * lagTimeMaxMs;
+    while ((await client.now()).monotonicMs < endMs) {
+      await storeAtLeader(client, busy, 1);
+      if (!(await isrOf(busy)).includes(distant)) break;
+      await client.sleep(delayMs / 4);
+    }
+    expect('ISR-002', (await isrOf(busy)).length, 'size of the ISR of the busy partition').equals(2);
+    expect('ISR-001', (await isrOf(idle)).length, 'size of the ISR of the idle partition').equals(2);
+  },
+});

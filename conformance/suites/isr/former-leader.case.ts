@@ -1,0 +1,148 @@
+import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Connection, Reply } from '../../driver/client.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import { promised } from '../../driver/waits.ts';
+import { electingApis, moveLeader, steadyReplicas } from '../../testkit/admin/move-leader.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import { aBatch, longWaitMs, patienceMs, sendProduce } from '../../testkit/records/waiting-fetch.ts';
+import { type Roles, rolesOf, whilePaused } from './paused-follower.ts';
+
+/** Apache Kafka does not always end a waiting DeleteRecords before its timeout. */
+const deletionTimeoutMs = 3_000;
+const gone = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'];
+
+/** Connections to the leader on which a request waits. */
+interface Waiting {
+  readonly produce: Connection;
+  readonly fetch: Connection;
+  readonly deletion: Connection;
+}
+
+/** The partition has one committed record. Returns when the leader has a second one, and has deleted the first. */
+async function leaveWaiting(
+  { client }: CaseContext,
+  [leader]: Roles,
+  topic: string,
+  currentLeaderEpoch: number,
+): Promise<Waiting> {
+  const [produce, fetch, deletion] = [
+    await client.connect(leader),
+    await client.connect(leader),
+    await client.connect(leader),
+  ];
+  const version = client.version('Fetch', 12);
+  const asked = { topic, id: '', partition: 0, offset: 1n, maxWaitMs: longWaitMs, currentLeaderEpoch };
+  await fetch.send('Fetch', version, fetchBody(version, asked));
+  await sendProduce(client, produce, { topic, records: await aBatch(client), timeoutMs: longWaitMs });
+  const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }];
+  await deletion.send('DeleteRecords', client.version('DeleteRecords'), {
+    topics,
+    timeoutMs: deletionTimeoutMs,
+  });
+  await client.waitFor(
+    promised('DRC-008', 'the new log start offset at the leader'),
+    async () => await client.fetch(topic, 0, 2n, { maxWaitMs: 0 }),
+    ({ errorCode, logStartOffset }) => errorCode === NONE && logStartOffset === 1n,
+  );
+  return { produce, fetch, deletion };
+}
+
+type Replies = Readonly<Record<'produce' | 'fetch' | 'deletion', Reply>>;
+
+const repliesOn = async ({ produce, fetch, deletion }: Waiting): Promise<Replies> => ({
+  produce: await produce.receive(patienceMs),
+  fetch: await fetch.receive(patienceMs),
+  deletion: await deletion.receive(patienceMs),
+});
+
+function expectRefused(
+  { expect }: CaseContext,
+  replies: Replies,
+  when: string,
+  ofFetch: readonly string[],
+): void {
+  const produced = expectResponse(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
+  expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`).isOneOfErrors(gone);
+  const fetched = expectResponse(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
+  expect('PURG-009', readFetch(fetched).errorCode, `error code of Fetch ${when}`).isOneOfErrors(ofFetch);
+  const { topics } = expectResponse<'DeleteRecords'>(
+    expect,
+    'DRC-010',
+    replies.deletion,
+    `reply to DeleteRecords ${when}`,
+  );
+  expect('DRC-010', onlyRow(topics)?.errorCode, `error code of DeleteRecords ${when}`).isOneOfErrors([
+    ...gone,
+    'REQUEST_TIMED_OUT',
+  ]);
+}
+
+/** The error codes of the new leader for the latest offset, with versions 5 and 4. */
+async function errorsOfLatest({ client }: CaseContext, topic: string): Promise<number[]> {
+  const errorOf = async (version: number) =>
+    (await client.listOffset(topic, 0, special.latest, { version })).errorCode;
+  return [
+    await client.eventually(
+      async () => await errorOf(5),
+      (code) => code !== NOT_LEADER_OR_FOLLOWER,
+    ),
+    await errorOf(4),
+  ];
+}
+
+export default defineCase({
+  id: 'isr/former-leader',
+  why: 'Requests that wait at a leader must not succeed or hang when it loses the partition, and the next leader must not name too low an end.',
+  checks: ['ISR-024', 'PURG-009', 'DRC-010', 'LOF-016'],
+  nodes: 3,
+  needs: ['pause'],
+  apis: { ...electingApis, Fetch: 11, ListOffsets: 5, Metadata: 7, DeleteRecords: 0 },
+  optionalConfig: steadyReplicas,
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const replicas = await rolesOf(context);
+    const [, other, paused] = replicas;
+    const [elected, reassigned] = [topicName('elected'), topicName('reassigned')];
+    for (const topic of [elected, reassigned]) {
+      await client.createTopic(topic, { replicas });
+      await client.store(topic, 0, await aBatch(client));
+    }
+    const { leaderEpoch } = await untilInSync(client, elected, replicas);
+    await untilInSync(client, reassigned, replicas);
+    const atOther = await client.connect(other);
+
+    const seen = await whilePaused(context, paused, elected, async () => {
+      const first = await leaveWaiting(context, replicas, elected, leaderEpoch);
+      const second = await leaveWaiting(context, replicas, reassigned, -1);
+      await client.waitFor(
+        promised('FET-033', 'the second record at the next leader'),
+        async () => await client.fetch(elected, 0, 2n, { maxWaitMs: 0, connection: atOther }),
+        ({ errorCode }) => errorCode === NONE,
+      );
+      await moveLeader(context, elected, other);
+      await errorOfReassignment(client, reassigned, [other, paused]);
+      return {
+        latest: await errorsOfLatest(context, elected),
+        first: await repliesOn(first),
+        second: await repliesOn(second),
+      };
+    });
+
+    expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
+    expectRefused(context, seen.second, 'after a reassignment', gone);
+    expect('LOF-016', seen.latest[0], 'error code of ListOffsets v5').isError('OFFSET_NOT_AVAILABLE');
+    expect('LOF-016', seen.latest[1], 'error code of ListOffsets v4').isError('LEADER_NOT_AVAILABLE');
+    const known = await client.eventually(
+      async () => await client.listOffset(elected, 0, special.latest),
+      ({ errorCode }) => errorCode === NONE,
+    );
+    expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(2n);
+  },
+});

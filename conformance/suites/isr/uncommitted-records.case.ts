@@ -1,0 +1,154 @@
+import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { readFetch, readProduce } from '../../driver/data-requests.ts';
+import { steadyReplicas } from '../../testkit/admin/move-leader.ts';
+import { deleteAtLeader, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import {
+  aBatch,
+  longWaitMs,
+  patienceMs,
+  sendFetch,
+  sendProduce,
+} from '../../testkit/records/waiting-fetch.ts';
+import { rolesOf, whilePaused } from './paused-follower.ts';
+
+const timeoutMs = 200;
+/** Two records are committed, and three more are not. */
+const [highWatermark, logEndOffset] = [2n, 5n];
+
+/** The error codes of one Produce with a batch for each topic, in the order of the topics. */
+async function produceToAll({ client }: CaseContext, names: readonly string[]): Promise<unknown[]> {
+  const partitionData = [{ index: 0, records: await aBatch(client) }];
+  const topicData = names.map((name) => ({ name, partitionData }));
+  const body = { transactionalId: null, acks: -1, timeoutMs, topicData };
+  const { responses } = await client.call('Produce', client.version('Produce', 12), body);
+  return names.map((name) => responses.find((one) => one.name === name)?.partitionResponses[0]?.errorCode);
+}
+
+/** What a consumer is told. `newest` is the timestamp of the last record. */
+async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
+  const fetch = async (offset: bigint, isolationLevel = 0) =>
+    await client.fetch(topic, 0, offset, { maxWaitMs: 0, isolationLevel });
+  const listed = async (timestamp: bigint, isolationLevel: number) =>
+    (await client.listOffset(topic, 0, timestamp, { isolationLevel })).offset;
+  return {
+    all: await fetch(0n),
+    committed: await fetch(0n, 1),
+    above: await fetch(highWatermark + 1n),
+    atEnd: await fetch(logEndOffset),
+    behind: await fetch(logEndOffset + 1n),
+    latest: [await listed(special.latest, 0), await listed(special.latest, 1)],
+    byTime: await listed(newest, 0),
+  };
+}
+
+function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<typeof readsOf>>): void {
+  for (const { batches, highWatermark: shown, lastStableOffset } of [reads.all, reads.committed]) {
+    expect('FET-003', valuesOf(batches), 'records for a consumer').equals(['a0', 'a1']);
+    expect('FET-009', [lastStableOffset, shown], 'last stable offset and high watermark').equals([
+      highWatermark,
+      highWatermark,
+    ]);
+  }
+  const { above, atEnd, behind } = reads;
+  const what = 'error code and bytes of a Fetch';
+  expect('FET-036', [above.errorCode, above.records.length], `${what} above the high watermark`).equals([
+    NONE,
+    0,
+  ]);
+  expect('FET-001', [atEnd.errorCode, atEnd.records.length], `${what} at the log end offset`).equals([
+    NONE,
+    0,
+  ]);
+  expect('FET-001', behind.errorCode, 'error code behind the log end offset').isError('OFFSET_OUT_OF_RANGE');
+  expect('LOF-001', reads.latest, 'latest offset by isolation level').equals([highWatermark, highWatermark]);
+  expect('LOF-004', reads.byTime, 'offset for the time of a record that is not committed').equals(-1n);
+}
+
+export default defineCase({
+  id: 'isr/uncommitted-records',
+  why: 'Records that an in-sync replica lacks can still be lost, so they must not be acknowledged, read or deleted.',
+  checks: [
+    'ISR-020',
+    'ISR-025',
+    'FET-001',
+    'FET-003',
+    'FET-009',
+    'FET-036',
+    'LOF-001',
+    'LOF-004',
+    'DRC-004',
+    'DRC-008',
+    'PURG-004',
+    'PURG-007',
+  ],
+  nodes: 3,
+  needs: ['pause'],
+  apis: { InitProducerId: 0, Fetch: 5, ListOffsets: 2, DeleteRecords: 0 },
+  optionalConfig: steadyReplicas,
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const replicas = await rolesOf(context);
+    const [leader, , paused] = replicas;
+    const [topic, second, alone] = [topicName(), topicName('second'), topicName('alone')];
+    for (const name of [topic, second]) await client.createTopic(name, { replicas });
+    await client.createTopic(alone, { replicas: [leader] });
+    const producer = await IdempotentProducer.open(client, topic);
+    await producer.write(Number(highWatermark), 'a');
+    for (const name of [topic, second]) await untilInSync(client, name, replicas);
+    const [consuming, producing] = [await client.connect(leader), await client.connect(leader)];
+    const newest = (await wallClock(client)) + 1_000n;
+    const retried = producer.nextBatch(records(Number(logEndOffset - highWatermark), newest, 'b'));
+
+    const seen = await whilePaused(context, paused, topic, async () => {
+      await sendFetch(client, consuming, { topic, offset: highWatermark, maxWaitMs: longWaitMs });
+      const send = async () => (await client.produce(topic, 0, retried, { timeoutMs })).errorCode;
+      const attempts = [await send(), await send()];
+      await sendProduce(client, producing, { topic, records: retried, timeoutMs: longWaitMs });
+      return {
+        attempts,
+        mixed: [await produceToAll(context, [alone, second]), await produceToAll(context, [second, alone])],
+        reads: await readsOf(context, topic, newest),
+        above: await deleteAtLeader(client, topic, highWatermark + 1n, timeoutMs),
+        all: await deleteAtLeader(client, topic, -1n, timeoutMs),
+        start: (await client.listOffset(topic, 0, special.earliest)).offset,
+      };
+    });
+
+    // A broker that replicates by majority or on shared storage ends here.
+    expect('ISR-020', seen.attempts, 'error codes of a batch and its retry while a follower lacks it')
+      .equals([REQUEST_TIMED_OUT, REQUEST_TIMED_OUT])
+      .orStop();
+    expect('ISR-025', seen.mixed, 'error codes with and without a follower, in both orders').equals([
+      [NONE, REQUEST_TIMED_OUT],
+      [REQUEST_TIMED_OUT, NONE],
+    ]);
+    expectOnlyCommitted(context, seen.reads);
+    expect('DRC-004', seen.above.errorCode, 'error code of DeleteRecords above the high watermark').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
+    expect('DRC-008', seen.all.errorCode, 'error code of DeleteRecords for offset −1').isError(
+      'REQUEST_TIMED_OUT',
+    );
+    expect('DRC-004', seen.start, 'log start offset after it').atMost(highWatermark);
+
+    const answer = await producing.receive(patienceMs);
+    const written = readProduce(expectResponse(expect, 'PURG-004', answer, 'reply to a waiting Produce'));
+    expect(
+      'PURG-004',
+      [written.errorCode, written.baseOffset],
+      'error code and offset of the last retry',
+    ).equals([NONE, highWatermark]);
+    const read = readFetch(
+      expectResponse(expect, 'PURG-004', await consuming.receive(patienceMs), 'reply to a waiting Fetch'),
+    );
+    expect('PURG-007', valuesOf(read.batches), 'records of the waiting Fetch').equals(['b0', 'b1', 'b2']);
+  },
+});

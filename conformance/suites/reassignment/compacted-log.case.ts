@@ -1,0 +1,26 @@
+import { defineCase } from '../../case.ts';
+import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { movePartition } from './move-partition.ts';
+
+export default defineCase({
+  id: 'reassignment/compacted-log',
+  why: 'A new replica of a compacted partition gets batches with gaps before, between and inside them.',
+  checks: ['RAS-021', 'CMP-019'],
+  nodes: 2,
+  apis: { AlterPartitionReassignments: 0 },
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { cluster, expect, topicName } = context;
+    const table = await Table.create(context, topicName(), {}, segmentBytes, {
+      replicas: [cluster.nodes[0]!],
+    });
+    await table.send(rowsOf(3, 3, 'replaced'));
+    await table.send(rowsOf(5, 2, 'partly kept', 'other'));
+    await table.send(rowsOf(3, 3, 'replaced again'));
+    const before = dataOf(await table.cleanRound('CMP-019', rowsOf(3, 3, 'kept'), 'offsets before the move'));
+
+    await movePartition(context, table.topic);
+    expect('RAS-021', dataOf(await table.read()), 'records after the move').equals(before);
+  },
+});
