@@ -21,7 +21,10 @@ export function choice(
   return (part) => named.includes(part);
 }
 
-/** Runs a benchmark to its end. If it is interrupted, its brokers end too. */
+/** Far above the time of any benchmark, also on a busy machine. */
+const limitMinutes = 120;
+
+/** Runs a benchmark to its end. If it is interrupted or exceeds its time limit, its brokers end too. */
 export async function conclude(main: () => Promise<void>, cleanUp: () => void = () => {}): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
@@ -29,6 +32,9 @@ export async function conclude(main: () => Promise<void>, cleanUp: () => void = 
       process.exit(exitCodes.interrupted);
     });
   }
+  setTimeout(() => {
+    throw new Error(`The benchmark has not ended within ${limitMinutes} minutes.`);
+  }, limitMinutes * 60_000).unref();
   try {
     await main();
   } catch (error) {

@@ -27,6 +27,8 @@ const root = join(import.meta.dirname, '../..');
 const brokers = 3;
 /** How soon ZooKeeper ends the session of a killed broker. */
 export const sessionTimeoutMs = 6_000;
+/** The limit of each wait. Apache Kafka has needed 37 s to replace a controller with 10,000 partitions. */
+export const timeoutMs = 180_000;
 const config = {
   'zookeeper.session.timeout.ms': String(sessionTimeoutMs),
   'auto.leader.rebalance.enable': 'false',
@@ -116,12 +118,14 @@ async function withReference(
       ports: nodes.map((node) => node.port),
       async stop(id, how) {
         process.kill(pids[id - 1]!, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
-        await waitInRealTime(`the exit of broker ${id}`, () => !existsSync(`/proc/${pids[id - 1]}`));
+        await waitInRealTime(`the exit of broker ${id}`, () => !existsSync(`/proc/${pids[id - 1]}`), {
+          timeoutMs,
+        });
       },
       async restart(id) {
         const again = new ManagedProcess('sh', ['-c', `exec ${nodes[id - 1]!.start}`]);
         restarted.push(again);
-        await again.firstLine(60_000);
+        await again.firstLine(timeoutMs);
         pids[id - 1] = again.child.pid!;
       },
     });

@@ -7,14 +7,12 @@
 import { pollInRealTime, waitInRealTime } from '../../conformance/driver/waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
-import type { TakeSent, ZkBenchCluster } from './zk-clusters.ts';
+import { type TakeSent, timeoutMs, type ZkBenchCluster } from './zk-clusters.ts';
 
 const partitionsOfTopic = 1_000;
 const replicas = 2;
 /** A controller that has sent nothing for so long is done. */
 const settledAfterMs = 1_000;
-/** The limit of each wait. Apache Kafka has needed 37 s to replace a controller with 10,000 partitions. */
-const timeoutMs = 180_000;
 
 export const events = ['a broker stops', 'a broker is killed', 'the controller is killed'] as const;
 export type Event = (typeof events)[number];

@@ -85,7 +85,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: "fenced('currentLeaderEpoch', currentLeaderEpoch, this.#leaderEpoch)",
     to: "fenced('currentLeaderEpoch', -1, this.#leaderEpoch)",
     kinds: ['late'],
-    seed: 23,
+    seed: 26,
     within: 100,
     killedBy: 'fetch/leader-epochs',
   },

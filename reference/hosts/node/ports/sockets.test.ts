@@ -16,7 +16,7 @@ import { requestPipeline } from '../../../network/requests/pipeline.ts';
 import { EventLoop } from './event-loop.ts';
 import { nodeDisk } from './node-disk.ts';
 import { canReadInPlace } from './socket-io.ts';
-import { NodeNetwork } from './sockets.ts';
+import { NodeNetwork, type TlsEnd } from './sockets.ts';
 
 /** More than the kernel keeps for a reader that does not read. */
 const FILE_BYTES = 24_000_000;
@@ -34,16 +34,30 @@ interface Host {
   parts: number;
   /** How often the network let the core run. */
   runs: number;
+  /** The buffers into which the file was read. */
+  readonly slices: Set<ArrayBufferLike>;
 }
 
 /**
  * Echoes FindCoordinator's key; for the key "file" answers Produce-like parts with a region of a large file.
  */
-async function host(readInPlace: boolean): Promise<Host> {
+async function host(readInPlace: boolean, tls?: TlsEnd): Promise<Host> {
   const directory = mkdtempSync(join(tmpdir(), 'sockets-'));
   writeFileSync(join(directory, 'segment'), Buffer.alloc(FILE_BYTES, PATTERN));
   const file = nodeDisk(directory).open('segment', 'read');
-  const state = { port: 0, seen: [] as string[], released: 0, parts: 0, runs: 0 };
+  const state = {
+    port: 0,
+    seen: [] as string[],
+    released: 0,
+    parts: 0,
+    runs: 0,
+    slices: new Set<ArrayBufferLike>(),
+  };
+  const read = file.read.bind(file);
+  file.read = (position, into) => {
+    state.slices.add(into.buffer);
+    return read(position, into);
+  };
   const handler = (request: Request<{ key: string }>, respond: Respond<unknown>): void => {
     const { key } = request.body;
     state.seen.push(key.slice(0, 8));
@@ -76,7 +90,8 @@ async function host(readInPlace: boolean): Promise<Host> {
     state.runs += 1;
     loop.run();
   });
-  state.port = await network.listen('127.0.0.1', 0);
+  if (tls !== undefined) network.secure(new Map([['CLIENT', tls]]));
+  state.port = await network.listen('127.0.0.1', 0, 'CLIENT');
   endings.push(async () => {
     await network.shutdown();
     loop.stop();
@@ -206,6 +221,23 @@ test('sends a file region completely, also to a slow client, and releases it onc
   expect(((await client.frame()) as Buffer).readInt32BE(0)).toBe(2);
   expect(state.released).toBe(1);
   expect(state.parts).toBeGreaterThan(1);
+});
+
+test('reuses the buffer of a file slice if no write completes at once, as with TLS', async () => {
+  const accept: TlsEnd['accept'] = (raw, secured) => {
+    const write = raw._write.bind(raw);
+    Object.assign(raw, {
+      _writev: null,
+      _write: (...args: Parameters<Socket['_write']>) => setImmediate(() => write(...args)),
+    });
+    queueMicrotask(() => secured(undefined));
+    return Object.assign(raw.resume(), { encrypted: true });
+  };
+  const state = await host(true, { accept, connect: () => expect.unreachable() });
+  const client = new Client(state.port);
+  client.socket.write(ask(1, 'file'));
+  expect(((await client.frame()) as Buffer).length).toBe(4 + 2 + FILE_BYTES + 1);
+  expect(state.slices.size).toBe(1);
 });
 
 test('releases the file when a client disconnects, and serves the others', async () => {
