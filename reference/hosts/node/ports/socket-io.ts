@@ -40,16 +40,17 @@ export function openSocket(reads: Reads, inPlace: boolean): Socket {
   return new Socket({ onread: onread(reads) });
 }
 
-/** Delivers the bytes of an accepted socket, from which nothing was read yet, to `reads`. A paused socket stays paused. */
+/** Starts to deliver the bytes of an accepted socket, from which nothing was read yet, to `reads`. */
 export function readAccepted(socket: Socket, reads: Reads, inPlace: boolean): Socket {
   const handle = handleOf(socket);
-  if (!inPlace || handle?.useUserBuffer === undefined) return socket.on('data', reads.bytes);
+  if (!inPlace || handle?.useUserBuffer === undefined) return socket.on('data', reads.bytes).resume();
   const { buffer, callback } = onread(reads);
   const first = buffer();
   Reflect.set(socket, bufferField!, first);
   Reflect.set(socket, callbackField!, callback);
   Reflect.set(socket, nextBufferField!, buffer);
   handle.useUserBuffer(first);
+  socket.read(0); // `resume` would start reading again in the next tick, even after a `pause`.
   return socket;
 }
 

@@ -41,7 +41,7 @@ interface Host {
 /**
  * Echoes FindCoordinator's key; for the key "file" answers Produce-like parts with a region of a large file.
  */
-async function host(readInPlace: boolean, tls?: TlsEnd): Promise<Host> {
+async function host(readInPlace: boolean, tls?: TlsEnd, total = 1_000): Promise<Host> {
   const directory = mkdtempSync(join(tmpdir(), 'sockets-'));
   writeFileSync(join(directory, 'segment'), Buffer.alloc(FILE_BYTES, PATTERN));
   const file = nodeDisk(directory).open('segment', 'read');
@@ -77,7 +77,7 @@ async function host(readInPlace: boolean, tls?: TlsEnd): Promise<Host> {
     { apiKey: 10, name: 'FindCoordinator', advertised: range, served: range, handler },
   ]);
   const sizes = { maxRequestBytes: 1_000_000, queuedMaxRequests: 10, handlers: 2, backlog: 50 };
-  const limits = { total: 1_000, perAddress: 20, overrides: [{ host: '127.0.0.2', limit: 1 }] };
+  const limits = { total, perAddress: 20, overrides: [{ host: '127.0.0.2', limit: 1 }] };
   const config = { ...sizes, maxIdleMs: 60_000, connectionLimits: () => limits };
   const { server, actors } = requestPipeline({ network, apis, config });
   const wrote = server.wrote.bind(server);
@@ -267,6 +267,25 @@ test('closes the second connection of an address with a limit of one', async () 
   first.socket.write(ask(2, 'still served'));
   expect(((await first.frame()) as Buffer).readInt32BE(0)).toBe(2);
 });
+
+test.each([true, false])(
+  'a connection that waits for max.connections loses no bytes, read in place: %s',
+  async (inPlace) => {
+    const { port } = await host(inPlace, undefined, 1);
+    const first = new Client(port);
+    const roundTrip = async (): Promise<void> => {
+      first.socket.write(ask(1, 'first'));
+      await first.frame();
+    };
+    await roundTrip();
+    const waiting = new Client(port);
+    await new Promise((written) => waiting.socket.write(ask(2, 'second'), written));
+    await roundTrip(); // The server has accepted the connection,
+    await roundTrip(); // and would have read from it.
+    first.socket.destroy();
+    expect(((await waiting.frame()) as Buffer).readInt32BE(0)).toBe(2);
+  },
+);
 
 test('handles an empty connection, a wrong frame length and a port in use', async () => {
   const { port } = await host(true);

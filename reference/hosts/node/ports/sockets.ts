@@ -195,11 +195,11 @@ export class NodeNetwork implements PeerNetwork {
     const secured = (certificate: Uint8Array | undefined): void => {
       line.certificate = certificate;
       // A paused socket must hold back the bytes that it has decrypted already, which only its stream does.
-      readAccepted(socket, reads, this.#inPlace && !socket.isPaused() && socket.readableLength === 0);
+      if (socket.isPaused() || socket.readableLength > 0) socket.on('data', reads.bytes);
+      else readAccepted(socket, reads, this.#inPlace);
     };
     const tls = listenerName === undefined ? undefined : this.#tls.get(listenerName);
-    const socket: Socket =
-      tls?.accept(accepted, secured) ?? readAccepted(accepted, reads, this.#inPlace).resume(); // AUN-029
+    const socket: Socket = tls?.accept(accepted, secured) ?? readAccepted(accepted, reads, this.#inPlace); // AUN-029
     const line = this.#add(id, socket, listener);
     listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''), listenerName);
     this.#wake();
