@@ -37,7 +37,8 @@ function faultsOf(counts: FaultCounts): string {
   ].join(', ');
 }
 
-function verdictOf({ problems, undecided, comparedFiles, commits, transactions }: SoakResult): string[] {
+function verdictOf(result: SoakResult): string[] {
+  const { problems, undecided, comparedFiles, commits, transactions, audits, isIdempotent } = result;
   if (undecided !== undefined) return [`Undecided: ${undecided}`];
   if (problems.length > 0)
     return [
@@ -45,12 +46,15 @@ function verdictOf({ problems, undecided, comparedFiles, commits, transactions }
       ...problems.slice(0, shownProblems).map((problem) => `  ${problem}`),
     ];
   return [
-    `Every acknowledged record is there once and in order${comparedFiles ? ', and all replicas have equal logs' : ''}.`,
+    isIdempotent
+      ? `Every acknowledged record is there once and in order${comparedFiles ? ', and all replicas have equal logs' : ''}.`
+      : 'Every acknowledged record is there. Not checked: duplicates, because the cluster does not offer InitProducerId.',
     commits > 0
       ? 'Every group has its last committed offset.'
       : 'Not checked: the cluster acknowledged no commit of an offset.',
     transactions > 0
       ? 'Every committed transaction was read whole, and no aborted one.'
       : 'Not checked: the cluster acknowledged the end of no transaction.',
+    ...(audits > 0 ? [`The mixed workload passed ${number(audits)} audits.`] : []),
   ];
 }

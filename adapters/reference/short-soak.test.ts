@@ -25,7 +25,8 @@ test('nothing that was acknowledged is lost when a leader and the active control
     expect(result.undecided, command).toBeUndefined();
     expect(result.counts).toMatchObject({ kills: 2, killedControllers: 1 });
     expect(result.createdTopics).toBeGreaterThan(0);
-    expect(result.acknowledged).toBeGreaterThanOrEqual(3_000);
+    expect(result.beforeLastFault).toBeGreaterThanOrEqual(3_000);
+    expect(result.audits).toBeGreaterThanOrEqual(2);
   } finally {
     await subject.stop();
     rmSync(workDirectory, { recursive: true, force: true });

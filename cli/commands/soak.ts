@@ -31,7 +31,9 @@ nodes get the faults that the subject offers, one after the other: kills, pauses
 other brokers are paused, and some killed brokers lose their disk, or what they had not flushed. A running cluster (tcp:) gets only the load:
 disturb it yourself meanwhile.
 
-The history of the clients is judged as by ktck history check. If the subject claims the profile disk, all replicas must have equal logs too.
+The history of the clients is judged as by ktck history check. The workload of properties/mixed runs beside it, and is audited after each
+fault with each replica as the leader. Clients whose APIs the subject does not advertise are left out.
+If the subject claims the profile disk, all replicas must have equal logs too.
 With several controllers every second kill hits the active one. Topics are created all the time, and at the end every broker must know them.
 
 Examples:

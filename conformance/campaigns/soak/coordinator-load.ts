@@ -56,8 +56,10 @@ export class CoordinatorLoad {
   async runUntil(isOver: () => boolean): Promise<void> {
     const follow = async (reader: PartitionReader): Promise<void> => {
       while (!isOver()) {
-        this.#settle((await reader.poll()).records.map(([, value]) => value));
-        await this.#client.pause();
+        const { errorCode, records } = await reader.poll();
+        this.#settle(records.map(([, value]) => value));
+        // The next Fetch should wait at the broker when a transaction begins.
+        await this.#client.pause(errorCode === 0 ? 1 : undefined);
       }
     };
     await Promise.all([

@@ -1,5 +1,5 @@
 /**
- * The failover client of a soak. It caches leaders and coordinators, as real clients do.
+ * The failover client of a soak. It caches leaders, as real clients do.
  *
  * Units   timeouts are milliseconds before scaling.
  * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` if a wait times out.
@@ -20,8 +20,9 @@ import { poll } from '../../driver/waits.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
+export const recoveryTimeoutMs = 200_000;
 /** The response timeout is longer than a broker needs on a busy machine, and shorter than a pause. */
-const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs: 200_000, intervalMs: 100 };
+const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs, intervalMs: 100 };
 
 /** The cluster did not come back. */
 export class Stalled extends Error {
@@ -49,7 +50,6 @@ export class EnduringClient extends FailoverClient {
   /** The leaders that Metadata named last, by partition; wrong after an election, as in every client. */
   readonly #leaders = new Map<string, number>();
   readonly #leaderEpochs = new LeaderEpochs();
-  readonly #coordinators = new Map<string, number>();
   #isClosed = false;
 
   constructor(session: Session) {
@@ -89,21 +89,16 @@ export class EnduringClient extends FailoverClient {
     return await this.client.within(timeoutMs, read, isDone, { intervalMs, pause: (ms) => this.pause(ms) });
   }
 
-  /** One request to the coordinator, which is looked up again after a failure. Without a response there is no error code. */
+  /** One request to the coordinator. Without a response there is no error code. */
   async askCoordinator<Name extends Api>(
     keyType: KeyType,
     key: string,
     request: Request<Name>,
   ): Promise<{ readonly response?: ResponseOf<Name>; readonly errorCode?: number }> {
-    const name = `${keyType} ${key}`;
-    const node = this.#coordinators.get(name) ?? (await this.findCoordinator(keyType, key));
+    const node = await this.findCoordinator(keyType, key);
     const response = node === undefined ? undefined : await this.ask(node, ...request);
     const result = response ? { response, errorCode: errorCodeOf(request[0], response) } : undefined;
-    if (result?.errorCode === NONE) this.#coordinators.set(name, node!);
-    else {
-      this.#coordinators.delete(name);
-      this.nextBroker();
-    }
+    if (result?.errorCode !== NONE) this.nextBroker();
     return result ?? {};
   }
 

@@ -98,12 +98,12 @@ export class Faults {
     });
   }
 
-  /** Waits until each partition has acknowledged another record, so that the next fault meets traffic. */
-  async untilWritten(): Promise<void> {
+  /** Waits until each partition has acknowledged another record, so that the next fault meets traffic, and has so many. */
+  async untilWritten(atLeast = 0): Promise<void> {
     const { acknowledged } = this.#parts.history;
     const before = [...acknowledged];
     await this.#until('not every partition accepts records', async () =>
-      acknowledged.every((count, partition) => count > before[partition]!),
+      acknowledged.every((count, partition) => count > before[partition]! && count >= atLeast),
     );
   }
 

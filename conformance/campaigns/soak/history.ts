@@ -5,6 +5,8 @@ import type { Operation } from '../../history/operations.ts';
 export class History {
   /** The number of acknowledged records of each partition, without those of transactions. */
   readonly acknowledged: number[];
+  /** For each partition the offset after the last of them. */
+  readonly endOffsets: number[];
   /** What a client has found at once; it ends the soak. */
   readonly problems: string[] = [];
   repeatedBatches = 0;
@@ -17,6 +19,7 @@ export class History {
 
   constructor(partitions: number, keep: (operation: Operation) => void = () => undefined) {
     this.acknowledged = Array.from({ length: partitions }, () => 0);
+    this.endOffsets = [...this.acknowledged];
     this.#keep = keep;
   }
 

@@ -2,7 +2,8 @@
  * The load of a soak: one producer and one reader for each partition.
  *
  * Shape   record N of a partition has the value `N`, and its producer repeats each batch until it is acknowledged. So a correct log has the
- *         value N at offset N, and any other content is a problem.
+ *         value N at offset N, and any other content is a problem. Without idempotence a repeated batch may be stored twice, and only
+ *         the history checker judges.
  * Source  OURS; the anomalies are those of Jepsen's workload for Kafka.
  */
 
@@ -10,6 +11,7 @@ import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { buildBatch } from '../../wire/batch.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
 import { PartitionReader } from './partition-reader.ts';
@@ -27,14 +29,15 @@ export interface Target {
   readonly history: History;
   readonly topic: string;
   readonly partition: number;
+  readonly isIdempotent: boolean;
   /** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
   readonly next: () => { readonly records: number; readonly isLast: boolean } | undefined;
 }
 
 /** Appends batches with acks=all until there are no more, or until a problem. */
 export async function produce(target: Target): Promise<void> {
-  const { client, history, topic, partition, next } = target;
-  const producer = await newProducer(target);
+  const { client, history, topic, partition, next, isIdempotent } = target;
+  const producer = isIdempotent ? await newProducer(target) : undefined;
   for (let batch = next(); batch && history.problems.length === 0; batch = next()) {
     const first = history.acknowledged[partition]!;
     const size = Math.min(batch.records, mostInBatch);
@@ -46,14 +49,15 @@ export async function produce(target: Target): Promise<void> {
       topic,
       partition,
       values,
-      idempotent: true,
+      idempotent: isIdempotent,
     } as const;
     if (typeof outcome === 'string') {
       history.record({ ...sent, result: 'unknown' });
       history.problems.push(`partition ${partition}: ${outcome}`);
     } else {
       history.record({ ...sent, result: 'ok', offset: outcome });
-      if (outcome === first) history.acknowledged[partition] = first + size;
+      history.endOffsets[partition] = outcome + size;
+      if (outcome === first || !isIdempotent) history.acknowledged[partition] = first + size;
       else
         history.problems.push(
           `partition ${partition}: record ${first} was acknowledged at offset ${outcome}`,
@@ -75,13 +79,13 @@ async function newProducer({ client, topic }: Target): Promise<IdempotentProduce
 /** Repeats the batch until it is acknowledged; returns its offset, or what was wrong. */
 async function appendBatch(
   { client, history, topic, partition }: Target,
-  producer: IdempotentProducer,
+  producer: IdempotentProducer | undefined,
   first: number,
   size: number,
 ): Promise<number | string> {
   const timestamp = BigInt(Date.now());
   const records = Array.from({ length: size }, (_, at) => ({ value: String(first + at), timestamp }));
-  const bytes = producer.nextBatch(records);
+  const bytes = producer?.nextBatch(records) ?? buildBatch({ records });
   const version = client.version('Produce', 9);
   const body = produceBody(version, { topic, id: '', partition, records: bytes, timeoutMs: 5_000 });
   let attempts = 0;
@@ -103,7 +107,7 @@ async function appendBatch(
 
 /** Reads the partition from its start while it grows, and compares each record with its offset. */
 export async function consume(
-  { client, history, topic, partition }: Target,
+  { client, history, topic, partition, isIdempotent }: Target,
   isOver: () => boolean,
 ): Promise<void> {
   const reader = new PartitionReader(client, history, { process: `reader-${partition}`, topic, partition });
@@ -116,7 +120,7 @@ export async function consume(
     }
     if (records.length === 0) await client.pause();
     for (const [offset, value] of records) {
-      if (offset !== next || value !== String(next)) {
+      if (isIdempotent && (offset !== next || value !== String(next))) {
         history.problems.push(
           `partition ${partition}: a reader found record ${value} at offset ${offset}, not ${next}`,
         );
@@ -135,5 +139,5 @@ export async function readAgain({ client, history, topic, partition }: Target): 
     topic,
     partition,
   });
-  await reader.readToEnd(BigInt(history.acknowledged[partition]!));
+  await reader.readToEnd(BigInt(history.endOffsets[partition]!));
 }

@@ -1,11 +1,13 @@
 /**
  * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the nodes get the faults that the
- * subject offers. The history checker judges what the clients saw. Where the nodes have Kafka's files, all replicas must have equal logs. With
+ * subject offers. The history checker judges what the clients saw, and the mixed workload is audited after each fault.
+ * Where the nodes have Kafka's files, all replicas must have equal logs. With
  * several controllers topics are created, too, and every broker must know them at the end.
  *
  * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later is part of the result.
  */
 
+import { requirements } from '../../../spec/requirements/index.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
@@ -14,6 +16,7 @@ import { prefixOf, type Subject, SubjectUnavailable } from '../../driver/operati
 import { probeAll, type Session } from '../../driver/session.ts';
 import type { Operation } from '../../history/operations.ts';
 import { startCluster } from '../../runner/cluster-host.ts';
+import { isEnforced } from '../../runner/verdicts.ts';
 import { activate } from './active-controller.ts';
 import { chooseController } from './controller-choice.ts';
 import { CoordinatorLoad } from './coordinator-load.ts';
@@ -24,6 +27,7 @@ import { type FaultCounts, Faults } from './faults.ts';
 import { History } from './history.ts';
 import { consume, produce, readAgain, type Target } from './load.ts';
 import { storedBatches } from './log-files.ts';
+import { MixedLoad } from './mixed-load.ts';
 import { offeredFaults } from './offered-faults.ts';
 import { logProblems } from './replica-logs.ts';
 import { performScript, type ScriptedFault } from './scripted-faults.ts';
@@ -41,7 +45,7 @@ export interface LoadOptions {
   readonly topic?: string;
   /** The subject claims the profile `disk`. By default any that offers its files does. */
   readonly claimsDisk?: boolean;
-  /** No offsets are committed and no transactions written. */
+  /** No offsets are committed, no transactions written, and there is no mixed workload. */
   readonly hasOnlyRecords?: boolean;
   /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
   readonly killsBefore?: number;
@@ -84,11 +88,15 @@ export interface SoakResult {
   readonly createdTopics: number;
   readonly commits: number;
   readonly transactions: number;
+  /** How often the mixed workload was audited. */
+  readonly audits: number;
+  /** Without InitProducerId a record may be stored twice. */
+  readonly isIdempotent: boolean;
   /** Whether the logs of the replicas were compared. */
   readonly comparedFiles: boolean;
 }
 
-const neededApis = ['CreateTopics', 'InitProducerId', 'Produce', 'Fetch'];
+const neededApis = ['CreateTopics', 'Produce', 'Fetch'];
 /** About as many as a producer writes until a killed broker is back. */
 const batchesPerKill = 800;
 const brokerConfig = {
@@ -142,10 +150,13 @@ class Soak {
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
   readonly #coordinated: CoordinatorLoad | undefined;
+  #mixed: MixedLoad | undefined;
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
   #isOver = false;
+  /** The records that each partition gets before the next fault. */
+  #due = 0;
   #beforeLastFault: number | undefined;
 
   constructor(session: Session, options: LoadOptions) {
@@ -176,6 +187,17 @@ class Soak {
           newClient: () => this.#newClient(),
           topic: this.#topic,
           random: chanceOf(options.seed, 'transactions'),
+        });
+    this.#mixed = hasOnlyRecords
+      ? undefined
+      : new MixedLoad({
+          session,
+          history: this.#history,
+          client: this.#newClient(),
+          topic: this.#topic,
+          random: chanceOf(options.seed, 'mixed'),
+          isEnforced: ({ requirement }) =>
+            isEnforced(requirements[requirement], { profiles: ['protocol'], release: session.release }),
         });
   }
 
@@ -208,6 +230,8 @@ class Soak {
       createdTopics: this.#created.count,
       commits: history.commits,
       transactions: history.transactions,
+      audits: this.#mixed?.audits ?? 0,
+      isIdempotent: this.#isIdempotent,
       comparedFiles: this.#hasKafkaFiles,
     };
   }
@@ -220,6 +244,7 @@ class Soak {
     const others = Promise.all([
       this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
       this.#coordinated?.runUntil(() => this.#areFaultsOver),
+      this.#mixed?.runUntil(() => this.#areFaultsOver),
     ]);
     await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
     this.#areFaultsOver = true;
@@ -232,13 +257,22 @@ class Soak {
   async #readBack(): Promise<void> {
     const { problems } = this.#history;
     this.#tell('reading everything again');
-    await Promise.all([...this.#targets().map(readAgain), this.#coordinated?.readBack()]);
+    await Promise.all([...this.#targets().map(readAgain), this.#coordinated?.readBack(), this.#mixed?.end()]);
     if (problems.length === 0 && this.#hasKafkaFiles) await this.#compareLogs();
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
   }
 
+  get #isIdempotent(): boolean {
+    return this.#session.common('InitProducerId') !== undefined;
+  }
+
+  /** Files are judged only if each record must be in them once. */
   get #hasKafkaFiles(): boolean {
-    return this.#session.subject.capabilities.has('disk') && (this.#options.claimsDisk ?? true);
+    return (
+      this.#isIdempotent &&
+      this.#session.subject.capabilities.has('disk') &&
+      (this.#options.claimsDisk ?? true)
+    );
   }
 
   /** Whether the topics stay when the subject stops. */
@@ -248,7 +282,7 @@ class Soak {
   }
 
   get #topics(): string[] {
-    return [this.#topic, ...(this.#coordinated?.topics ?? [])];
+    return [this.#topic, ...(this.#coordinated?.topics ?? []), ...(this.#mixed?.topics ?? [])];
   }
 
   /** Topics are created meanwhile, and the active controller is killed. */
@@ -269,17 +303,19 @@ class Soak {
       history: this.#history,
       topic: this.#topic,
       partition,
+      isIdempotent: this.#isIdempotent,
       next: () => this.#next(partition),
     }));
   }
 
-  /** Spreads the records over the expected time of the faults; what is missing then follows at once. */
+  /** Spreads the records over the expected time of the faults; what is missing before a fault, or after the last one, follows at once. */
   #next(partition: number): ReturnType<Target['next']> {
     const { records, kills } = this.#options;
     const share = Math.ceil(records / this.#session.nodes.length);
-    if (!this.#areFaultsOver) return { records: Math.ceil(share / (kills * batchesPerKill)), isLast: false };
-    const left = share - this.#history.acknowledged[partition]!;
-    return left > 0 && !this.#isOver ? { records: left, isLast: true } : undefined;
+    const left = (this.#areFaultsOver ? share : this.#due) - this.#history.acknowledged[partition]!;
+    if (left > 0 && !this.#isOver) return { records: left, isLast: true };
+    if (this.#areFaultsOver) return undefined;
+    return { records: Math.ceil(share / (kills * batchesPerKill)), isLast: false };
   }
 
   async #createTopics(): Promise<void> {
@@ -287,6 +323,11 @@ class Soak {
     const ids = this.#session.nodes.map(({ id }) => id);
     for (const topic of this.#topics) await createTopic(client, topic, ids);
     await this.#faults.recovered();
+    await this.#mixed?.open().catch((error: unknown) => {
+      if (!(error instanceof CaseEnded && 'reason' in error.ending)) throw error;
+      this.#tell(`the mixed workload is left out: ${error.message}`);
+      this.#mixed = undefined;
+    });
   }
 
   async #deleteTopics(): Promise<void> {
@@ -296,7 +337,7 @@ class Soak {
   }
 
   async #injectAll(): Promise<void> {
-    const { kills, seed, moves, killsBefore, script } = this.#options;
+    const { kills, records, seed, moves, killsBefore, script } = this.#options;
     const random = chanceOf(seed, 'faults');
     const plan = offeredFaults(planFaults(kills, random, moves, this.#hasStandbyControllers, killsBefore), {
       capabilities: this.#session.subject.capabilities,
@@ -311,9 +352,12 @@ class Soak {
     await this.#chooseController();
     for (const [at, fault] of plan.entries()) {
       if (this.#history.problems.length > 0) return;
+      this.#due = Math.ceil((records * (at + 1)) / plan.length / this.#session.nodes.length);
+      await this.#faults.untilWritten(this.#due);
       this.#beforeLastFault = this.#history.total;
       const happened = await this.#faults.inject(fault);
       await this.#faults.recovered();
+      await this.#mixed?.audit();
       await this.#faults.untilWritten();
       this.#tell(`${at + 1}/${plan.length} ${happened}`);
       if (this.#session.zookeeper !== undefined) await this.#chooseController();

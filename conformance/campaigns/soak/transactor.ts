@@ -1,5 +1,5 @@
 /**
- * Writes transactions during a soak: each has one record in every partition, and about every third is aborted.
+ * Writes transactions during a soak: each has one record in every partition, and about every second is aborted.
  *
  * Shape   a request without a response may take effect much later, in another transaction. So after each failure the producer takes a new
  *         epoch, which also aborts an open transaction. It adds its partitions itself, as producers before KIP-890 do.
@@ -13,7 +13,7 @@ import type { History } from './history.ts';
 
 export const transactorApis = ['FindCoordinator', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'];
 
-const pauseMs = 20;
+const pauseMs = 5;
 const versions = { InitProducerId: 4, Produce: 9, EndTxn: 3 };
 const process = 'transactor';
 
@@ -72,7 +72,7 @@ export class Transactor {
     const transaction = `t${this.#count++}`;
     let isWritten = true;
     for (const partition of partitions) isWritten &&= await this.#write(sequence, partition, transaction);
-    const committed = isWritten && random(3) > 0;
+    const committed = isWritten && random(2) > 0;
     const hasEnded = isWritten && (await this.#ask(this.#producer.endRequest(committed))).errorCode === 0;
     if (hasEnded) history.transactions++;
     else if (committed) this.inDoubt.add(transaction);
