@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { soak } from '../../conformance/campaigns/soak/soak.ts';
+import { soak, soakCluster, startForSoak } from '../../conformance/campaigns/soak/soak.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const release = '4.3.1';
@@ -27,6 +27,25 @@ test('nothing that was acknowledged is lost when a leader and the active control
     expect(result.createdTopics).toBeGreaterThan(0);
     expect(result.beforeLastFault).toBeGreaterThanOrEqual(3_000);
     expect(result.audits).toBeGreaterThanOrEqual(2);
+  } finally {
+    await subject.stop();
+    rmSync(workDirectory, { recursive: true, force: true });
+  }
+});
+
+test('a cluster without InitProducerId gets plain producers', { timeout: 180_000 }, async () => {
+  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-soak-'));
+  const progress = (): void => undefined;
+  const options = { seed, release, allowRemote: [], workDirectory, progress };
+  const subject = await referenceProcessAdapter.open('reference-process', options);
+  try {
+    const session = await startForSoak(subject, { brokers: 3, release, progress });
+    const common = (api) => (api === 'InitProducerId' ? undefined : session.common(api));
+    const result = await soakCluster({ ...session, common }, { kills: 1, records: 500, seed, progress });
+    expect(result).toMatchObject({ problems: [], isIdempotent: false, transactions: 0 });
+    expect(result.undecided).toBeUndefined();
+    expect(result.beforeLastFault).toBeGreaterThanOrEqual(500);
+    expect(result.audits).toBeGreaterThan(0);
   } finally {
     await subject.stop();
     rmSync(workDirectory, { recursive: true, force: true });

@@ -21,9 +21,18 @@ export const mixedMutants: readonly Mutant[] = [
     killedBy: 'properties/mixed-on-one-broker-with-faults',
   },
   {
+    // After a restart the last of the batches with the largest timestamp counts as the first.
+    id: 'LOF-005-m',
+    requirement: 'LOF-005',
+    file: 'reference/storage/log/segment.ts',
+    from: 'if (batchScanner.maxTimestampMs > this.maxTimestampMs) {',
+    to: 'if (batchScanner.maxTimestampMs >= this.maxTimestampMs) {',
+    killedBy: 'properties/mixed-on-one-broker-with-faults',
+  },
+  {
     // A follower takes no batch behind a gap that compaction has left.
-    id: 'GUA-009-m',
-    requirement: 'GUA-009',
+    id: 'GUA-064-m',
+    requirement: 'GUA-064',
     file: 'reference/storage/log/append-follower.ts',
     from: '  const refused = prepare(state, batch, leaderEpoch(',
     to: '  if (batch.firstOffset > state.logEndOffset) return undefined;\n  const refused = prepare(state, batch, leaderEpoch(',

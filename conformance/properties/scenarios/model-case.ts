@@ -86,9 +86,10 @@ async function playPastFailures(
 ): Promise<Played> {
   const { context, model } = plays;
   let last: Played | undefined = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
+  const newStarts = model.limits?.newStarts ?? mostNewStarts;
   const held = [...last.held];
   const failures = [...last.failures];
-  while (last && last.rest.length > 0 && plays.attempt < mostNewStarts && !(await isTimeUp())) {
+  while (last && last.rest.length > 0 && plays.attempt < newStarts && !(await isTimeUp())) {
     const play: Play = { model, steps: last.rest, attempt: ++plays.attempt, isTimeUp };
     // The first failure stands, and it may be the cause of whatever else ends a later play.
     last = await playSteps(context, play).catch(() => undefined);

@@ -55,8 +55,8 @@ export interface Model<State = unknown>
   readonly steps: StepKinds<State>;
   /** Steps that stop, kill or pause a broker, and the requirements that only they check. */
   readonly faults?: Pick<CaseDefinition, 'checks' | 'optionalConfig'> & { readonly steps: StepKinds<State> };
-  /** For a model with long steps: the attempts of shrinking, and the real time after which a drawn scenario is cut short. */
-  readonly limits?: { readonly attempts: number; readonly lastStepMs: number };
+  /** For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time after which a drawn scenario is cut short. */
+  readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */
   end(state: State): Promise<void>;

@@ -8,9 +8,8 @@ import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { isRetriable } from '../../../driver/retriable-errors.ts';
 import { batchesOf, succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../../testkit/records/appends.ts';
-import { contents } from '../../../testkit/records/batches.ts';
 import { lastOffset } from '../../../wire/batch.ts';
-import type { KnownLog } from './known-log.ts';
+import { type KnownLog, recordsIn } from './known-log.ts';
 import { fetchAt, latest, listOffset, readFrom, type Snapshot } from './snapshot.ts';
 import { nameOf } from './writers.ts';
 
@@ -80,7 +79,8 @@ async function singleBatches({ log, leader, start, stable, batches, sample, comp
     const [first] = batchesOf(row);
     const rule = offset < one.baseOffset ? 'CMP-009' : 'FET-016';
     compare(row, rule, `the first batch of a Fetch at offset ${offset}`, first?.baseOffset, one.baseOffset);
-    const isHidden = visible.length === 0 && log.outcomeOf(contents([one])[0]?.value ?? null) === 'committed';
+    const isHidden =
+      visible.length === 0 && log.outcomeOf(recordsIn([one])[0]?.value ?? null) === 'committed';
     if (first && one.transactional && !one.control && one.records.length > 0)
       compare(
         row,
@@ -117,7 +117,7 @@ async function times({ log, leader, start, batches, records, sample, compare }: 
     .flatMap((sent) => sent.records)
     .filter(({ value }) => !kept.has(value));
   const removedUpTo = removed.map(({ timestamp }) => timestamp).reduce(larger, await wallClock(client));
-  const markers = contents(batches.filter(({ control }) => control));
+  const markers = recordsIn(batches.filter(({ control }) => control));
   const newest = [...records, ...markers].map(({ timestamp }) => timestamp).reduce(larger, -1n);
   const sampled = sample(records, 4).map(({ timestamp }, at) => timestamp + BigInt(at % 2));
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
@@ -199,7 +199,7 @@ async function producers({ log, leader, start, batches, compare }: Asked): Promi
   if (!brokers.client.versions('DescribeProducers')) return;
   const topics = [{ name: topic, partitionIndexes: [index] }];
   const row = (await brokers.ask(leader, 'DescribeProducers', 0, { topics }))?.topics[0]?.partitions[0];
-  const sentAs = (one: Snapshot['batches'][number]) => log.sent.get(contents([one])[0]?.value ?? '');
+  const sentAs = (one: Snapshot['batches'][number]) => log.sent.get(recordsIn([one])[0]?.value ?? '');
   for (const [producerId, last] of new Map(batches.map((one) => [one.producerId, one]))) {
     const sent = sentAs(last);
     if (!sent?.producer || last.baseOffset < start || (sent.transaction?.outcome ?? 'open') !== 'open')

@@ -8,6 +8,7 @@ import { batchesOf, type FetchedRow, type Partition } from '../../../testkit/clu
 import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
 import { type Content, contents } from '../../../testkit/records/batches.ts';
 import { isCommitted } from '../../../testkit/records/read-committed.ts';
+import type { ParsedBatch } from '../../../wire/batch.ts';
 import type { Stage } from '../../scenarios/model.ts';
 import { type Rules, undisturbed } from './rules.ts';
 
@@ -38,6 +39,10 @@ interface Promised {
   readonly requirement: RequirementId | undefined;
 }
 
+/** A tombstone gets the value that its header has. */
+export const recordsIn = (batches: readonly ParsedBatch[]): Content[] =>
+  contents(batches).map((record) => ({ ...record, value: record.value ?? record.headers[0]?.value ?? null }));
+
 export class KnownLog {
   readonly partition: Partition;
   readonly cleanup: Cleanup;
@@ -46,6 +51,8 @@ export class KnownLog {
   readonly promised = new Map<bigint, Promised>();
   /** The offset after the last promised record. */
   end = 0n;
+  /** The largest timestamp that was sent. */
+  newest = 0n;
   /** The log start offset is between these two. Retention can move it beyond the second. */
   startAtLeast = 0n;
   startAtMost = 0n;
@@ -81,10 +88,10 @@ export class KnownLog {
   /** Notes the records of a Fetch response, and returns those that a consumer with this isolation level hands on. */
   observe(row: FetchedRow | undefined, isolationLevel: number, requirement?: RequirementId): Content[] {
     const batches = batchesOf(row);
-    const all = contents(batches.filter(({ control }) => !control));
+    const all = recordsIn(batches.filter(({ control }) => !control));
     for (const { offset, value } of all) this.#read(offset, value ?? '', requirement);
     if (isolationLevel === 0) return all;
-    const visible = contents(batches.filter(isCommitted(row?.abortedTransactions ?? [])));
+    const visible = recordsIn(batches.filter(isCommitted(row?.abortedTransactions ?? [])));
     for (const [outcome, rule] of [
       ['open', 'MARK-003'],
       ['aborted', 'MARK-007'],

@@ -7,17 +7,12 @@ import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
 import { type Model, type Stage, stepKind } from '../../scenarios/model.ts';
-import {
-  auditWithEachStopped,
-  brokerFaults,
-  clusterFaults,
-  repair,
-  replaceReplicas,
-  type State,
-} from './faults.ts';
+import { repair, type State } from './fault-phases.ts';
+import { auditWithEachStopped, brokerFaults, clusterFaults, replaceReplicas } from './faults.ts';
 import { Replicas } from './replicas.ts';
 import { afterLoss, afterMove, afterRestart, type Rules, undisturbed } from './rules.ts';
-import { Workload, workloadSteps } from './workload.ts';
+import { Workload } from './workload.ts';
+import { workloadSteps } from './workload-steps.ts';
 
 const idsOf = (...all: readonly Rules[]): RequirementId[] => [
   ...new Set(all.flatMap((rules) => Object.values(rules))),
@@ -53,8 +48,11 @@ const common = {
   apis: partitionApis,
   since: '2.7',
   hasFreeAnswers: true,
-  limits: { attempts: 12, lastStepMs: 40_000 },
-  restore: repair,
+  limits: { attempts: 24, newStarts: 1, lastStepMs: 40_000 },
+  async restore(state: State): Promise<void> {
+    await repair(state);
+    await state.workload.deleteTopics();
+  },
 };
 
 /** Cleanings and deletions should happen within a scenario. */
@@ -68,7 +66,7 @@ export const mixed: Model<State> = {
   ...common,
   name: 'mixed',
   why: 'Whichever replica leads, and after any fault, it answers as follows from all that clients have written, deleted and committed.',
-  checks: [...checks, ...added(afterMove, undisturbed)],
+  checks: [...checks, ...added(afterMove, undisturbed), 'GUA-004', 'GUA-023'],
   nodes: 3,
   steps: {
     ...workloadSteps,
@@ -78,6 +76,8 @@ export const mixed: Model<State> = {
   faults: {
     checks: [
       ...added(afterLoss(), afterMove),
+      'GUA-009',
+      'GUA-064',
       'GUA-012',
       'GUA-016',
       'GUA-017',
@@ -92,6 +92,7 @@ export const mixed: Model<State> = {
   async end(state) {
     await end(state);
     if (state.stage.hasFaults && !state.replicas.movesLeaders) await auditWithEachStopped(state);
+    await state.workload.deleteTopics();
   },
 };
 
@@ -107,5 +108,8 @@ export const mixedOnOneBroker: Model<State> = {
     optionalConfig,
   },
   begin: async (stage) => await begin(stage, stage.client.replicationFactor),
-  end,
+  async end(state) {
+    await end(state);
+    await state.workload.deleteTopics();
+  },
 };

@@ -1,9 +1,10 @@
 /** Makes each replica of the mixed workload the leader in turn, and changes the replicas, where the subject allows it. */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
-import { askController } from '../../../testkit/cluster/durable-topics.ts';
+import { askController, type PartitionView } from '../../../testkit/cluster/durable-topics.ts';
 import type { KnownLog } from './known-log.ts';
 import { afterMove, undisturbed } from './rules.ts';
 import type { Workload } from './workload.ts';
+import { noteProduced, produceRequest } from './writers.ts';
 
 /** A cluster may elect whom it likes, so a move is given up after this time. */
 const moveMs = 5_000;
@@ -37,8 +38,11 @@ export class Replicas {
   async moveLeaders(): Promise<void> {
     const { brokers, logs, topics } = this.#workload;
     const wanted = new Map<KnownLog, readonly number[]>();
+    const before = new Map<KnownLog, PartitionView>();
     for (const [at, log] of logs.entries()) {
-      const { leader, replicas } = await log.partition.untilLed();
+      const view = await log.partition.untilLed();
+      const { leader, replicas } = view;
+      before.set(log, view);
       const order = replicas.toSorted((one, other) => (at % 2 === 0 ? one - other : other - one));
       const next = order.indexOf(leader) + 1;
       if (order.length > 1) wanted.set(log, [...order.slice(next), ...order.slice(0, next)]);
@@ -62,6 +66,23 @@ export class Replicas {
       return wanted.size === 0 || undefined;
     });
     this.movesLeaders = wanted.size < logs.length;
+    for (const [log, view] of before) if (!wanted.has(log)) await this.#checkFormerLeader(log, view);
+  }
+
+  /** A client with outdated metadata still writes to it. */
+  async #checkFormerLeader(log: KnownLog, { leader, leaderEpoch }: PartitionView): Promise<void> {
+    const { brokers, plain, parts } = this.#workload;
+    const sent = await plain.next(log, 1);
+    const response = await brokers.ask(leader, ...produceRequest(log, sent, 200));
+    if (noteProduced(log, sent, response, 'GUA-004') === errorCodes.NONE || leaderEpoch < 0) return;
+    const now = await log.partition.led(leader);
+    if (now && now.leader !== leader)
+      parts.advise(
+        'GUA-023',
+        `whether the leader epoch of ${log.name} has risen`,
+        now.leaderEpoch > leaderEpoch,
+        true,
+      );
   }
 
   /** Returns whether the subject accepts it. */

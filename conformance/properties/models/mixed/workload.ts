@@ -1,7 +1,7 @@
 /**
- * The clients of the mixed workload, their steps and the audit of all their partitions. The models `mixed…` and `ktck soak` share it.
+ * The clients of the mixed workload, and the audit of all their partitions. The models `mixed…` and `ktck soak` share it.
  *
- * Shape   three topics have a partition 0. Each step survives any fault, and does nothing if the subject does not advertise its APIs.
+ * Shape   three topics have a partition 0. A client whose APIs the subject does not advertise is left out.
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../../driver/retriable-errors.ts';
@@ -9,20 +9,21 @@ import type { Brokers } from '../../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
 import {
   acceptedConfigs,
+  askController,
   createTopic,
   durability,
   untilInSync,
 } from '../../../testkit/cluster/durable-topics.ts';
 import { Partition, succeeded } from '../../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../../testkit/producers/producer-ids.ts';
-import { between, oneOf } from '../../scenarios/fields.ts';
-import { type Stage, type StepKinds, stepKind } from '../../scenarios/model.ts';
+import type { Stage } from '../../scenarios/model.ts';
 import { auditLog, type Judge } from './audit.ts';
 import { committedOffset, Group } from './group.ts';
 import { type Cleanup, KnownLog } from './known-log.ts';
 import type { Rules } from './rules.ts';
-import { earliest, fetchAt, fetchedRow, fetchRequest, latest, listOffset } from './snapshot.ts';
-import { nameOf, TransactionalWriter, Writer } from './writers.ts';
+import { fetchAt, fetchedRow, fetchRequest, latest, listOffset } from './snapshot.ts';
+import { TransactionalWriter } from './transactional-writer.ts';
+import { nameOf, Writer } from './writers.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -50,7 +51,11 @@ const topics: readonly { suffix: string; cleanups: readonly Cleanup[]; configs: 
   {
     suffix: 'compacted',
     cleanups: ['compaction'],
-    configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' },
+    configs: {
+      'cleanup.policy': 'compact',
+      'delete.retention.ms': '86400000',
+      'min.cleanable.dirty.ratio': '0.01',
+    },
   },
   {
     suffix: 'limited',
@@ -104,6 +109,7 @@ export class Workload {
         workload.logs.push(new KnownLog(new Partition(brokers, topic.name, index), cleanup, check));
     }
     await workload.untilInSync();
+    for (const log of workload.logs) await workload.plain.write(log, 1);
     if (workload.offers('InitProducerId'))
       for (const node of [brokers.running[0]!, brokers.running.at(-1)!])
         workload.idempotent.push(new Writer(brokers, check, await producerIdFrom(brokers, node)));
@@ -135,6 +141,16 @@ export class Workload {
     for (const topic of this.topics) await untilInSync(this.brokers, topic);
   }
 
+  /** The topics of earlier attempts would slow down the later ones. */
+  async deleteTopics(): Promise<void> {
+    const { brokers, topics: topicNames } = this;
+    if ((brokers.client.versions('DeleteTopics')?.min ?? 6) > 5) return;
+    await askController(brokers, 'DeleteTopics', brokers.client.version('DeleteTopics', 5), {
+      topicNames,
+      timeoutMs: 5_000,
+    });
+  }
+
   /** Retention may remove the state of a producer at any time, so that a retry would be stored twice. */
   writerFor(log: KnownLog, which: number): Writer {
     return (log.cleanup === 'retention' ? undefined : this.idempotent[which]) ?? this.plain;
@@ -145,8 +161,11 @@ export class Workload {
     for (let at = 0; at < batches; at++) await this.writerFor(log, at % 3).write(log, 1 + (at % 4));
   }
 
-  /** Deletes this share of the records below the last stable offset, so that a new replica still learns of each open transaction. */
-  async deleteRecords(percent: number): Promise<void> {
+  /**
+   * Deletes a share of the records from `from` on, up to the middle of a batch. It stays below the last stable offset, so that a new replica
+   * still learns of each open transaction.
+   */
+  async deleteRecords(percent: number, from?: bigint): Promise<void> {
     const log = this.logs.find(({ cleanup }) => cleanup === 'delete-records')!;
     const { brokers } = this;
     const { partition } = log;
@@ -155,7 +174,9 @@ export class Workload {
     const { leader } = await partition.untilLed();
     const stable = succeeded(await listOffset(log, leader, latest, 1))?.offset ?? 0n;
     const limit = [stable, log.end, this.#stableFrom(log) ?? stable].reduce(lower);
-    const offset = log.startAtMost + ((limit - log.startAtMost) * BigInt(percent)) / 100n;
+    const first = lower(from ?? log.startAtMost, limit);
+    let offset = first + ((limit - first) * BigInt(percent)) / 100n;
+    while (offset < limit && log.sent.get(log.promised.get(offset)?.value ?? '')?.offset === offset) offset++;
     if (offset <= log.startAtMost) return;
     log.startAtMost = offset;
     const partitions = [{ partitionIndex: partition.index, offset }];
@@ -240,104 +261,3 @@ export class Workload {
 }
 
 const lower = (one: bigint, other: bigint): bigint => (one < other ? one : other);
-
-export const logField = between(0, 3);
-/** The last log takes no transactions and no acks=1. */
-const lastingLog = between(0, 2);
-const producer = between(0, 1);
-const size = between(1, 4);
-
-type State = { readonly workload: Workload };
-
-const transact = stepKind(
-  10,
-  { producer, logs: oneOf([0], [0, 2], [2, 0], [1], [0, 1, 2], [2]), size, withOffset: oneOf(false, true) },
-  async ({ workload }: State, step) => {
-    const writer = workload.transactional[step.producer];
-    for (const at of step.logs) await writer?.write(workload.logs[at]!, step.size);
-    if (step.withOffset && workload.group && workload.offers('AddOffsetsToTxn', 'TxnOffsetCommit'))
-      await writer?.commitOffset(workload.logs[0]!.partition.topic);
-  },
-);
-
-const endTransaction = stepKind(
-  7,
-  { producer, how: oneOf('commit', 'abort', 'abort', 'commit', 'fence') },
-  async ({ workload }: State, { producer, how }) => {
-    const writer = workload.transactional[producer];
-    await (how === 'fence' ? writer?.fence() : writer?.end(how === 'commit'));
-  },
-);
-
-/** The reader must not get a record of any of them. */
-const quickAborts = stepKind(
-  1,
-  { log: lastingLog, count: between(1, 6) },
-  async ({ workload }: State, step) => {
-    const log = workload.logs[step.log]!;
-    const [writer] = workload.transactional;
-    if (writer === undefined) return;
-    for (const each of workload.transactional) await each.end(true);
-    const abort = async (): Promise<void> => {
-      await writer.write(log, 1);
-      await writer.end(false);
-    };
-    for (let count = 0; count < step.count; count++) {
-      const isWoken = await workload.readDuring(log, 1, abort);
-      workload.parts.advise('MARK-023', 'whether a marker ends the wait of a Fetch', isWoken, true);
-    }
-  },
-);
-
-const waitingRead = stepKind(2, { log: logField, producer }, async ({ workload }: State, step) => {
-  const log = workload.logs[step.log]!;
-  const write = async (): Promise<void> => await workload.writerFor(log, step.producer).write(log, 1);
-  const isWoken = await workload.readDuring(log, 0, write);
-  workload.parts.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true);
-});
-
-/** At any broker, from a place in thousandths of the known records. */
-const read = stepKind(
-  4,
-  { log: logField, broker: between(0, 2), place: between(0, 999), isolationLevel: between(0, 1) },
-  async ({ workload }: State, { broker, place, isolationLevel, ...step }) => {
-    const log = workload.logs[step.log]!;
-    const { running } = workload.brokers;
-    const node = running[broker % running.length];
-    if (node === undefined) return;
-    const start = succeeded(await listOffset(log, node, earliest))?.offset ?? log.startAtMost;
-    const offset = start + ((log.end - start) * BigInt(place)) / 1000n;
-    log.observe(await fetchAt(log, node, offset, { isolationLevel }), isolationLevel);
-  },
-);
-
-export const workloadSteps: StepKinds<State> = {
-  write: stepKind(8, { log: logField, producer: between(0, 2), size }, async ({ workload }: State, step) => {
-    const log = workload.logs[step.log]!;
-    await workload.writerFor(log, step.producer).write(log, step.size);
-  }),
-  'write-with-acks-1': stepKind(2, { log: lastingLog, size }, async ({ workload }: State, step) => {
-    await workload.plain.write(workload.logs[step.log]!, step.size, 1);
-  }),
-  fill: stepKind(5, { log: logField }, async ({ workload }: State, step) => {
-    await workload.fill(workload.logs[step.log]!);
-  }),
-  retry: stepKind(
-    4,
-    { log: lastingLog, producer, back: between(1, 5) },
-    async ({ workload }: State, step) => {
-      await workload.idempotent[step.producer]?.retry(workload.logs[step.log]!, step.back);
-    },
-  ),
-  transact,
-  'end-transaction': endTransaction,
-  'quick-aborts': quickAborts,
-  'waiting-read': waitingRead,
-  read,
-  'delete-records': stepKind(2, { percent: oneOf(50, 20, 80, 100) }, async ({ workload }: State, step) => {
-    await workload.deleteRecords(step.percent);
-  }),
-  commit: stepKind(4, { log: logField }, async ({ workload }: State, step) => {
-    await workload.group?.commit(workload.logs[step.log]!);
-  }),
-};

@@ -7,17 +7,15 @@
 import { errorCodes, errorName } from '../../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import { produceBody } from '../../../driver/data-requests.ts';
-import { errorCodeOf } from '../../../driver/response-errors.ts';
 import { coordinatorFailoverErrors, partitionErrors } from '../../../driver/retriable-errors.ts';
+import { promised } from '../../../driver/waits.ts';
 import type { Brokers } from '../../../testkit/cluster/brokers.ts';
-import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
 import { producedRow, produceTimeoutMs } from '../../../testkit/cluster/partition-requests.ts';
-import { offsetsOf } from '../../../testkit/groups/commits.ts';
 import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
-import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../../testkit/records/appends.ts';
 import { batch } from '../../../testkit/records/batches.ts';
-import type { Api, Request, ResponseOf } from '../../../wire/messages.ts';
+import type { RecordSpec } from '../../../wire/batch.ts';
+import type { Request } from '../../../wire/messages.ts';
 import type { Tree } from '../../../wire/tree.ts';
 import type { Stage } from '../../scenarios/model.ts';
 import type { KnownLog, SentBatch, Transaction } from './known-log.ts';
@@ -31,6 +29,21 @@ const isRetriable = (errorCode: number): boolean =>
   partitionErrors.has(errorCode) || coordinatorFailoverErrors.has(errorCode);
 
 export const nameOf = (errorCode: number): string => errorName(errorCode) ?? `error ${errorCode}`;
+
+type Row = SentBatch['records'][number];
+
+/** Most keys repeat. Timestamps are out of order, and several records have the largest one. */
+function recordOf(log: KnownLog, number: number, now: bigint): Row {
+  if (number % 7 === 0) log.newest = 100n + (log.newest > now + aheadMs ? log.newest : now + aheadMs);
+  const timestamp = log.newest - (number % 3 === 1 ? BigInt((number * 7_919) % 500) : 0n);
+  const key = number % 4 === 0 ? `once-${number}` : `k${number % keys}`;
+  return { key, value: `${log.cleanup}-${number}`, timestamp };
+}
+
+const withTombstones = ({ cleanup }: KnownLog, record: Row): RecordSpec =>
+  cleanup === 'compaction' && record.value.endsWith('3')
+    ? { ...record, value: null, headers: [{ key: 'value', value: record.value }] }
+    : record;
 
 /** A producer without idempotence, or with an identity an idempotent one. */
 export class Writer {
@@ -49,22 +62,20 @@ export class Writer {
     this.identity = identity;
   }
 
-  /** The next batch, for a caller that sends it. Its timestamps are out of order, and its keys repeat. */
+  /** The next batch, for a caller that sends it. */
   async next(log: KnownLog, size: number, acks = -1): Promise<SentBatch> {
-    const now = (await wallClock(this.brokers.client)) + aheadMs;
-    const records = Array.from({ length: size }, (_, at) => {
-      const number = log.sent.size + at;
-      const key = number % 4 === 0 ? `once-${number}` : `k${number % keys}`;
-      const timestamp = now + BigInt(number * 20 + ((number * 7919) % 500));
-      return { key, value: `${log.cleanup}-${number}`, timestamp };
-    });
+    const now = await wallClock(this.brokers.client);
+    const records = Array.from({ length: size }, (_, at) => recordOf(log, log.sent.size + at, now));
     const { identity, transaction } = this;
     const own = this.batches.get(log) ?? [];
     const last = own.at(-1);
     const baseSequence = last?.producer ? last.producer.baseSequence + last.records.length : 0;
     const producer = identity && { ...identity, baseSequence };
     const codec = log.sent.size % 7 === 3 ? 'gzip' : 'none';
-    const bytes = batch(records, { ...producer, codec, transactional: transaction !== undefined });
+    const bytes = batch(
+      records.map((record) => withTombstones(log, record)),
+      { ...producer, codec, transactional: transaction !== undefined },
+    );
     const made = { records, bytes, acks, ...(producer && { producer }), ...(transaction && { transaction }) };
     for (const { value } of records) log.sent.set(value, made);
     if (producer) this.batches.set(log, [...own.slice(-4), made]);
@@ -115,8 +126,9 @@ export class Writer {
       this.hasLostRequest ||= response === undefined;
       return noteProduced(log, sent, response);
     };
+    const awaited = `a leader of ${log.name} that accepts a batch`;
     const errorCode = await this.brokers.waitFor(
-      partition.awaited(`a leader of ${log.name} that accepts a batch`),
+      this.brokers.isWhole ? promised(log.rules.acceptsBatch, awaited) : partition.awaited(awaited),
       async () => await partition.atLeader(attempt),
       (code) => !isRetriable(code),
     );
@@ -150,131 +162,4 @@ export function noteProduced(
   if (row?.errorCode !== errorCodes.NONE && !isDuplicate) return row?.errorCode;
   log.acknowledge(sent, isDuplicate ? -1n : row!.baseOffset, requirement);
   return errorCodes.NONE;
-}
-
-/** A lost request of this producer has taken effect late, and has ended its transaction or its epoch. */
-class Overtaken extends Error {}
-
-/** It adds its partitions itself and keeps its epoch, as producers before KIP-890 do. */
-export class TransactionalWriter extends Writer {
-  readonly coordinator: Coordinator;
-  /** The coordinator of the group whose offset its transactions commit. */
-  readonly group: Coordinator;
-  /** The offsets that this group may have. */
-  offsets: readonly bigint[] = [-1n];
-  readonly #producer: TransactionalProducer;
-  #pendingOffset: bigint | undefined;
-  #lastOffset = 0n;
-
-  constructor(brokers: Brokers, check: Stage['check'], id: string) {
-    super(brokers, check);
-    this.coordinator = new Coordinator(brokers, 'transaction', id);
-    this.group = new Coordinator(brokers, 'group', id);
-    this.#producer = new TransactionalProducer(brokers.client, id, {
-      timeoutMs: 600_000, // Longer than a scenario, so that no transaction ends by itself.
-      versions: { InitProducerId: 4, TxnOffsetCommit: 3, EndTxn: 3 },
-    });
-  }
-
-  get open(): Transaction | undefined {
-    return this.transaction;
-  }
-
-  /** Takes a new epoch, which aborts the open transaction. */
-  async fence(): Promise<void> {
-    this.#close(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
-    const { identity: before, coordinator } = this;
-    this.hasLostRequest = false;
-    const request = this.#producer.initRequest();
-    const { errorCode, producerId, producerEpoch } = await this.#ask(coordinator, request);
-    this.check('TXN-002', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
-    const isNew = before?.producerId !== producerId || producerEpoch > before.producerEpoch;
-    this.check('TXN-002', 'whether InitProducerId returns a new epoch', isNew, true);
-    this.#producer.take({ producerId, producerEpoch });
-    this.identity = { producerId, producerEpoch, transactionalId: coordinator.key };
-    this.batches.clear();
-  }
-
-  /** Begins a transaction if none is open. */
-  override async write(log: KnownLog, size: number): Promise<void> {
-    await this.#unlessOvertaken(async () => {
-      if (this.transaction === undefined && (this.identity === undefined || this.hasLostRequest))
-        await this.fence();
-      this.transaction ??= { outcome: 'open', addedAt: new Map() };
-      const { addedAt } = this.transaction;
-      if (!addedAt.has(log)) {
-        addedAt.set(log, log.end);
-        const { topic, index } = log.partition;
-        await this.#succeed(this.coordinator, this.#producer.addRequest([[topic, index]]));
-        this.coordinator.hasOpenTransaction = true;
-      }
-      await super.write(log, size);
-    });
-  }
-
-  /** Adds an offset for partition 0 of this topic to the open transaction. */
-  async commitOffset(topic: string): Promise<void> {
-    if (this.transaction === undefined || this.#pendingOffset !== undefined) return;
-    await this.#unlessOvertaken(async () => {
-      const groupId = this.group.key;
-      await this.#succeed(this.coordinator, this.#producer.addOffsetsRequest(groupId));
-      this.#pendingOffset = ++this.#lastOffset;
-      const topics = offsetsOf(topic, 0, this.#pendingOffset);
-      await this.#succeed(this.group, this.#producer.commitOffsetsRequest({ groupId, topics }));
-    });
-  }
-
-  async end(committed: boolean): Promise<void> {
-    const { transaction } = this;
-    if (transaction === undefined) return;
-    await this.#unlessOvertaken(async () => {
-      transaction.outcome = committed ? 'unknown' : 'aborted';
-      await this.#succeed(this.coordinator, this.#producer.endRequest(committed));
-      this.#close(committed ? 'committed' : 'aborted');
-    });
-  }
-
-  protected override refused(requirement: RequirementId, what: string, errorCode: number): void {
-    if (this.hasLostRequest) throw new Overtaken();
-    super.refused(requirement, what, errorCode);
-  }
-
-  async #unlessOvertaken(work: () => Promise<void>): Promise<void> {
-    try {
-      await work();
-    } catch (error) {
-      if (!(error instanceof Overtaken)) throw error;
-      await this.fence();
-    }
-  }
-
-  #close(outcome: Transaction['outcome']): void {
-    const offset = this.#pendingOffset;
-    if (this.transaction) this.transaction.outcome = outcome;
-    if (offset !== undefined && outcome !== 'aborted')
-      this.offsets = outcome === 'committed' ? [offset] : [...this.offsets, offset];
-    this.transaction = undefined;
-    this.#pendingOffset = undefined;
-    this.coordinator.hasOpenTransaction = false;
-  }
-
-  async #succeed<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<void> {
-    const errorCode = errorCodeOf(request[0], await this.#ask(coordinator, request));
-    if (errorCode !== errorCodes.NONE) this.refused('TXN-042', `the error of ${request[0]}`, errorCode);
-  }
-
-  async #ask<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<ResponseOf<Name>> {
-    const attempt = async (): Promise<ResponseOf<Name> | undefined> => {
-      const node = await coordinator.find();
-      if (node === undefined) return undefined;
-      const response = await this.brokers.ask(node, ...request);
-      this.hasLostRequest ||= response === undefined;
-      return response;
-    };
-    return await this.brokers.waitFor(
-      coordinator.awaited(`a coordinator that answers ${request[0]}`),
-      attempt,
-      (response) => !coordinatorFailoverErrors.has(errorCodeOf(request[0], response)),
-    );
-  }
 }

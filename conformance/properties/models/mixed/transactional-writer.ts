@@ -1,0 +1,140 @@
+/** The transactional producers of the mixed workload. */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import { errorCodeOf } from '../../../driver/response-errors.ts';
+import { coordinatorFailoverErrors } from '../../../driver/retriable-errors.ts';
+import type { Brokers } from '../../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
+import { offsetsOf } from '../../../testkit/groups/commits.ts';
+import { TransactionalProducer } from '../../../testkit/producers/transactional-producer.ts';
+import type { Api, Request, ResponseOf } from '../../../wire/messages.ts';
+import type { Stage } from '../../scenarios/model.ts';
+import type { KnownLog, Transaction } from './known-log.ts';
+import { nameOf, Writer } from './writers.ts';
+
+/** A lost request of this producer has taken effect late, and has ended its transaction or its epoch. */
+class Overtaken extends Error {}
+
+/** It adds its partitions itself and keeps its epoch, as producers before KIP-890 do. */
+export class TransactionalWriter extends Writer {
+  readonly coordinator: Coordinator;
+  /** The coordinator of the group whose offset its transactions commit. */
+  readonly group: Coordinator;
+  /** The offsets that this group may have. */
+  offsets: readonly bigint[] = [-1n];
+  readonly #producer: TransactionalProducer;
+  #pendingOffset: bigint | undefined;
+  #lastOffset = 0n;
+
+  constructor(brokers: Brokers, check: Stage['check'], id: string) {
+    super(brokers, check);
+    this.coordinator = new Coordinator(brokers, 'transaction', id);
+    this.group = new Coordinator(brokers, 'group', id);
+    this.#producer = new TransactionalProducer(brokers.client, id, {
+      timeoutMs: 600_000, // Longer than a scenario, so that no transaction ends by itself.
+      versions: { InitProducerId: 4, TxnOffsetCommit: 3, EndTxn: 3 },
+    });
+  }
+
+  get open(): Transaction | undefined {
+    return this.transaction;
+  }
+
+  /** Takes a new epoch, which aborts the open transaction. */
+  async fence(): Promise<void> {
+    this.#close(this.transaction?.outcome === 'unknown' ? 'unknown' : 'aborted');
+    const { identity: before, coordinator } = this;
+    this.hasLostRequest = false;
+    const request = this.#producer.initRequest();
+    const { errorCode, producerId, producerEpoch } = await this.#ask(coordinator, request);
+    this.check('TXN-002', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
+    const isNew = before?.producerId !== producerId || producerEpoch > before.producerEpoch;
+    this.check('TXN-002', 'whether InitProducerId returns a new epoch', isNew, true);
+    this.#producer.take({ producerId, producerEpoch });
+    this.identity = { producerId, producerEpoch, transactionalId: coordinator.key };
+    this.batches.clear();
+  }
+
+  /** Begins a transaction if none is open. */
+  override async write(log: KnownLog, size: number): Promise<void> {
+    await this.#unlessOvertaken(async () => {
+      if (this.transaction === undefined && (this.identity === undefined || this.hasLostRequest))
+        await this.fence();
+      this.transaction ??= { outcome: 'open', addedAt: new Map() };
+      const { addedAt } = this.transaction;
+      if (!addedAt.has(log)) {
+        addedAt.set(log, log.end);
+        const { topic, index } = log.partition;
+        await this.#succeed(this.coordinator, this.#producer.addRequest([[topic, index]]));
+        this.coordinator.hasOpenTransaction = true;
+      }
+      await super.write(log, size);
+    });
+  }
+
+  /** Adds an offset for partition 0 of this topic to the open transaction. */
+  async commitOffset(topic: string): Promise<void> {
+    if (this.transaction === undefined || this.#pendingOffset !== undefined) return;
+    await this.#unlessOvertaken(async () => {
+      const groupId = this.group.key;
+      await this.#succeed(this.coordinator, this.#producer.addOffsetsRequest(groupId));
+      this.#pendingOffset = ++this.#lastOffset;
+      const topics = offsetsOf(topic, 0, this.#pendingOffset);
+      await this.#succeed(this.group, this.#producer.commitOffsetsRequest({ groupId, topics }));
+    });
+  }
+
+  async end(committed: boolean): Promise<void> {
+    const { transaction } = this;
+    if (transaction === undefined) return;
+    await this.#unlessOvertaken(async () => {
+      transaction.outcome = committed ? 'unknown' : 'aborted';
+      await this.#succeed(this.coordinator, this.#producer.endRequest(committed));
+      this.#close(committed ? 'committed' : 'aborted');
+    });
+  }
+
+  protected override refused(requirement: RequirementId, what: string, errorCode: number): void {
+    if (this.hasLostRequest) throw new Overtaken();
+    super.refused(requirement, what, errorCode);
+  }
+
+  async #unlessOvertaken(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof Overtaken)) throw error;
+      await this.fence();
+    }
+  }
+
+  #close(outcome: Transaction['outcome']): void {
+    const offset = this.#pendingOffset;
+    if (this.transaction) this.transaction.outcome = outcome;
+    if (offset !== undefined && outcome !== 'aborted')
+      this.offsets = outcome === 'committed' ? [offset] : [...this.offsets, offset];
+    this.transaction = undefined;
+    this.#pendingOffset = undefined;
+    this.coordinator.hasOpenTransaction = false;
+  }
+
+  async #succeed<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<void> {
+    const errorCode = errorCodeOf(request[0], await this.#ask(coordinator, request));
+    if (errorCode !== errorCodes.NONE) this.refused('TXN-042', `the error of ${request[0]}`, errorCode);
+  }
+
+  async #ask<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<ResponseOf<Name>> {
+    const attempt = async (): Promise<ResponseOf<Name> | undefined> => {
+      const node = await coordinator.find();
+      if (node === undefined) return undefined;
+      const response = await this.brokers.ask(node, ...request);
+      this.hasLostRequest ||= response === undefined;
+      return response;
+    };
+    return await this.brokers.waitFor(
+      coordinator.awaited(`a coordinator that answers ${request[0]}`),
+      attempt,
+      (response) => !coordinatorFailoverErrors.has(errorCodeOf(request[0], response)),
+    );
+  }
+}
