@@ -26,6 +26,7 @@ export {
   defineCases,
   type OwnCases,
 } from './conformance/case.ts';
+export * as clientKit from './conformance/client/kit.ts';
 export type { Client, Connection } from './conformance/driver/client.ts';
 export type {
   LibraryAnswer,

@@ -104,8 +104,8 @@ export const defineCase = (definition: CaseDefinition<RequirementId | OwnRequire
 /** The default export of a file of `--cases`. */
 export interface OwnCases {
   readonly requirements?: OwnRequirements;
-  /** Their ids begin with `own/`. */
-  readonly cases: readonly CaseDefinition[];
+  /** Their ids begin with `own/`. Cases for clients have `operations`. */
+  readonly cases: readonly (CaseDefinition | (CaseFacts & { readonly operations: readonly string[] }))[];
 }
 
 export const defineCases = (own: OwnCases): OwnCases => own;

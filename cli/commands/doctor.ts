@@ -10,7 +10,7 @@ import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
-import { clientOperations } from '../../conformance/driver/client-adapter.ts';
+import { clientFeatures, clientOperations } from '../../conformance/driver/client-adapter.ts';
 import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -22,6 +22,7 @@ import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import { lackingOperations } from '../../conformance/runner/run-client.ts';
+import { axesOf } from '../../conformance/runner/run-each.ts';
 import { lackingFor } from '../../conformance/runner/run-library.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
@@ -120,7 +121,20 @@ async function examineClient(address: string): Promise<void> {
   tell(`${subject.name} ${subject.version} answers.`);
   row('offers', all.filter((name) => subject.operations.has(name)).join(', ') || 'no operation of a client');
   row('lacks', all.filter((name) => !subject.operations.has(name)).join(', ') || 'nothing');
-  row('cases', `${applicable.length} of ${clientCases.length} apply`);
+  const [named, others] = [true, false].map((has) =>
+    clientFeatures.filter((name) => subject.features.has(name) === has),
+  );
+  row('features', `${named!.join(', ') || 'none'}${others!.length > 0 ? `; not ${others!.join(', ')}` : ''}`);
+  const unknown = [...subject.features].filter((name) => !named!.some((known) => known === name));
+  if (unknown.length > 0) row('unknown', `ktck has no feature ${unknown.join(', ')}`);
+  const [runs, results] = [applicable, clientCases].map(
+    (cases) => cases.flatMap((each) => axesOf(each, [])).length,
+  );
+  row(
+    'cases',
+    `a run has ${results} results: ${runs} need nothing that the adapter lacks, and ${results! - runs!} are inapplicable`,
+  );
+  row('', 'more are inapplicable where the library refuses a setting, or does not use a feature of Kafka');
   const adapter = subject.newProcess();
   let isSound = applicable.length > 0;
   try {

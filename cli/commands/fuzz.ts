@@ -6,10 +6,12 @@ import { duration } from '../duration.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { fuzzRounds } from '../run/fuzz-rounds.ts';
+import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
+import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { patterns, positiveInteger, positiveNumber, release, shard } from './run.ts';
+import { patterns, positiveInteger, positiveNumber, refuseUnused, release, shard } from './run.ts';
 
 interface FuzzFlags extends SubjectFlags {
   readonly time?: number;
@@ -21,6 +23,7 @@ interface FuzzFlags extends SubjectFlags {
   readonly skip: string[];
   readonly baseline?: string;
   readonly timeoutScale?: number;
+  readonly cluster?: string;
   readonly out: string;
 }
 
@@ -30,10 +33,13 @@ the subject, brokers are also killed and paused in the middle of them. The first
 ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
 report for ktck run --cases FILE.
 
+On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of all that a cluster may do.
+
 Examples:
   ktck fuzz --subject ktck.subject.yaml --time 10m
   ktck fuzz tcp:127.0.0.1:9092 --select 'properties/transactions'
   ktck fuzz tcp:127.0.0.1:9092 --seed "$BUILD_NUMBER"000 --shard 2/4
+  ktck fuzz 'client:python3 client_adapter.py' --time 10m
 
 Exit codes are those of ktck run; 2 also if no selected case can run.`;
 
@@ -50,22 +56,39 @@ export const fuzzCommand = (): Command =>
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option('--jobs <n>', 'number of cases that run at the same time', positiveInteger)
     .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .option(
+      '--cluster <subject>',
+      'for client:COMMAND: the brokers behind the proxy (default: the reference)',
+    )
     .option('--out <dir>', 'folder for the report of the last round', '.ktck/fuzz')
     .addHelpText('after', helpText(examples))
     .action(fuzzAction);
 
-async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
-  const { time = 60_000, seed = 1 + (Date.now() % 1_000_000_000), skip, out, allowRemote, baseline } = flags;
+type Fuzzed = Pick<RunRequest, 'address' | 'adapter' | 'profiles' | 'release' | 'cluster' | 'shrinks'>;
+
+const clientToFuzz = (address: string, { cluster }: FuzzFlags): Fuzzed => ({
+  address,
+  shrinks: true,
+  ...(cluster === undefined ? {} : { cluster }),
+});
+
+async function brokerToFuzz(named: string | undefined, flags: FuzzFlags): Promise<Fuzzed> {
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
-  const select = flags.select.length > 0 ? flags.select : ['properties/*'];
+  return { ...choice.described?.file.claims, address, adapter: ofBroker(adapter) };
+}
+
+async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
+  const { time = 60_000, seed = 1 + (Date.now() % 1_000_000_000), skip, out, allowRemote, baseline } = flags;
+  const isClient = isClientAddress(named);
+  refuseUnused(flags, isClient);
+  const select =
+    flags.select.length > 0 ? flags.select : [isClient ? 'clients/mixed-faults' : 'properties/*'];
   const request = {
-    ...choice.described?.file.claims,
+    ...(isClient ? clientToFuzz(named!, flags) : await brokerToFuzz(named, flags)),
     ...(flags.release === undefined ? {} : { release: flags.release }),
     ...(flags.jobs === undefined ? {} : { jobs: flags.jobs }),
     ...(baseline === undefined ? {} : { known: { path: baseline, baseline: readBaseline(baseline) } }),
-    address,
-    adapter: ofBroker(adapter),
     selection: { select, skip, reqs: [], levels: [] },
     timeoutScale: flags.timeoutScale ?? 1,
     // A known failure must not end the round.

@@ -12,7 +12,7 @@ import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
-import { withOwnCases } from '../io/cases-file.ts';
+import { requireOwnCasesFor, withOwnCases } from '../io/cases-file.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readPatterns } from '../io/text-input.ts';
 import {
@@ -200,14 +200,18 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
 }
 
 /** Some flags are only for brokers, and one is only for clients. */
-function refuseUnused(flags: RunFlags, isClient: boolean): void {
-  const { subject, adapter, commandConfig, topic, cases, allowCrash, cluster } = flags;
+export function refuseUnused(
+  flags: Partial<
+    Pick<RunFlags, 'subject' | 'adapter' | 'commandConfig' | 'topic' | 'allowCrash' | 'cluster'>
+  >,
+  isClient: boolean,
+): void {
+  const { subject, adapter, commandConfig, topic, allowCrash, cluster } = flags;
   const given = isClient
     ? {
         subject,
         adapter,
-        topic: topic[0],
-        cases: cases[0],
+        topic: topic?.[0],
         'allow-crash': allowCrash,
         'command-config': commandConfig,
       }
@@ -241,6 +245,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   } = flags;
   const isClient = isClientAddress(named);
   refuseUnused(flags, isClient);
+  if (flags.cases.length > 0) await requireOwnCasesFor(isClient);
   const choice: Choice = isClient
     ? { address: named }
     : choiceOf(named, {

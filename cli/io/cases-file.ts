@@ -8,12 +8,16 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
-import type { CaseDefinition, OwnCases } from '../../conformance/case.ts';
+import type { CaseDefinition, CaseFacts, OwnCases } from '../../conformance/case.ts';
+import type { ClientCase } from '../../conformance/client/client-case.ts';
+import { addOwnClientCases, clientCases } from '../../conformance/client/client-cases.ts';
+import { savedClientCase } from '../../conformance/client/fuzz/mixed-faults.ts';
+import { clientScenario, type Step, scenarioModel } from '../../conformance/client/fuzz/steps.ts';
 import { capabilities } from '../../conformance/driver/operations.ts';
 import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
-import { addOwnCases, loadSuite } from '../../conformance/runner/suite.ts';
+import { addOwnCases, isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
@@ -36,6 +40,18 @@ export const withOwnCases = (command: Command): Command =>
       for (const file of new Set(command.opts<{ cases: string[] }>().cases)) await addCasesOf(file);
     });
 
+/** Cases for brokers do not run on a client, nor the other way round. */
+export async function requireOwnCasesFor(isClient: boolean): Promise<void> {
+  const cases: readonly { readonly id: string }[] = isClient ? clientCases : await loadSuite();
+  if (!cases.some(({ id }) => isOwnCase(id)))
+    throw new CommandError(
+      exitCodes.usage,
+      `--cases has only cases for ${isClient ? 'brokers' : 'clients'}: name ${isClient ? 'a broker' : 'client:COMMAND'} as the subject, or leave it out.`,
+    );
+}
+
+const isForClient = (definition: CaseFacts): definition is ClientCase => 'operations' in definition;
+
 async function addCasesOf(file: string): Promise<void> {
   const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
   const refuse = (why: string): CommandError => badData(`${file} is no file of cases: ${why}.`);
@@ -45,14 +61,17 @@ async function addCasesOf(file: string): Promise<void> {
     : casesIn(await defaultExportOf(file, badData), refuse);
   const taken = Object.keys(own.requirements ?? {}).find((id) => id in requirements);
   if (taken !== undefined) throw refuse(`an earlier file has the requirement ${taken} too`);
-  addOwnRequirements(own.requirements ?? {});
-  const ids = new Set((await loadSuite()).map(({ id }) => id));
+  addOwnRequirements(own.requirements ?? {}, own.cases.some(isForClient) ? 'client' : 'protocol');
+  if (own.cases.some(isForClient) && !own.cases.every(isForClient))
+    throw refuse('it has cases for brokers and for clients, which need a file each');
+  const ids = new Set([...(await loadSuite()), ...clientCases].map(({ id }) => id));
   for (const definition of own.cases) {
     const fault = ids.has(definition.id) ? 'is defined twice' : faultOf(definition);
     if (fault !== undefined) throw refuse(`${definition.id} ${fault}`);
     ids.add(definition.id);
   }
-  addOwnCases(own.cases);
+  addOwnClientCases(own.cases.filter(isForClient));
+  addOwnCases(own.cases.filter((each): each is CaseDefinition => !isForClient(each)));
 }
 
 function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCases {
@@ -65,16 +84,22 @@ function scenarioIn(file: string): OwnCases {
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is no scenario: ${why}.`);
   const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
-  const { model, steps } = checked<Scenario>(scenarioSchema(), content, refuse);
+  const isOfClient = (content as Partial<Scenario> | null)?.model === scenarioModel;
+  const { model, steps } = checked<Scenario>(
+    isOfClient ? clientScenario.schema : scenarioSchema(),
+    content,
+    refuse,
+  );
   const name =
     basename(file, '.json')
       .toLowerCase()
       .match(/[a-z0-9]+/g)
       ?.join('-') ?? model;
+  if (isOfClient) return { cases: [savedClientCase(`own/${name}`, steps as readonly Step[])] };
   return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 
-function faultOf({ run, checks, needs = [] }: CaseDefinition): string | undefined {
+function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, 'needs'>): string | undefined {
   if (typeof run !== 'function') return 'has no function `run`';
   const unknown = checks.find((id) => !Object.hasOwn(requirements, id));
   if (unknown !== undefined)

@@ -59,6 +59,7 @@ export async function runOnClient(
       seed,
       jobs,
       timeoutScale,
+      shrinks: request.shrinks ?? false,
       failFast: request.failFast ?? false,
       signal: stop.signal,
       started: (definition, axis) => {

@@ -36,5 +36,7 @@ export interface RunRequest extends ReportRequest {
   readonly showClients?: (cells: readonly ClientCell[]) => void;
   /** The address of the brokers behind the proxy of a client; by default the reference in this process. */
   readonly cluster?: string;
+  /** Take the minutes that it needs to shrink a scenario in which a client fails. */
+  readonly shrinks?: boolean;
   readonly signal?: AbortSignal;
 }

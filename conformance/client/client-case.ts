@@ -4,11 +4,16 @@
  * Rules   each changed answer is one that Apache Kafka can give. A case has a verdict only if the client has received
  *         its situations: each fault that is not optional, and each answer that it names with `proxy.situation`.
  */
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import type { CaseContext, CaseFacts } from '../case.ts';
 import type { ClientFeature, ClientOperation } from '../driver/client-adapter.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 import type { RunningClient } from './running-client.ts';
 import type { TestBed } from './test-bed.ts';
+
+/** A requirement of the specification, or one of a user. */
+export type CheckedId = RequirementId | OwnRequirementId;
 
 export interface ClientCase extends CaseFacts {
   /** The operations that the adapter must offer. */
@@ -21,27 +26,24 @@ export interface ClientCase extends CaseFacts {
 }
 
 /** `client` is the runner's own client, which reaches the brokers without the proxy. */
-export interface ClientContext extends CaseContext {
+export interface ClientContext extends CaseContext<CheckedId> {
   readonly proxy: BrokerProxy;
   /** The client under test. */
   readonly subject: RunningClient;
   /** For a case that needs further clients or proxies. */
   readonly testBed: TestBed;
+  /** There is time to shrink a scenario that fails. */
+  readonly shrinks: boolean;
 }
 
-type Written = Omit<ClientCase, 'operations'>;
+type Written = Omit<ClientCase, 'operations' | 'checks'> & { readonly checks: readonly CheckedId[] };
 
-export const consumerCase = (definition: Written): ClientCase => ({
-  ...definition,
-  operations: ['consumer.open'],
-});
+/** The runner looks up the requirements of a user as it does those of the specification. */
+const caseWith =
+  (...operations: readonly ClientOperation[]) =>
+  (definition: Written): ClientCase =>
+    ({ ...definition, operations }) as ClientCase;
 
-export const producerCase = (definition: Written): ClientCase => ({
-  ...definition,
-  operations: ['producer.open', 'producer.send'],
-});
-
-export const transactionCase = (definition: Written): ClientCase => ({
-  ...definition,
-  operations: ['producer.open', 'producer.send', 'producer.transaction'],
-});
+export const consumerCase = caseWith('consumer.open');
+export const producerCase = caseWith('producer.open', 'producer.send');
+export const transactionCase = caseWith('producer.open', 'producer.send', 'producer.transaction');

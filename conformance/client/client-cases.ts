@@ -13,12 +13,14 @@ import { throttleCases } from './cases/throttle-cases.ts';
 import { transactionCases } from './cases/transaction-cases.ts';
 import { versionCases } from './cases/version-cases.ts';
 import type { ClientCase } from './client-case.ts';
+import { mixedFaults } from './fuzz/mixed-faults.ts';
 
-export const clientCases: readonly ClientCase[] = [
+const all: ClientCase[] = [
   ...batchCases,
   ...groupCases,
   ...idempotenceCases,
   ...metadataCases,
+  mixedFaults,
   ...moveCases,
   ...outageCases,
   ...positionCases,
@@ -29,3 +31,8 @@ export const clientCases: readonly ClientCase[] = [
   ...transactionCases,
   ...versionCases,
 ].sort((a, b) => (a.id < b.id ? -1 : 1));
+
+export const clientCases: readonly ClientCase[] = all;
+
+/** Makes the cases of a user part of them for this process. */
+export const addOwnClientCases = (cases: readonly ClientCase[]): void => void all.push(...cases);

@@ -1,8 +1,7 @@
 /** The client under test as a consumer in a group of its own, and the checks that most of its cases end with. */
-import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ClientArgs } from '../driver/client-adapter.ts';
 import { untilCommitted } from '../testkit/groups/classic-member.ts';
-import type { ClientContext } from './client-case.ts';
+import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone } from './expect-none.ts';
 import { faultsOfReads, isSame } from './histories.ts';
 import { rowsOf } from './proxy/answers.ts';
@@ -105,7 +104,7 @@ export class Consumer {
   }
 
   /** The requirement holds if the consumer delivers the right records or reports an error. CLT-001 asks for the records. */
-  async continues(requirement: RequirementId): Promise<void> {
+  async continues(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const { wrong, instead } = await this.outcome();
     const hasError = subject.errors.length > 0;
@@ -116,7 +115,7 @@ export class Consumer {
 
   /** The requirement holds if the consumer comes to do this, or reports an error. CLT-001 asks that it does. */
   async comesTo(
-    requirement: RequirementId,
+    requirement: CheckedId,
     what: string,
     isDone: () => boolean | Promise<boolean>,
   ): Promise<boolean> {
@@ -129,13 +128,13 @@ export class Consumer {
   }
 
   /** The requirement asks for the right records, whatever the consumer reports. */
-  async delivers(requirement: RequirementId): Promise<void> {
+  async delivers(requirement: CheckedId): Promise<void> {
     const { wrong, instead } = await this.outcome();
     expectNone(this.#context.expect, requirement, [...wrong, instead]);
   }
 
   /** The requirement asks for an error, and for no record. */
-  async reportsError(requirement: RequirementId): Promise<void> {
+  async reportsError(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await subject.until(() => subject.errors.length > 0 || this.delivered.length > 0);
     subject.requireSituations();

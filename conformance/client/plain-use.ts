@@ -27,20 +27,24 @@ async function commit(context: ClientContext, topic: Topic): Promise<void> {
   await producer.performs('commit');
 }
 
-/** The plain use of the operations of this case. */
-export function plainUseFor({ operations }: ClientCase): ClientCase {
-  const ofProducer = operations.includes('producer.transaction') ? commit : produce;
-  const use = operations.includes('consumer.open') ? consume : ofProducer;
-  return {
-    id: `clients/plain-use-of-${operations.at(-1)!.replace('.', '-')}`,
-    why: 'Nothing goes wrong.',
-    checks: [],
-    operations,
-    async run(context) {
-      await use(context, await Topic.create(context));
-      const [error] = context.subject.allErrors;
-      if (error !== undefined)
-        throw new CaseEnded({ kind: 'inconclusive', reason: `it reported "${error}"` });
-    },
-  };
-}
+const useOf = (name: string, operations: ClientCase['operations'], use: typeof consume): ClientCase => ({
+  id: `clients/plain-${name}`,
+  why: 'Nothing goes wrong.',
+  checks: [],
+  operations,
+  async run(context) {
+    await use(context, await Topic.create(context));
+    const [error] = context.subject.allErrors;
+    if (error !== undefined) throw new CaseEnded({ kind: 'inconclusive', reason: `it reported "${error}"` });
+  },
+});
+
+const uses = [
+  useOf('consumer', ['consumer.open'], consume),
+  useOf('producer', ['producer.send'], produce),
+  useOf('transaction', ['producer.transaction'], commit),
+];
+
+/** The plain uses of the operations of this case. */
+export const plainUsesFor = ({ operations }: ClientCase): ClientCase[] =>
+  uses.filter((use) => use.operations.every((operation) => operations.includes(operation)));

@@ -1,8 +1,7 @@
 /** The client under test as a producer, and the checks that most of its cases end with. */
-import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ClientArgs, NewRecord } from '../driver/client-adapter.ts';
 import { CaseEnded } from '../driver/endings.ts';
-import type { ClientContext } from './client-case.ts';
+import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone } from './expect-none.ts';
 import { faultsOfWrites } from './histories.ts';
 import { shown } from './record-texts.ts';
@@ -13,7 +12,7 @@ type Settings = Partial<ClientArgs<'producer.open'>>;
 type Action = ClientArgs<'producer.transaction'>['action'];
 
 export class Producer {
-  #sent: NewRecord[] = [];
+  sent: NewRecord[] = [];
   readonly #context: ClientContext;
   readonly #topic: Topic;
   readonly #idempotent: boolean;
@@ -56,13 +55,13 @@ export class Producer {
 
   /** Their values must differ from all earlier ones. */
   async sendRecords(records: readonly NewRecord[]): Promise<void> {
-    this.#sent.push(...records);
+    this.sent.push(...records);
     await this.#context.subject.call('producer.send', { topic: this.#topic.name, records });
   }
 
   /** The records that it has sent so far do not count any more, because their topic is gone. */
   forget(): void {
-    this.#sent = [];
+    this.sent = [];
   }
 
   /** Sends records that the case needs. */
@@ -84,9 +83,13 @@ export class Producer {
   /** Those that have neither succeeded nor failed. */
   get #open(): NewRecord[] {
     const { events } = this.#context.subject;
-    return this.#sent.filter(
+    return this.sent.filter(
       ({ value }) => !events.some((event) => 'value' in event && event.value === value),
     );
+  }
+
+  get isSettled(): boolean {
+    return this.#open.length === 0;
   }
 
   /** Waits for the result of each record; returns why one has none. */
@@ -98,19 +101,19 @@ export class Producer {
   }
 
   /** The requirement holds if each record has a result, and the log agrees with the results. */
-  async reportsTruly(requirement: RequirementId): Promise<void> {
+  async reportsTruly(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
     const instead = await this.results();
     subject.requireSituations();
     const stored = await this.#topic.stored('read_uncommitted');
     expectNone(expect, requirement, [
-      ...faultsOfWrites(this.#sent, subject.events, stored, this.#idempotent),
+      ...faultsOfWrites(this.sent, subject.events, stored, this.#idempotent),
       instead,
     ]);
   }
 
   /** The same after a fault that passes: CLT-002 asks that no record fails, or none of these values. */
-  async continues(requirement: RequirementId, values?: readonly (string | null)[]): Promise<void> {
+  async continues(requirement: CheckedId, values?: readonly (string | null)[]): Promise<void> {
     const { expect, subject } = this.#context;
     await this.reportsTruly(requirement);
     const [message] = [

@@ -43,14 +43,14 @@ export class RunningClient {
   deadline: 'passed' | 'cut short' | undefined;
   readonly #errors: { readonly event: string; readonly message: string; readonly seenMs: number }[] = [];
   readonly #source: string;
-  readonly #proxy: BrokerProxy;
+  readonly proxy: BrokerProxy;
   readonly #timeoutScale: number;
 
   constructor(subject: ClientSubject, proxy: BrokerProxy, timeoutScale: number) {
     this.process = subject.newProcess();
     this.features = subject.features;
     this.#source = subject.source;
-    this.#proxy = proxy;
+    this.proxy = proxy;
     this.#timeoutScale = timeoutScale;
   }
 
@@ -87,7 +87,7 @@ export class RunningClient {
    * runner has kept the client waiting does not count.
    */
   async until(isDone: () => boolean | Promise<boolean>): Promise<string | undefined> {
-    const { delay, exchanges } = this.#proxy;
+    const { delay, exchanges } = this.proxy;
     const before = {
       ms: performance.now(),
       delayMs: delay.totalMs,
@@ -138,7 +138,7 @@ export class RunningClient {
 
   /** Why the case has no verdict, if the client has not received all its situations, or had given up before. */
   get unreached(): Ending | undefined {
-    const { exchanges, situations } = this.#proxy;
+    const { exchanges, situations } = this.proxy;
     const missed = situations.find(({ isReceived }) => !isReceived)?.facts;
     const instead = this.allErrors.length > 0 ? `; it reported "${this.allErrors[0]}"` : '';
     if (missed !== undefined && exchanges.length === 0)
@@ -162,7 +162,7 @@ export class RunningClient {
   }
 
   get #situationMs(): number {
-    return Math.max(0, ...this.#proxy.situations.map(({ receivedMs }) => receivedMs));
+    return Math.max(0, ...this.proxy.situations.map(({ receivedMs }) => receivedMs));
   }
 
   /** Asks the adapter for new events. Each wait does this. */
@@ -173,15 +173,15 @@ export class RunningClient {
       if (event.event === 'error' || event.event === 'ended')
         this.#errors.push({ ...event, seenMs: performance.now() });
     }
-    if (this.#proxy.sent('Produce').some(({ request }) => request.acks !== -1))
+    if (this.proxy.sent('Produce').some(({ request }) => request.acks !== -1))
       throw new AdapterFault(`${this.#source} must produce with acks=all`);
-    if (this.#proxy.failure !== undefined) throw this.#proxy.failure;
+    if (this.proxy.failure !== undefined) throw this.proxy.failure;
   }
 
   /** The API of a request that was sent very often with the same body. */
   #repeatedSince(position: number): string | undefined {
     const counts = new Map<string, number>();
-    for (const { api, requestBytes, bodyStart } of this.#proxy.exchanges
+    for (const { api, requestBytes, bodyStart } of this.proxy.exchanges
       .slice(position)
       .slice(-4 * manyEqualRequests)) {
       const key = `${api} ${Buffer.from(requestBytes.subarray(bodyStart)).toString('base64')}`;

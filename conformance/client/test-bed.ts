@@ -9,6 +9,8 @@ export class TestBed {
   readonly delay = new RunnerDelay();
   readonly clients: RunningClient[] = [];
   readonly library: ClientSubject;
+  /** The client whose requests and events a report shows, if it is not the first one. */
+  blamed: RunningClient | undefined;
   readonly #proxies: BrokerProxy[] = [];
   readonly #nodes: readonly NodeAddress[];
   readonly #timeoutScale: number;

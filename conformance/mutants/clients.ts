@@ -612,4 +612,20 @@ export const clientMutants: readonly Mutant[] = [
     to: 'return;',
     killedBy: 'clients/outage-under-producer',
   },
+  {
+    id: 'CLT-091/refused-batch-reported-as-sent',
+    requirement: 'CLT-091',
+    file: `${example}/producer.ts`,
+    from: '({ errorCode }) => errorCode === 0',
+    to: '({ errorCode }) => errorCode !== 6',
+    killedBy: 'clients/mixed-faults',
+  },
+  {
+    id: 'CLT-092/stops-after-ten-attempts',
+    requirement: 'CLT-092',
+    file: `${example}/cluster.ts`,
+    from: 'this.#attempts += 1;',
+    to: 'if (++this.#attempts > 10) await new Promise(() => {});',
+    killedBy: 'clients/mixed-faults',
+  },
 ];

@@ -4,8 +4,7 @@
  * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
  */
 import type { CaseContext } from '../case.ts';
-import type { ClientCase } from '../client/client-case.ts';
-import type { BrokerProxy } from '../client/proxy/proxy.ts';
+import type { CheckedId, ClientCase } from '../client/client-case.ts';
 import type { RunningClient } from '../client/running-client.ts';
 import { TestBed } from '../client/test-bed.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
@@ -22,25 +21,24 @@ export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale'>
   readonly subject: ClientSubject;
   /** Three brokers. */
   readonly session: Session;
+  readonly shrinks: boolean;
 }
 
 export interface ClientExecuted extends Required<Pick<Executed, 'trace' | 'scenarios'>> {
   readonly testBed: TestBed;
-  readonly proxy: BrokerProxy;
-  readonly subject: RunningClient;
 }
 
 export async function executeOnClient(
   definition: ClientCase,
   axis: AxisValues,
   attempt: number,
-  { subject: library, session, seed, timeoutScale }: ClientSetting,
+  { subject: library, session, seed, timeoutScale, shrinks }: ClientSetting,
 ): Promise<ClientExecuted> {
   const testBed = new TestBed(library, session.nodes, timeoutScale);
   const proxy = await testBed.newProxy();
   const subject = testBed.newClient(proxy);
   const run = async (context: CaseContext): Promise<void> => {
-    await definition.run({ ...context, proxy, subject, testBed });
+    await definition.run({ ...(context as CaseContext<CheckedId>), proxy, subject, testBed, shrinks });
     if (definition.checks.length > 0 && proxy.situations.length === 0)
       throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
   };
@@ -55,7 +53,7 @@ export async function executeOnClient(
   });
   testBed.delay.stop();
   await testBed.clear();
-  return { trace: earned(trace, subject), testBed, proxy, subject, scenarios };
+  return { trace: earned(trace, subject), testBed, scenarios };
 }
 
 /** A case that ends so says nothing about any requirement. */

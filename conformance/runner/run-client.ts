@@ -7,7 +7,7 @@
  */
 import type { ClientCase } from '../client/client-case.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
-import { plainUseFor } from '../client/plain-use.ts';
+import { plainUsesFor } from '../client/plain-use.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
 import { caseResult } from './case-result.ts';
 import { clientEvidence } from './client-evidence.ts';
@@ -116,13 +116,14 @@ class ClientRun {
 
   async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
     const { claims, store, keepEveryFrame } = this.#options;
-    const { proxy, subject, scenarios, timing } = attempt;
+    const { testBed, scenarios, timing } = attempt;
+    const client = testBed.blamed ?? testBed.clients[0]!;
     const judged = judge(definition, await this.#fairTrace(definition, attempt), claims);
     const judgement = { ...judged, checks: judged.checks.map(inPlainWords) };
     const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
     for (const scenario of isCalm ? [] : scenarios) this.#options.keepScenario(scenario);
     const evidence =
-      isCalm && !keepEveryFrame ? [] : clientEvidence(proxy.exchanges, subject, store, keepEveryFrame);
+      isCalm && !keepEveryFrame ? [] : clientEvidence(client.proxy.exchanges, client, store, keepEveryFrame);
     return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: this.#options });
   }
 
@@ -134,7 +135,8 @@ class ClientRun {
       return withoutVerdict(trace, { kind: 'inconclusive', reason });
     }
     if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
-    const why = await this.#whyNoPlainUse(plainUseFor(definition));
+    const whys = await Promise.all(plainUsesFor(definition).map((use) => this.#whyNoPlainUse(use)));
+    const why = whys.find((each) => each !== undefined);
     if (why === undefined) return trace;
     const observations = trace.observations.filter(({ passed }) => !passed);
     return {

@@ -793,4 +793,22 @@ export const clt = area('CLT', {
     harm: 'data',
     source: [sender, 'KIP-91', 'KIP-360'],
   }),
+  'CLT-091': must({
+    ...ofClients,
+    title: 'Results stay true under any mix of faults',
+    text: `Under any sequence of retriable errors, throttling, legal answers, moves, rebalances and lost connections, a producer
+      MUST report truly, also for its transactions, and the members of a group MUST NOT skip a committed record or deliver another.`,
+    why: 'A library that handles each fault alone may still fail when a second one comes during its recovery.',
+    harm: 'data',
+    source: [sender, txn, collector, coordinator],
+  }),
+  'CLT-092': must({
+    ...ofClients,
+    title: 'Work goes on after any mix of faults',
+    text: `After any sequence of such faults, a producer MUST come to report a result for each record and each step of a
+      transaction, and a group MUST come to deliver all committed records or report an error.`,
+    why: 'A client that waits for ever looks like one that has nothing to do.',
+    harm: 'client',
+    source: [sender, txn, consumer, group],
+  }),
 });

@@ -1,7 +1,7 @@
 /**
  * Requirements that a user adds to the specification for the time of one command.
  *
- * Shape   their ids begin with `OWN-`, which no chapter uses. They hold for every subject that claims the profile `protocol`.
+ * Shape   their ids begin with `OWN-`, which no chapter uses. They hold for every subject that claims the profile `protocol`, or for clients.
  */
 import type { Harm, Level, Requirement } from './define.ts';
 import { type RequirementId, requirementIds, requirements } from './index.ts';
@@ -27,13 +27,13 @@ export const ownRequirements = (): OwnRequirements | undefined =>
   Object.keys(added).length === 0 ? undefined : added;
 
 /** An id that is known keeps its text: a file of cases is read before the reports of earlier runs. */
-export function addOwnRequirements(own: OwnRequirements): void {
+export function addOwnRequirements(own: OwnRequirements, profile: 'protocol' | 'client' = 'protocol'): void {
   for (const [id, requirement] of Object.entries(own)) {
     if (id in requirements) continue;
     const whole: Requirement = {
       harm: 'other',
       ...requirement,
-      profile: 'protocol',
+      profile,
       applies: { modes: ['zk', 'kraft'], since: '0.8' },
       seenBy: ['wire'],
       source: ['the file of --cases'],

@@ -1,11 +1,14 @@
 /** Tests `client:` with a client from npm, with the example client, and with adapters that are broken. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
+import { clientFeatures } from '../../conformance/driver/client-adapter.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -60,7 +63,7 @@ test('kafkajs stalls on an empty batch, and passes the cases beside it', { timeo
   expect(outcome.exitCode).toBe(1);
 });
 
-test('the example client passes every case', { timeout: 300_000 }, async () => {
+test('the example client passes every case', { timeout: 600_000 }, async () => {
   const { report } = await run(join(root, 'conformance/client/example/adapter.ts'), [], { timeoutScale: 2 });
   const others = report.cases.filter(({ verdict }) => verdict !== 'pass');
   expect(others.map(({ repro, reason, checks }) => [repro.command, reason, checks])).toEqual([]);
@@ -83,23 +86,142 @@ test.each([
   expect(exitCode).toBe(2);
 });
 
-test('a client that reports an error and never meets the fault gets no pass', async () => {
-  const adapter = adapterThat("answer({ events: [{ event: 'ended', message: 'no' }] })");
-  expect(
-    verdictsOf(
-      await run(adapter, [
-        'offset-fetch-while-loading',
-        'list-offsets-error',
-        'committed-offset',
-        'refused-record',
-      ]),
-    ),
-  ).toEqual({
-    'offset-fetch-while-loading': 'inconclusive',
-    'list-offsets-error': 'inconclusive',
-    'committed-offset': 'inconclusive',
-    'refused-record': 'inapplicable',
+const example = join(root, 'conformance/client/example/adapter.ts');
+const allOperations = ['consumer.open', 'producer.open', 'producer.send', 'producer.transaction', 'events'];
+
+/** An adapter with all operations and features. `does` runs for each operation, and may add to `events`. */
+function clientThat(does) {
+  const path = join(folder, `client-${++runs}.mjs`);
+  const hello = {
+    protocol: 1,
+    name: 'idle',
+    version: '1',
+    operations: allOperations,
+    features: clientFeatures,
+  };
+  writeFileSync(
+    path,
+    `import { once } from 'node:events';
+    import { connect } from 'node:net';
+    import { createInterface } from 'node:readline';
+    const events = [];
+    const apiVersions = Buffer.from('0000000a00120000000000010000', 'hex');
+    async function askOnce({ bootstrap }) {
+      const socket = connect(bootstrap.split(':').at(-1), '127.0.0.1');
+      socket.write(apiVersions);
+      await once(socket, 'data');
+    }
+    for await (const line of createInterface({ input: process.stdin })) {
+      const { id, operation, args } = JSON.parse(line);
+      ${does}
+      const ok = { hello: ${JSON.stringify(hello)}, events: { events } }[operation] ?? {};
+      console.log(JSON.stringify({ id, ok }));
+      if (operation === 'events') events.length = 0;
+    }`,
+  );
+  return path;
+}
+
+/** The example client, whose events go through this function. */
+function exampleWith(change) {
+  const path = join(folder, `changed-${++runs}.mjs`);
+  writeFileSync(
+    path,
+    `import { writeFileSync } from 'node:fs';
+    const write = process.stdout.write.bind(process.stdout);
+    const change = ${change};
+    process.stdout.write = (line) => {
+      const answer = JSON.parse(line);
+      if (answer.ok.events) answer.ok.events = answer.ok.events.flatMap(change);
+      return write(JSON.stringify(answer) + '\\n');
+    };
+    await import(${JSON.stringify(example)});`,
+  );
+  return path;
+}
+
+test.each([
+  ['does nothing', () => clientThat("if (operation.endsWith('.open')) await askOnce(args);")],
+  [
+    'gives up early',
+    () =>
+      clientThat(
+        "if (operation.endsWith('.open')) await askOnce(args), events.push({ event: 'ended', message: 'no' });",
+      ),
+  ],
+  [
+    'reports an error for everything',
+    () =>
+      exampleWith(`({ event, value }) => event === 'sent' || event === 'failed'
+        ? { event: 'failed', value, message: 'no' }
+        : { event: 'ended', message: 'no' }`),
+  ],
+])('a client that %s meets no requirement', { timeout: 600_000 }, async (name, adapter) => {
+  const { report, exitCode } = await run(adapter(), [], { timeoutScale: name === 'does nothing' ? 0.2 : 1 });
+  const met = report.cases.flatMap(({ caseId, checks }) =>
+    checks.filter(({ verdict }) => verdict === 'pass').map(({ req }) => `${caseId} ${req}`),
+  );
+  expect(met).toEqual([]);
+  expect(report.cases.filter(({ verdict }) => verdict === 'kit-fault')).toEqual([]);
+  expect(report.cases.filter(({ verdict }) => verdict === 'inconclusive').length).toBeGreaterThan(
+    report.cases.length / 2,
+  );
+  expect(exitCode).not.toBe(0);
+});
+
+test('a case that a deadline has decided counts only after it has run alone', {
+  timeout: 180_000,
+}, async () => {
+  // The first process that gets the record "before" delivers nothing.
+  const adapter = exampleWith(`(event) => {
+    if (event.value === 'before')
+      try { writeFileSync(${JSON.stringify(join(folder, 'stalled'))}, '', { flag: 'wx' }); globalThis.isMute = true; } catch {}
+    return globalThis.isMute ? [] : event;
+  }`);
+  const { report } = await run(adapter, ['committed-offset', 'null-and-empty-values'], { timeoutScale: 0.5 });
+  expect(report.cases).toMatchObject([{ verdict: 'pass' }, { verdict: 'pass', attempt: 2 }]);
+});
+
+test('a deadline does not count while the runner itself is blocked', { timeout: 180_000 }, async () => {
+  const block = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200), 4_000);
+  const { report } = await run(exampleWith('() => []'), ['null-and-empty-values'], {
+    timeoutScale: 0.5,
+  }).finally(() => clearInterval(block));
+  expect(report.cases).toMatchObject([
+    { verdict: 'inconclusive', reason: expect.stringContaining('--jobs'), checks: [] },
+  ]);
+});
+
+test.each([
+  ['CLT-048/marker-delivered', 'marker-alone', /^offset 2 is a transaction marker; it delivered "\\u0000/],
+  ['CLT-049/list-ignored', 'aborted-records-without-marker', /^"v2" at offset 2 was aborted/],
+  ['CLT-052/null-as-empty', 'null-and-empty-values', /^offset 1 has a null value; it delivered ""$/],
+])('the failure of %s is a plain sentence', async (mutant, name, sentence) => {
+  const { report } = await run('', [name], { address: `builtin:mutant/${mutant}` });
+  expect(report.cases[0].checks[0].message).toMatch(sentence);
+});
+
+test('--release changes the versions that the brokers advertise', async () => {
+  const adapter = join(root, 'examples/clients/kafkajs-adapter.mjs');
+  const { report, folder: out } = await run(adapter, ['committed-offset'], {
+    release: '3.9',
+    keepEveryFrame: true,
   });
+  const { path } = report.cases[0].evidence.find(({ label }) => label.startsWith('ApiVersionsResponse'));
+  const { body } = decodeResponse('ApiVersions', 2, readFileSync(join(out, path)));
+  expect(body.apiKeys).toContainEqual({ apiKey: 1, minVersion: 0, maxVersion: 17 });
+});
+
+test('fuzzing shrinks a failure to a scenario that fails again', { timeout: 600_000 }, async () => {
+  const ktck = (...args) =>
+    spawnSync(process.execPath, [join(root, 'cli/ktck.ts'), ...args], { cwd: folder, encoding: 'utf8' });
+  const mutant = 'builtin:mutant/CLT-091/refused-batch-reported-as-sent';
+  const { status, stdout } = ktck('fuzz', mutant, '--seed', '1');
+  expect(status).toBe(1);
+  const [, saved] = /Saved (\S+):/.exec(stdout);
+  expect(JSON.parse(readFileSync(resolve(folder, saved), 'utf8')).steps.length).toBeLessThan(10);
+  const replayed = ktck('run', mutant, '--cases', saved, '--select', 'own/*');
+  expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining('CLT-091')]);
 });
 
 test('every requirement for clients has a case, and the Java client meets each one', () => {

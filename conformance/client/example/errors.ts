@@ -13,6 +13,10 @@ const retriable: ReadonlySet<string> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
   'REQUEST_TIMED_OUT',
   'NOT_ENOUGH_REPLICAS',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+  'CORRUPT_MESSAGE',
+  'REPLICA_NOT_AVAILABLE',
+  'OFFSET_NOT_AVAILABLE',
   'KAFKA_STORAGE_ERROR',
   'FENCED_LEADER_EPOCH',
   'UNKNOWN_LEADER_EPOCH',
@@ -34,5 +38,5 @@ export const nameOf = (errorCode: unknown): string => errorName(errorCode as num
 export function throwIfError(errorCode: unknown): void {
   if (errorCode === 0) return;
   const name = nameOf(errorCode);
-  throw retriable.has(name) ? new Retriable(name) : new Fatal(name); // CLT-067, CLT-027, CLT-043
+  throw retriable.has(name) ? new Retriable(name) : new Fatal(name); // CLT-091, CLT-092, CLT-067, CLT-027, CLT-043
 }

@@ -50,6 +50,23 @@ export function refusal({ api, version, request }: Call, name: ErrorName): Tree 
           })),
         })),
       };
+    case 'OffsetForLeaderEpoch':
+      return {
+        topics: rowsOf(request.topics).map((topic) => ({
+          topic: topic.topic!,
+          partitions: rowsOf(topic.partitions).map(({ partition }) => ({ partition: partition!, errorCode })),
+        })),
+      };
+    case 'AddPartitionsToTxn':
+      return {
+        resultsByTopicV3AndBelow: rowsOf(request.v3AndBelowTopics).map((topic) => ({
+          name: topic.name!,
+          resultsByPartition: (topic.partitions as number[]).map((partitionIndex) => ({
+            partitionIndex,
+            partitionErrorCode: errorCode,
+          })),
+        })),
+      };
     case 'OffsetCommit':
       return {
         topics: rowsOf(request.topics).map((topic) => ({
@@ -124,7 +141,9 @@ export const batchesIn = ({ request }: Pick<Call, 'request'>): ParsedBatch[] =>
 export function errorsIn(value: Value): string[] {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
   return Object.entries(value).flatMap(([name, inner]) =>
-    name === 'errorCode' && inner !== 0 ? [errorName(inner as number) ?? String(inner)] : errorsIn(inner),
+    /^(partitionE|e)rrorCode$/.test(name) && inner !== 0
+      ? [errorName(inner as number) ?? String(inner)]
+      : errorsIn(inner),
   );
 }
 

@@ -49,7 +49,7 @@ export class BrokerProxy implements ProxyState {
   /** Changes what the client gets for requests of this API. */
   on(api: string, react: Fault['react'], options: FaultOptions = {}): Fault {
     const fault = new Fault(api, react, options);
-    this.faults.push(fault);
+    this.faults.splice(options.isFirst ? 0 : this.faults.length, 0, fault);
     if (!options.isOptional) this.situations.push(fault.situation);
     return fault;
   }
@@ -126,8 +126,12 @@ export class BrokerProxy implements ProxyState {
     return `${host}:${(server.address() as AddressInfo).port}`;
   }
 
+  closeConnections(): void {
+    for (const connection of this.#open) connection.lose('close');
+  }
+
   close(): void {
     for (const server of this.#servers) server.close();
-    for (const connection of this.#open) connection.lose('close');
+    this.closeConnections();
   }
 }

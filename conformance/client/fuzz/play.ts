@@ -1,0 +1,159 @@
+/** Plays the steps of a scenario on a new topic, ends the faults, and checks progress and history. */
+import { openProducer } from '../../testkit/producers/transactions.ts';
+import { codecs } from '../../testkit/records/batches.ts';
+import type { ClientContext } from '../client-case.ts';
+import { isSame } from '../histories.ts';
+import type { RunningClient } from '../running-client.ts';
+import { answerTo } from '../situations.ts';
+import { Topic } from '../topic.ts';
+import { type Finding, historyFindings } from './findings.ts';
+import { PlannedFaults } from './planned-faults.ts';
+import { partitionCount, type Step } from './steps.ts';
+import { Stalled, Workload } from './workload.ts';
+
+const pauseMs = 100;
+const allPartitions = Array.from({ length: partitionCount }, (_, partition) => partition);
+
+export interface Played {
+  readonly findings: readonly Finding[];
+  /** The steps that have run, without the faults that no request has met. */
+  readonly effective: readonly Step[];
+}
+
+interface Scene {
+  readonly context: ClientContext;
+  readonly topic: Topic;
+  readonly faults: PlannedFaults;
+  readonly workload: Workload;
+}
+
+export async function play(context: ClientContext, steps: readonly Step[]): Promise<Played> {
+  const { proxy } = context;
+  const topic = await Topic.create(context, partitionCount);
+  const hasFaults = steps.some((step) => step.do === 'fault');
+  const faults = new PlannedFaults(
+    proxy,
+    proxy.situation(hasFaults ? { what: 'any of the faults' } : answerTo('Metadata')),
+  );
+  const scene = { context, topic, faults, workload: new Workload(context, topic, faults) };
+  const begun: Step[] = [];
+  const playAll = async (): Promise<Finding[]> => {
+    for (const step of steps) {
+      if (step.do !== 'fault' && scene.workload.members.length === 0) await scene.workload.startMember();
+      begun.push(step);
+      await perform(scene, step);
+      if (step.do !== 'fault') await context.client.sleep(pauseMs);
+    }
+    return await finish(scene);
+  };
+  const findings = await playAll().catch((error: unknown): Finding[] => {
+    if (error instanceof Stalled)
+      return [{ requirement: 'CLT-092', client: error.client, message: error.message }];
+    throw error;
+  });
+  return { findings, effective: begun.filter((step) => step.do !== 'fault' || faults.met.has(step)) };
+}
+
+async function perform({ context: { proxy }, topic, faults, workload }: Scene, step: Step): Promise<unknown> {
+  switch (step.do) {
+    case 'fault':
+      return faults.add(step);
+    case 'send':
+      return await workload.send(step.producer, step.partitions);
+    case 'commit':
+    case 'abort':
+      return await workload.transact(step.do, step.partitions);
+    case 'write':
+      for (const codec of codecs.slice(0, 2)) await topic.write(2, step.partition, { codec });
+      return;
+    case 'move':
+      return await topic.moveTo(topic.brokers[step.broker]!, step.partition);
+    case 'start-member':
+      return await workload.startMember();
+    case 'kill-member':
+      return await workload.killMember();
+    case 'remove-members':
+      return await workload.removeMembers();
+    case 'close-connections':
+      return proxy.closeConnections();
+    case 'grant-sessions':
+      proxy.grantsSessions = true;
+      return;
+  }
+}
+
+async function finish(scene: Scene): Promise<Finding[]> {
+  const { context, topic, workload } = scene;
+  if (workload.members.length === 0) await workload.startMember();
+  const recoveries = await recoveryOfProducers(scene);
+  // A new producer with the same id ends what is open.
+  if (workload.transactions.length > 0) await openProducer(context, { name: 'transaction' });
+  for (const partition of allPartitions) await topic.write(1, partition);
+  const last = topic.records.slice(-partitionCount);
+  const instead = await groupReads(scene, last);
+  topic.records = await topic.stored('read_committed');
+  return [...(await historyFindings(topic, workload, context.proxy)), ...instead, ...recoveries];
+}
+
+/** Each record has a result, and one that is sent after the faults is stored. */
+async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding[]> {
+  const writers = workload.writers.filter(({ kind }) => kind !== 'transactional');
+  for (const writer of writers) await workload.results(writer);
+  if (writers.length > 0) faults.end();
+  const findings: Finding[] = [];
+  for (const writer of writers) {
+    const [value] = await workload.send(writer.kind, [0]);
+    await workload.results(writer);
+    const error =
+      writer.producer.failureOf(value!) ??
+      (writer.producer.isSettled ? undefined : writer.client.allErrors[0]);
+    if (error !== undefined)
+      findings.push({
+        requirement: 'CLT-002',
+        client: writer.client,
+        message: `after the faults, the ${writer.kind} producer gave up a record with "${error}"`,
+      });
+  }
+  return findings;
+}
+
+/** The group comes to deliver these records. The application replaces a member that has given up. */
+async function groupReads({ faults, workload }: Scene, last: Topic['records']): Promise<Finding[]> {
+  const { members } = workload;
+  const isRead = async (): Promise<boolean> => {
+    for (const member of workload.running) await member.collect();
+    return last.every((record) =>
+      members.some((member) => member.named('record').some((one) => isSame(one, record))),
+    );
+  };
+  const endOf = (member: RunningClient): string | undefined => member.named('ended')[0]?.message;
+  const hasEnded = (): boolean => workload.running.some((member) => endOf(member) !== undefined);
+  try {
+    for (let restarts = 0; restarts < 2 && !(await isRead()); restarts++) {
+      if (hasEnded()) faults.end();
+      while (hasEnded()) await workload.killMember();
+      if (workload.running.length === 0) await workload.startMember();
+      await workload.until(
+        workload.running[0]!,
+        'deliver the last record of each partition',
+        async () => (await isRead()) || hasEnded(),
+      );
+    }
+  } catch (error) {
+    if (!(error instanceof Stalled)) throw error;
+    const hasError = workload.running.some(({ allErrors }) => allErrors.length > 0);
+    return [
+      {
+        requirement: hasError ? 'CLT-001' : 'CLT-092',
+        client: error.client,
+        message: `a consumer: ${error.message}`,
+      },
+    ];
+  }
+  await isRead();
+  return members.filter(endOf).map((client) => ({
+    requirement: 'CLT-001',
+    client,
+    message: `a consumer ended with "${endOf(client)}"`,
+  }));
+}
