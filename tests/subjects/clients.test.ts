@@ -216,12 +216,12 @@ test('fuzzing shrinks a failure to a scenario that fails again', { timeout: 600_
   const ktck = (...args) =>
     spawnSync(process.execPath, [join(root, 'cli/ktck.ts'), ...args], { cwd: folder, encoding: 'utf8' });
   const mutant = 'builtin:mutant/CLT-091/refused-batch-reported-as-sent';
-  const { status, stdout } = ktck('fuzz', mutant, '--seed', '1');
+  const { status, stderr } = ktck('fuzz', mutant, '--seed', '1');
   expect(status).toBe(1);
-  const [, saved] = /Saved (\S+):/.exec(stdout);
+  const [, saved] = /Saved (\S+):/.exec(stderr);
   expect(JSON.parse(readFileSync(resolve(folder, saved), 'utf8')).steps.length).toBeLessThan(10);
   const replayed = ktck('run', mutant, '--cases', saved, '--select', 'own/*');
-  expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining('CLT-091')]);
+  expect([replayed.status, replayed.stderr]).toEqual([1, expect.stringContaining('CLT-091')]);
 });
 
 test('every requirement for clients has a case, and the Java client meets each one', () => {

@@ -67,7 +67,6 @@ export const outageCases: readonly ClientCase[] = [
       const { axis, proxy } = context;
       const topic = await movedTopic(context);
       const producer = await Producer.writing(context, topic, {
-        ...soon,
         idempotent: axis.producer === 'idempotent',
       });
       await topic.recreate(async () => producer.forget());

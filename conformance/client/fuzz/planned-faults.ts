@@ -15,6 +15,8 @@ export class PlannedFaults {
   readonly met = new Set<Step>();
   /** How many answers were changed. */
   count = 0;
+  /** While it is set, each OffsetCommit loses its connection. */
+  dropsCommits = false;
   readonly #situation: Situation;
   #waiting: { readonly step: FaultStep; readonly api: string; readonly name: string; left: number }[] = [];
 
@@ -34,6 +36,7 @@ export class PlannedFaults {
   }
 
   async #react(call: Call): Promise<Reaction> {
+    if (this.dropsCommits && call.api === 'OffsetCommit') return 'close';
     const request = call.api === 'JoinGroup' ? { ...call.request, ...groupTimeouts } : call.request;
     const forward = (): ReturnType<Call['forward']> => call.forward(call.node, request);
     for (const fault of this.#waiting.filter(({ api }) => api === call.api)) {

@@ -75,15 +75,15 @@ export class Workload {
 
   /** The last events of the member must be known before it can commit any more, or its records would look skipped. */
   async killMember(): Promise<void> {
-    const { client, proxy } = this.#context;
+    const { client } = this.#context;
     const member = this.running.shift();
     if (member === undefined) return;
-    const refused = proxy.on('OffsetCommit', () => 'close', { isOptional: true, isFirst: true });
+    this.#faults.dropsCommits = true;
     await client.sleep(2 * momentMs);
     await member.collect();
     await member.process.kill();
     await client.sleep(momentMs);
-    refused.end();
+    this.#faults.dropsCommits = false;
   }
 
   /** As a coordinator does whose members have paused for too long. */

@@ -22,8 +22,6 @@ export interface FaultOptions {
   readonly unless?: string;
   /** It only keeps the answers consistent with another fault, so the client need not meet it. */
   readonly isOptional?: boolean;
-  /** It comes before the earlier faults of its API. */
-  readonly isFirst?: boolean;
 }
 
 export class Fault {

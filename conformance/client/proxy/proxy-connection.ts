@@ -157,7 +157,7 @@ export class ProxyConnection {
       return forwarded;
     };
     const call: Call = { api, version, node, request, forward };
-    for (const fault of [...this.#proxy.faults]) {
+    for (const fault of this.#proxy.faults) {
       const reaction = fault.api === api && fault.isActive ? await fault.react(call) : undefined;
       if (reaction === undefined) continue;
       if (!this.#isLost) {

@@ -49,7 +49,7 @@ export class BrokerProxy implements ProxyState {
   /** Changes what the client gets for requests of this API. */
   on(api: string, react: Fault['react'], options: FaultOptions = {}): Fault {
     const fault = new Fault(api, react, options);
-    this.faults.splice(options.isFirst ? 0 : this.faults.length, 0, fault);
+    this.faults.push(fault);
     if (!options.isOptional) this.situations.push(fault.situation);
     return fault;
   }
