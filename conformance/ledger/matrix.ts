@@ -25,8 +25,8 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
-export const legend = `✓ met · ✗ a MUST is violated · K a [known fault](../verdicts.md#known-faults-of-apache-kafka) of the release · ! a SHOULD is violated ·
-○ not testable on this product · \`·\` does not apply, or has no case for brokers · *${NOT_RUN}*: the run left it out, or is older than its case`;
+export const legend = `✓ met; ✗ a MUST is violated; K a [known fault](../verdicts.md#known-faults-of-apache-kafka) of the release; ! a SHOULD is violated;
+○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, or is older than its case.`;
 
 /** The title of these chapters was their slug. Links to its anchor stay valid. */
 const formerAnchors: readonly string[] = ['controller', 'markers', 'legacy', 'groups'];
@@ -90,7 +90,7 @@ function runTable(ledger: Ledger): string {
     const { date = '', commit = 'unknown' } = product.verdicts;
     const name = `[${productName(product.verdicts)}](${productPath(product)})`;
     const others = ['✗', 'K', '!', '○', NOT_RUN].map((mark) => count(mark) || '');
-    return row([name, `${date} \`${commit}\``.trim(), `${count('✓')} of ${checked}`, ...others]);
+    return row([name, `${date} \`${commit}\``.trim(), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
   });
   const heads = [
     'met of checked',

@@ -91,7 +91,7 @@ export function Search(): VNode {
   return h('form', { role: 'search', onSubmit, onKeyDown, onFocusOut }, [
     h('input', {
       type: 'search',
-      placeholder: 'Search settings, errors, terms, ids',
+      placeholder: 'Search',
       'aria-label': 'Search the documentation',
       onInput,
     }),

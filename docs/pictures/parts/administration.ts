@@ -51,7 +51,7 @@ export const administration: Readonly<Record<string, Picture>> = {
       [
         ['User:ann', 'broker', 'Produce to shop-orders, shop-audit'],
         ['broker', 'broker', 'Write is denied on shop-audit'],
-        ['broker', 'User:ann', 'offset 0, error 29', 'response'],
+        ['broker', 'User:ann', 'offset 0, TOPIC_AUTHORIZATION_FAILED', 'response'],
         ['User:ann', 'broker', 'CreateTopics shop-returns'],
         ['broker', 'controller', 'Envelope for User:ann'],
         'The broker needs ClusterAction, and User:ann needs Create',

@@ -94,7 +94,7 @@ export const coordinators: Readonly<Record<string, Picture>> = {
   },
   transactions: {
     title:
-      'The coordinator stores the decision to commit, answers the producer, and then has a marker written to each partition',
+      'The coordinator stores the decision to commit, responds to the producer, and then has a marker written to each partition',
     drawing: sequence(
       ['producer', 'coordinator', 'orders-0', 'payments-3'],
       [

@@ -60,7 +60,7 @@ export const kraft: Readonly<Record<string, Picture>> = {
     ),
   },
   'metadata-snapshots': {
-    title: 'A starting node loads the newest snapshot and reads only the log behind it',
+    title: 'A starting node loads the newest snapshot and reads only the log after it',
     drawing: logs({
       head: ['offsets', '0–397', '398–741', '742–818', 'from 819'],
       rows: [
@@ -73,7 +73,7 @@ export const kraft: Readonly<Record<string, Picture>> = {
       ],
       marks: [[2, 'end offset of the snapshot']],
     }),
-    legend: { green: 'read at a start', absent: 'not read' },
+    legend: { green: 'read at startup', absent: 'not read' },
   },
   migration: {
     title: 'The four steps of a migration, with the mode of the brokers and the stores that are written',

@@ -38,7 +38,7 @@ export const replication: Readonly<Record<string, Picture>> = {
     legend: { green: 'committed: consumers can read it', yellow: 'not committed yet' },
   },
   'isr-states': {
-    title: 'A follower leaves and joins the ISR by a proposal that the controller accepts or refuses',
+    title: 'A follower leaves and joins the ISR by a proposal that the controller accepts or rejects',
     drawing: graph(
       { columns: 2, rowHeight: 96, gap: 170 },
       {
@@ -49,10 +49,10 @@ export const replication: Readonly<Record<string, Picture>> = {
       },
       [
         ['inside', 'removal', 'behind for\ntoo long'],
-        ['removal', 'inside', 'refused'],
+        ['removal', 'inside', 'rejected'],
         ['removal', 'outside', 'accepted'],
         ['outside', 'addition', 'has\ncaught up'],
-        ['addition', 'outside', 'refused'],
+        ['addition', 'outside', 'rejected'],
         ['addition', 'inside', 'accepted'],
       ],
     ),
@@ -89,19 +89,18 @@ export const replication: Readonly<Record<string, Picture>> = {
     legend: { green: 'in the ISR', yellow: 'not in sync yet' },
   },
   fencing: {
-    title:
-      'A paused controller is replaced, and a broker and ZooKeeper refuse what it sends when it continues',
+    title: 'A paused controller is replaced, and a broker and ZooKeeper reject its requests when it resumes',
     drawing: sequence(
       ['broker 1', 'broker 2', 'broker 3', 'ZooKeeper'],
       [
-        'broker 3, the controller of epoch 1, is paused, and its session ends',
+        'broker 3, the controller of epoch 1, is paused, and its session expires',
         ['broker 1', 'ZooKeeper', 'creates /controller, sets the epoch to 2'],
         ['broker 1', 'broker 2', 'UpdateMetadata, epoch 2'],
-        'broker 3 continues, and takes itself for the controller',
+        'broker 3 resumes, and still thinks it is the controller',
         ['broker 3', 'broker 2', 'LeaderAndIsr, epoch 1'],
         ['broker 2', 'broker 3', 'STALE_CONTROLLER_EPOCH', 'refusal'],
         ['broker 3', 'ZooKeeper', 'write, if the epoch is unchanged'],
-        ['ZooKeeper', 'broker 3', 'refused', 'refusal'],
+        ['ZooKeeper', 'broker 3', 'rejected', 'refusal'],
         ['broker 3', 'broker 3', 'resigns'],
       ],
     ),

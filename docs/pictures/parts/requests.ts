@@ -54,11 +54,11 @@ export const requests: Readonly<Record<string, Picture>> = {
       { columns: 3, rowHeight: 100 },
       {
         read: [0, 0, 'reads a whole frame, mutes the connection', 'blue'],
-        queue: [1, 0, 'request queue\none for the broker, 500 places'],
+        queue: [1, 0, 'request queue\none for the broker, 500 requests'],
         handle: [2, 0, 'validates the batch, appends it to the log', 'green'],
         purgatory: [2, 1, 'purgatory\nwaits for the replicas, without a thread', 'yellow'],
         responses: [1, 1, 'response queue\none for each network thread'],
-        send: [0, 1, 'sends the response, reads from the connection again', 'blue'],
+        send: [0, 1, 'sends the response, unmutes the connection', 'blue'],
       },
       [
         ['read', 'queue'],
@@ -83,12 +83,12 @@ export const requests: Readonly<Record<string, Picture>> = {
         ['leader', 'leader', '600 bytes: it still waits'],
         ['producer', 'leader', '200 ms: Produce, 600 bytes'],
         ['leader', 'consumer', '200 ms: 1,200 bytes', 'response'],
-        '500 ms: the timeout has no effect any more',
+        '500 ms: the timeout no longer has an effect',
       ],
     ),
   },
   metadata: {
-    title: 'A client asks for the leader, keeps the answer, and asks again after an error',
+    title: 'A client asks for the leader, caches the response, and asks again after an error',
     drawing: sequence(
       ['client', 'broker 1', 'broker 2'],
       [
@@ -105,7 +105,7 @@ export const requests: Readonly<Record<string, Picture>> = {
     ),
   },
   produce: {
-    title: 'A leader answers acks=1 after its own append, and acks=−1 when the follower has the records',
+    title: 'A leader responds to acks=1 after its own append, and acks=−1 when the follower has the records',
     drawing: sequence(
       ['producer', 'leader', 'follower'],
       [
@@ -214,7 +214,7 @@ export const requests: Readonly<Record<string, Picture>> = {
         ['broker', 'producer', 'offset 0, throttle time 1,123 ms', 'response'],
         'For 1,123 ms the producer sends nothing, and the broker reads nothing from the connection',
         ['producer', 'broker', 'the next Produce'],
-        ['broker', 'producer', 'answered at once', 'response'],
+        ['broker', 'producer', 'immediate response', 'response'],
       ],
     ),
   },

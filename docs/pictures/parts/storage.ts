@@ -45,7 +45,7 @@ export const storage: Readonly<Record<string, Picture>> = {
         topic: [0, 1, 'Does the topic accept every key and timestamp?'],
         codec: [0, 2, 'Is the topic codec "producer", or that of the batch?'],
         rejected: [1, 1, 'rejected: nothing is appended', 'red'],
-        rebuilt: [1, 2, 'rebuilt: unpacked, and packed with the topic codec', 'yellow'],
+        rebuilt: [1, 2, 'rebuilt: recompressed with the topic codec', 'yellow'],
         inPlace: [0, 3, 'in place: the leader sets base offset and leader epoch', 'green'],
       },
       [

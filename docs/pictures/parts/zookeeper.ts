@@ -47,7 +47,7 @@ export const zookeeper: Readonly<Record<string, Picture>> = {
       ['broker 3', 'ZooKeeper', 'controller', 'broker 2'],
       [
         ['broker 3', 'ZooKeeper', 'create /brokers/ids/3'],
-        ['ZooKeeper', 'controller', 'watch: the children have changed', 'response'],
+        ['ZooKeeper', 'controller', 'watch: children changed', 'response'],
         ['controller', 'ZooKeeper', 'read /brokers/ids, watch again'],
         ['controller', 'broker 2', 'UpdateMetadata: brokers 1, 2, 3'],
         ['controller', 'broker 3', 'UpdateMetadata: all partitions'],
@@ -60,7 +60,7 @@ export const zookeeper: Readonly<Record<string, Picture>> = {
     drawing: sequence(
       ['broker 1', 'ZooKeeper', 'broker 2'],
       [
-        'the session of broker 3, the controller of epoch 1, ends',
+        'the session of broker 3, the controller of epoch 1, expires',
         ['ZooKeeper', 'broker 1', '/controller was deleted', 'response'],
         ['ZooKeeper', 'broker 2', '/controller was deleted', 'response'],
         ['broker 1', 'ZooKeeper', 'create /controller, set the epoch to 2'],
