@@ -1,10 +1,18 @@
-/** `npm start`: tests the reference broker in the simulator and runs short forms of the storage campaigns. */
+/** `npm start`: tests the reference broker in the simulator, with a thread for each processor, and runs short forms of the storage campaigns. */
 
+import { once } from 'node:events';
+import { existsSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { exitCodeOfError, sentenceOf } from '../cli/exit.ts';
-import { runSubject } from '../cli/run/run-subject.ts';
+import { readEvidence, readReport } from '../cli/io/read-report.ts';
+import { reportPath, type SubjectRun, writeReport } from '../cli/run/run-report.ts';
+import { merged } from '../conformance/reports/merge/merge.ts';
 import { mechanismTable, Progress, standardScreen, summaryLine } from '../conformance/reports/terminal.ts';
+import { withCompileCache } from './compile-cache.ts';
 import { flagsOf } from './flags.ts';
-import { shortForms } from './short-forms.ts';
+import type { ShardNews, ShardOrder } from './start-shard.ts';
 
 const help = `Tests the reference broker, then its storage with short forms of the longer campaigns.
 
@@ -20,42 +28,68 @@ screen.write(
   'Testing the reference broker against the specification, in KRaft and ZooKeeper mode and with old formats …\n',
 );
 
-/** Runs the short forms; returns whether one failed. */
-async function storage(): Promise<boolean> {
-  let broken = false;
-  screen.write('\nStorage, short forms (in full: npm run crash-points, exchange, crash-images):\n');
-  for (const { title, run } of shortForms) {
-    const began = performance.now();
+/** Each thread loads and compiles the same code, so more of them gain little. */
+const count = Math.min(availableParallelism(), 4);
+const out = reportPath({ address: 'builtin:reference' });
+const orders = Array.from(
+  { length: count },
+  (_, at): ShardOrder => ({ shard: { index: at + 1, count }, out: join(out, `shard-${at + 1}`) }),
+);
+const progress = new Progress(screen);
+
+async function runShard(order: ShardOrder): Promise<void> {
+  const worker = new Worker(new URL('start-shard.ts', import.meta.url), {
+    workerData: order,
+    env: withCompileCache(),
+  });
+  interruption.signal.addEventListener('abort', () => worker.postMessage('interrupted'));
+  worker.on('message', (news: ShardNews) => {
+    if ('planned' in news) progress.tally.plan(...news.planned);
+    else if ('started' in news) progress.started(news.started);
+    else if ('judged' in news) progress.judged(news.judged);
+    else progress.note(news.note);
+  });
+  await once(worker, 'exit');
+}
+
+/** The folder of a shard stays if it has a saved scenario, whose path was printed. */
+function joinShards(): SubjectRun {
+  const parts = orders.map(({ out: path }) => ({ path, report: readReport(path) }));
+  const frames = new Map(parts.flatMap(({ path, report }) => [...readEvidence(path, report)]));
+  for (const { path } of parts) if (!existsSync(join(path, 'scenarios'))) rmSync(path, { recursive: true });
+  return writeReport(out, merged(parts), { frames, strict: false });
+}
+
+/** Runs the short forms; returns a line for each. */
+async function storage(): Promise<{ readonly isBroken: boolean; readonly line: string }[]> {
+  const lines = [];
+  for (const { title, run } of (await import('./short-forms.ts')).shortForms) {
+    if (interruption.signal.aborted) break;
     const [mark, result] = await run().then(
       (sentence) => ['✓', sentence] as const,
       (error: Error) => ['✗', error.message] as const,
     );
-    broken ||= mark === '✗';
-    screen.write(`  ${mark} ${title}: ${result} (${((performance.now() - began) / 1_000).toFixed(1)} s)\n`);
+    lines.push({ isBroken: mark === '✗', line: `  ${mark} ${title}: ${result}\n` });
   }
-  screen.write('\n');
-  return broken;
+  return lines;
 }
 
 try {
-  const outcome = await runSubject({
-    address: 'builtin:reference',
-    selection: { select: [], skip: [], reqs: [], levels: [] },
-    progress: new Progress(screen),
-    signal: interruption.signal,
-    argv: ['run', 'builtin:reference'],
-  });
+  const [forms] = await Promise.all([storage(), ...orders.map(runShard)]);
+  progress.end();
+  const outcome = joinShards();
   if (interruption.signal.aborted) process.exit(outcome.exitCode);
   const { folder, summary } = outcome;
   screen.write(`\n${mechanismTable(summary, screen)}\n`);
-  const broken = await storage();
+  screen.write('\nStorage, short forms (in full: npm run crash-points, exchange, crash-images):\n');
+  screen.write(`${forms.map(({ line }) => line).join('')}\n`);
   screen.write(
     `Reports: ${folder}/report.html (open it in a browser), ${folder}/report.json, ${folder}/events.ndjson\n`,
   );
   screen.write('Next, test your own broker: npm run ktck -- run --help\n');
   screen.write(`${summaryLine(summary, `${folder}/report.html`)}\n`);
-  process.exitCode = broken ? 1 : outcome.exitCode;
+  process.exitCode = forms.some(({ isBroken }) => isBroken) ? 1 : outcome.exitCode;
 } catch (error) {
   screen.write(`${sentenceOf(error)}\n`);
-  process.exitCode = exitCodeOfError(error);
+  process.exit(exitCodeOfError(error));
 }

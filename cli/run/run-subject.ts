@@ -113,7 +113,11 @@ async function runOnBroker(
   const cases = shortened(selected, claims.release);
   const report = new RunReport(request);
   const { tally } = request.progress;
-  for (const each of cases) tally.plan(each.id, valuesOf(each, claims.release), durations.of(each.id));
+  for (const each of cases) {
+    const results = valuesOf(each, claims.release);
+    // Waits take no time on a virtual clock.
+    tally.plan(each.id, results, subject.clock === 'virtual' ? results : durations.of(each.id));
+  }
   if (budget) tally.limit(budget);
   const jobs = request.jobs ?? (await defaultJobs(subject));
   const options: RunOptions = {

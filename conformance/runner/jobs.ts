@@ -22,6 +22,11 @@ export class Jobs {
     this.#hasRoom = hasRoom;
   }
 
+  /** One job, apart from these. */
+  single(): Jobs {
+    return new Jobs(1, this.#hasRoom);
+  }
+
   async use<Result>(work: (job: Job) => Promise<Result>): Promise<Result> {
     const job = await this.#take();
     return await work(job).finally(() => job.release());

@@ -151,7 +151,7 @@ export class CaseRunner {
 
   /** Records the cases, after a repetition where there is a cluster for it. Takes and returns the reason why there is none. */
   async #repeatLate(host: ClusterHost, late: readonly Suspect[], gone?: string): Promise<string | undefined> {
-    const { record, options } = this.#parts;
+    const { record, jobs, options } = this.#parts;
     let why = gone;
     let open = late;
     while (open.length > 0 && why === undefined && record.mayGoOn()) {
@@ -159,7 +159,9 @@ export class CaseRunner {
       if (due.length === 0) break;
       if (due[0]!.definition.destructive) why = await host.replace();
       if (why !== undefined) break;
-      const again = await this.#runTogether(host, due);
+      const again = await Promise.all(
+        due.map((each) => jobs.use(async (job) => (await this.#runOnce(host, each, job)).result)),
+      );
       for (const [at, result] of again.entries()) {
         const first = due[at]!.result;
         if (result.verdict === 'pass')
@@ -233,12 +235,14 @@ export class CaseRunner {
     host: ClusterHost,
     suspects: readonly Suspect[],
     queue: Planned[],
+    isRepetition = false,
   ): Promise<string | undefined> {
     const { record } = this.#parts;
     const refused = await host.replace();
     // An earlier case may have caused an outage, so even a single suspect runs again.
-    const isUnclear = suspects.length > 1 || isOutage(suspects[0]!.result);
-    if (isUnclear && refused === undefined) return await this.#repeatAlone(host, suspects, queue);
+    const isUnclear = suspects.length > 1 || (!isRepetition && isOutage(suspects[0]!.result));
+    if (isUnclear && refused === undefined)
+      return await this.#repeatAlone(host, suspects, queue, isRepetition ? 1 : undefined);
     const blamed = mostLikely(suspects);
     record.keep(suspects.length === 1 ? blamed.result : explained(blamed, suspects, 'cannot run again'));
     if (refused === undefined) return undefined;
@@ -249,39 +253,39 @@ export class CaseRunner {
   }
 
   /**
-   * Runs each suspect again alone, so that only the case that ended the subject is reported as `crash` or `timeout`. Those that had only been
-   * waiting go back into the queue once the cause is found; if it is none of the others, they first run together.
+   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. At first each starts
+   * as soon as the one before it only waits. Once the cause is found, the others go back into the queue.
    */
   async #repeatAlone(
     host: ClusterHost,
     suspects: readonly Suspect[],
     queue: Planned[],
+    most = mostAtOnce,
   ): Promise<string | undefined> {
-    const { record } = this.#parts;
-    const results = new Map<Suspect, CaseResult>();
-    const waiting = suspects.filter(({ hasWaited }) => hasWaited);
-    const alone = (some: readonly Suspect[]): Suspect[][] => some.map((suspect) => [suspect]);
-    const batches = [...alone(suspects.filter(({ hasWaited }) => !hasWaited)), waiting, ...alone(waiting)];
-    let why: string | undefined;
-    for (const batch of batches) {
-      const open = batch.filter((suspect) => !results.has(suspect));
-      if (why !== undefined || (open[0]?.hasWaited && [...results.values()].some(isGone))) break;
-      const again = await this.#runTogether(host, open);
-      for (const [at, result] of again.entries())
-        if (open.length === 1 || !isGone(result)) results.set(open[at]!, result);
-      if (again.some(isGone)) why = await host.replace();
+    const { record, jobs } = this.#parts;
+    const rank = ({ hasWaited, askedNewKind }: Suspect): number =>
+      2 * Number(hasWaited) - Number(askedNewKind);
+    const open = suspects.toSorted((a, b) => rank(a) - rank(b));
+    const again: Suspect[] = [];
+    const hasNext = (): boolean => open.length > 0 && !again.some(({ result }) => isGone(result));
+    await jobs.single().repeat(hasNext, most, async (job) => {
+      if (hasNext()) again.push(await this.#runOnce(host, open.shift()!, job));
+    });
+    queue.unshift(...open);
+    const gone = again.filter(({ result }) => isGone(result));
+    if (gone.length > 0) {
+      for (const each of again) if (!gone.includes(each)) record.keep(each.result);
+      return await this.#afterCrash(host, gone, queue, true);
     }
-    if (![...results.values()].some(isGone)) {
-      const blamed = mostLikely(suspects);
-      const outcome = isOutage(blamed.result)
-        ? 'did not stop a new cluster, so the cause may be an earlier request'
-        : 'did not end it alone';
-      results.set(blamed, explained(blamed, suspects, outcome));
+    const blamed = mostLikely(suspects);
+    const outcome = isOutage(blamed.result)
+      ? 'did not stop a new cluster, so the cause may be an earlier request'
+      : 'did not end it alone';
+    for (const { definition, axis, result } of again) {
+      const isBlamed = definition === blamed.definition && axis === blamed.axis;
+      record.keep(isBlamed ? explained(blamed, suspects, outcome) : result);
     }
-    for (const result of results.values()) record.keep(result);
-    const rest = suspects.filter((suspect) => !results.has(suspect));
-    queue.unshift(...rest);
-    return why;
+    return undefined;
   }
 
   /** Records cases that cannot run because there is no cluster. */
@@ -294,12 +298,6 @@ export class CaseRunner {
     }
     record.noteGone(why);
     for (const { definition, axis } of planned) record.refuseAsGone(definition, axis, why);
-  }
-
-  async #runTogether(host: ClusterHost, cases: readonly Planned[]): Promise<CaseResult[]> {
-    const { jobs } = this.#parts;
-    const found = cases.map((each) => jobs.use(async (job) => await this.#runOnce(host, each, job)));
-    return (await Promise.all(found)).map(({ result }) => result);
   }
 
   async #runOnce(

@@ -48,6 +48,8 @@ export function range(text: string | undefined): In {
     const [from, to = from] = span.trim().split('-').map(Number);
     return { from: from as number, to: to as number };
   });
+  const [{ from: first, to: last }] = spans as [(typeof spans)[number]];
+  if (spans.length === 1) return (version) => first <= version && version <= last;
   return (version) => spans.some(({ from, to }) => from <= version && version <= to);
 }
 
