@@ -186,6 +186,7 @@ function listenerOf(
       stop.check();
       progress.started(caseName(definition.id, axis));
     },
+    ended: (definition, axis) => progress.tally.ended(caseName(definition.id, axis)),
     judged: report.judged,
     note: (line) => progress.note(line),
     keepEvidence: (judged) => {

@@ -10,25 +10,34 @@ import type { CaseResult } from './result.ts';
 const mostConfirmed = 5;
 const ofDeadlines: readonly string[] = ['no-answer', 'timed-out'];
 
+interface Failure {
+  readonly definition: { readonly destructive?: boolean };
+  readonly result: CaseResult;
+}
+
 /** The failures of one run. */
 export class DeadlineFailures {
   readonly #confirmed = new Set<string>();
 
-  needsRepetition({ caseId, verdict, checks }: CaseResult): boolean {
-    return (
+  readonly #hasSeveralClusters: boolean;
+
+  /** Beside other clusters, the runner itself may be the reason why nodes did not stop, start or catch up in time. */
+  constructor(hasSeveralClusters: boolean) {
+    this.#hasSeveralClusters = hasSeveralClusters;
+  }
+
+  needsRepetition({ definition, result: { caseId, verdict, checks } }: Failure): boolean {
+    const isLate =
       verdict === 'fail' &&
-      checks.every((check) => check.verdict !== 'fail' || ofDeadlines.includes(check.diag)) &&
-      !this.#confirmed.has(caseId) &&
-      this.#confirmed.size < mostConfirmed
-    );
+      checks.every((check) => check.verdict !== 'fail' || ofDeadlines.includes(check.diag));
+    const isDisturbed =
+      this.#hasSeveralClusters && verdict === 'inconclusive' && definition.destructive === true;
+    return (isLate || isDisturbed) && !this.#confirmed.has(caseId) && this.#confirmed.size < mostConfirmed;
   }
 
   /** At most so many of the failures that need a repetition, each of another case. They can wait at the same time. */
-  nextRepetitions<Failure extends { readonly result: CaseResult }>(
-    failures: readonly Failure[],
-    most: number,
-  ): Failure[] {
-    const due = failures.filter(({ result }) => this.needsRepetition(result));
+  nextRepetitions<Found extends Failure>(failures: readonly Found[], most: number): Found[] {
+    const due = failures.filter((each) => this.needsRepetition(each));
     const ofEachCase = [...grouped(due, ({ result }) => result.caseId).values()].map(([first]) => first!);
     return ofEachCase.slice(0, Math.min(most, mostConfirmed - this.#confirmed.size));
   }

@@ -8,14 +8,14 @@
  */
 import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
-import { tooManyTopics } from '../driver/operations.ts';
-import { throttled } from '../driver/restrictions.ts';
 import { type Session, stoppedServing } from '../driver/session.ts';
 import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
+import { isCrowded } from './crowded.ts';
 import { DeadlineFailures } from './deadline-failures.ts';
 import { execute } from './execute.ts';
+import { runInRounds } from './fault-rounds.ts';
 import { Recorder } from './history/recorder.ts';
 import { Job, type Jobs } from './jobs.ts';
 import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
@@ -24,14 +24,10 @@ import { RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
-import { FaultRound, type Participant } from './shared-faults.ts';
+import type { Participant } from './shared-faults.ts';
 import { judgeExecution } from './unusable-answers.ts';
 
 const caseLimitMs = 180_000;
-/** How long cases wait at a shared fault for the others. */
-const barrierMs = 45_000;
-/** How often a case begins in one round. A preparation takes much less time than a failover. */
-const mostTries = 4;
 /** The cases that may be under way on one cluster for each job, because most of them only wait. */
 const casesPerJob = 8;
 
@@ -73,7 +69,7 @@ export interface RunParts {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
-  readonly #deadlines = new DeadlineFailures();
+  readonly #deadlines: DeadlineFailures;
   /** How often each case has run with its axis values. */
   readonly #attempts = new Map<string, number>();
   /** Those that no case has used yet. */
@@ -81,6 +77,9 @@ export class CaseRunner {
 
   constructor(parts: RunParts) {
     this.#parts = parts;
+    this.#deadlines = new DeadlineFailures(
+      parts.options.jobs > 1 && parts.options.subject.openAnother !== undefined,
+    );
     this.#existingTopics = [...new Set(parts.options.existingTopics)];
   }
 
@@ -99,54 +98,16 @@ export class CaseRunner {
     else if (crowded.length > 0) await this.runAll(host, crowded, 1);
   }
 
-  /** Runs destructive cases in rounds with shared faults. Those that do not pass there run again, each on a new cluster. */
   async runWithSharedFaults(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
     const { record, options } = this.#parts;
-    const queue = [...planned];
-    const doubtful: Planned[] = [];
-    const size = Math.min(mostAtOnce, casesPerJob * options.jobs);
-    let why: string | undefined;
-    while (queue.length > 0 && why === undefined && record.mayGoOn()) {
-      if (queue.length === 1) {
-        await this.runAll(host, queue.splice(0), 1);
-        break;
-      }
-      const round = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
-      const { dismissed, failed } = await this.#runRound(host, round, queue.splice(0, size));
-      queue.push(...dismissed);
-      doubtful.push(...failed);
-      if (queue.length > 0 && failed.length > 0) why = await host.replace();
-      else if (queue.length > 0 && !round.isRepaired) why = await host.renew();
-    }
-    for (const each of doubtful) {
-      if (!record.mayGoOn()) return;
-      why ??= await host.replace();
-      if (why === undefined) await this.runAll(host, [{ ...each, isAlone: true }], 1);
-      else queue.push(each);
-    }
-    if (why !== undefined) this.#leaveOut(host, queue, why);
-  }
-
-  /** Records the results that count, and returns the other cases. */
-  async #runRound(
-    host: ClusterHost,
-    round: FaultRound,
-    cases: readonly Planned[],
-  ): Promise<Record<'dismissed' | 'failed', Planned[]>> {
-    const [dismissed, failed]: [Planned[], Planned[]] = [[], []];
-    const participants = cases.map(() => round.join());
-    const run = async (planned: Planned, participant: Participant, tries = 1): Promise<void> => {
-      const { result } = await this.#runOnce(host, planned, participant);
-      const next = participant.mayRejoin && tries < mostTries ? round.join() : undefined;
-      round.leave(participant);
-      if (next) return await run(planned, next, tries + 1);
-      const isUnaffected = !participant.hasMetFault && isRefusal(result);
-      if (participant.isDismissed) dismissed.push(planned);
-      else if (result.verdict === 'pass' || isUnaffected) this.#parts.record.keep(result);
-      else failed.push(planned);
-    };
-    await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
-    return { dismissed, failed };
+    await runInRounds(planned, {
+      host,
+      record,
+      size: Math.min(mostAtOnce, casesPerJob * options.jobs),
+      runInRound: async (each, participant) => (await this.#runOnce(host, each, participant)).result,
+      runAlone: async (each, isAlone) => await this.runAll(host, [{ ...each, isAlone }], 1),
+      leaveOut: (rest, why) => this.#leaveOut(host, rest, why),
+    });
   }
 
   /** Records the cases, after a repetition where there is a cluster for it. Takes and returns the reason why there is none. */
@@ -195,7 +156,7 @@ export class CaseRunner {
       const mayRepeat = host.subject.clock === 'real' && !planned.isAlone;
       if (isGone(found.result)) suspects.push(found);
       else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
-      else if (mayRepeat && this.#deadlines.needsRepetition(found.result)) late.push(found);
+      else if (mayRepeat && this.#deadlines.needsRepetition(found)) late.push(found);
       else record.keep(found.result);
       return found;
     };
@@ -331,6 +292,7 @@ export class CaseRunner {
       ...naming,
       limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
     });
+    listener.ended?.(definition, axis);
     for (const topic of executed.leftovers) record.leftovers.add(topic);
     const instead = existingTopic ? undefined : this.#topicInPlaceOf(executed.trace.ending);
     if (instead) return await this.#runOnce(host, { definition, axis }, place, instead);
@@ -360,12 +322,6 @@ export class CaseRunner {
     return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
   }
 }
-
-const isCrowded = ({ verdict, reason = '' }: CaseResult): boolean =>
-  verdict === 'untestable' && (reason.includes(tooManyTopics) || reason.startsWith(throttled));
-
-const isRefusal = (result: CaseResult): boolean =>
-  result.verdict === 'inapplicable' || (result.verdict === 'untestable' && !isCrowded(result));
 
 const isSerial = ({ definition }: Planned): boolean =>
   definition.destructive === true || definition.mayCrash === true || isSecured(definition);

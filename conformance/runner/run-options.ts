@@ -22,6 +22,8 @@ export interface RunListener {
   /** How many results the case will have, as soon as that is known. */
   expanded?(caseId: string, results: number): void;
   started(definition: CaseDefinition, axis: AxisValues): void;
+  /** It may run again before it is judged. */
+  ended?(definition: CaseDefinition, axis: AxisValues): void;
   judged(result: CaseResult): void;
   note(line: string): void;
   /** Stores the evidence of a failure and returns where it is. */

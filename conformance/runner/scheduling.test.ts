@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
+import { preparation } from '../driver/waits.ts';
 import { crashingSubject } from '../self/crashing.ts';
 import { recheck } from './history/recheck.ts';
 import { Run } from './run.ts';
@@ -202,6 +203,19 @@ test('on a busy machine the clusters have as many nodes as there are jobs', asyn
   const cases = ['a', 'b', 'c', 'd'].map((id) => make(id, async () => 'right', { destructive: true }));
   await verdictsOf(open(), cases, { hasRoom: () => false });
   expect(opened).toBe(2);
+});
+
+test('beside other clusters an inconclusive case that disturbs nodes runs again', async () => {
+  const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
+  let runs = 0;
+  const prepares = async ({ client }: CaseContext) =>
+    await client.waitFor(
+      preparation('a replica'),
+      async () => (++runs > 1 ? 'right' : undefined),
+      undefined,
+      { timeoutMs: 0, spentMs: () => runs * 1e6 },
+    );
+  expect(await verdictsOf(open(), [make('a', prepares, { destructive: true })])).toEqual(['a pass']);
 });
 
 test('if a second cluster does not start, the first one runs its cases', async () => {

@@ -42,8 +42,12 @@ export class Tally {
     this.#running.add(name);
   }
 
+  ended(name: string): void {
+    this.#running.delete(name);
+  }
+
   judged({ caseId, axes }: CaseResult): void {
-    this.#running.delete(caseName(caseId, axes));
+    this.ended(caseName(caseId, axes));
     this.#countOf(caseId).done++;
   }
 
