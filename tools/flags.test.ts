@@ -15,6 +15,7 @@ function ended(program: string, ...args: string[]): readonly [number | null, str
 
 const programs = [
   'tools/start.ts',
+  'tools/verdicts.ts',
   'tools/check.ts',
   'tools/update.ts',
   'tools/test-external.ts',

@@ -50,11 +50,8 @@ export function renewedVerdicts(
   };
 }
 
-/** Each API that is not served is a failure of its own. */
-function keyOf({ requirement, verdict, knownFault, action = '' }: CommittedFailure): string {
-  const api = requirement === 'META-002' ? /(\w+) v\d+/.exec(action)?.[1] : undefined;
-  return `${requirement} ${verdict} ${knownFault ?? api}`;
-}
+const keyOf = ({ requirement, verdict, knownFault, api }: CommittedFailure): string =>
+  `${requirement} ${verdict} ${knownFault ?? api}`;
 
 /** A failure keeps its text and example as long as the case of the example has not run again. */
 function joined(found: readonly CommittedFailure[], kept: readonly CommittedFailure[]): CommittedFailure[] {

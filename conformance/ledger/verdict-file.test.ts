@@ -63,6 +63,7 @@ test('a version that is never answered violates META-002, not what the case was 
   expect(failures).toEqual([
     {
       requirement: 'META-002',
+      api: 'JoinGroup',
       verdict: 'fail',
       cases: ['groups/leaving'],
       action: 'Answer JoinGroup instead of closing the connection, or do not advertise this version',
@@ -167,6 +168,19 @@ describe('a run of the changed cases', () => {
     expect(renewedVerdicts(withDigests(...changed), before, new Set(ids))).toEqual(
       withDigests(closed, ...all),
     );
+  });
+
+  test('keeps the failures of two APIs apart', () => {
+    const unreadable = (api: string): CaseResult => {
+      const id = `a/${api}`;
+      return result(id, 'PRD-002', {
+        checkId: `${id}#unexpected`,
+        diag: 'undecodable',
+        message: `the answer to ${api} v1 cannot be read`,
+      });
+    };
+    const whole = withDigests(unreadable('Fetch'), unreadable('Produce'));
+    expect(renewedVerdicts(withDigests(unreadable('Produce')), whole, new Set(['a/Fetch']))).toEqual(whole);
   });
 
   test('drops a case that no longer exists', () => {

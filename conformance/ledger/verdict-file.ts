@@ -36,6 +36,8 @@ export interface CommittedFailure {
   readonly example?: FailureExample;
   /** The id of the known fault of the release that causes it. */
   readonly knownFault?: string;
+  /** Each API that is not served is a failure of its own. */
+  readonly api?: string | undefined;
 }
 
 /** Versions of one API as ranges, for example `0-2, 5`. */
@@ -215,7 +217,8 @@ function failuresOf(
       const example = { case: caseName(result.caseId, result.axes), frames: framesOf(shown, read) };
       const affects = affectedText([...new Set(violations.flatMap(({ clients }) => clients))]);
       const known = result.knownFault && { knownFault: result.knownFault.id };
-      return { requirement, verdict, cases, action: withoutNames(action), affects, example, ...known };
+      const cause = known ?? { api: shown.cause };
+      return { requirement, verdict, cases, action: withoutNames(action), affects, example, ...cause };
     });
 }
 
@@ -291,7 +294,11 @@ export function withKnownFacts(found: CommittedVerdicts, committed: CommittedVer
   return {
     ...(repeated ? { repeated } : {}),
     ...found,
-    failures: found.failures.map((failure) => known.get(keyOf(failure)) ?? failure),
+    failures: found.failures.map((failure) => ({
+      ...failure,
+      ...known.get(keyOf(failure)),
+      api: failure.api,
+    })),
   };
 }
 
