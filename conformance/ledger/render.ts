@@ -38,6 +38,7 @@ const repositories: Readonly<Record<string, string>> = {
   redpanda: 'redpanda-data/redpanda',
   'redpanda-docs': 'redpanda-data/docs',
   inkless: 'aiven/inkless',
+  automq: 'AutoMQ/automq',
 };
 
 /** A citation of source code links to the file in the cited commit. */

@@ -372,4 +372,13 @@ export const compactionMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'compaction/checkpoint',
   },
+  {
+    // Tombstones get no delete horizon.
+    id: 'CMP-033-a',
+    requirement: 'CMP-033',
+    file: filter,
+    from: 'if (cursor.valueLength < 0) hasTombstone = true;',
+    to: '',
+    killedBy: 'compaction/tombstones',
+  },
 ];

@@ -168,4 +168,13 @@ export const isrMutants: readonly Mutant[] = [
     to: 'if (leader !== broker && !isLeft) continue;',
     killedBy: 'election/killed-leader',
   },
+  {
+    // The leader repeats a refused change for ever.
+    id: 'ISR-009-a',
+    requirement: 'ISR-009',
+    file: leadership,
+    from: 'errorCode === errorCodes.INELIGIBLE_REPLICA ||',
+    to: '',
+    killedBy: 'isr/refused-change',
+  },
 ];

@@ -266,4 +266,13 @@ export const offsetsMutants: readonly Mutant[] = [
     to: 'const DEBUGGER_REPLICA_ID = -3;',
     killedBy: 'replication/requests-to-a-follower',
   },
+  {
+    // Only a new leader records the start of its epoch.
+    id: 'OLE-003-c',
+    requirement: 'OLE-003',
+    file: 'reference/partitions/replication/partition.ts',
+    from: 'const refused = this.log.assignEpochStartOffset(image.leaderEpoch);',
+    to: 'const refused = this.#leadership ? undefined : this.log.assignEpochStartOffset(image.leaderEpoch);',
+    killedBy: 'offsets/epoch-of-the-same-leader',
+  },
 ];

@@ -6,7 +6,9 @@
  * Source  `kafka@1eb7644`, LogCleaner, LogCleanerManager, SkimpyOffsetMap, MemoryRecords#filterTo; KIP-58,
  *         KIP-354, KIP-534.
  */
+
 import { area, may, must, should } from './define.ts';
+import { automq, redpandaDocs } from './other-brokers.ts';
 
 const both = { modes: ['zk', 'kraft'], since: '1.0' } as const;
 const oldKept = { modes: ['zk', 'kraft'], since: '1.0', until: '4.0' } as const;
@@ -407,5 +409,19 @@ export const cmp = area('CMP', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto', 'KIP-534'],
+  }),
+  'CMP-033': must({
+    title: 'A tombstone does not stay for ever',
+    text: `On a topic that sets delete.retention.ms, a tombstone MUST come to be removed if this time has passed since the first
+      cleaning that reached it, and later records make the log due for cleaning.`,
+    why: 'Otherwise every key that ever existed stays in the log, and a consumer that loads the table reads them all.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire', 'time'],
+    source: [
+      redpandaDocs('manage/pages/cluster-maintenance/compaction-settings.adoc'),
+      automq('core/src/main/scala/kafka/log/LogCleaner.scala'),
+    ],
   }),
 });

@@ -52,7 +52,7 @@ export const isr = area('ISR', {
     text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR, also while its removal is
       only proposed, or that the leader has proposed to add.`,
     why: 'The controller may have accepted the change already. The new member could be elected without the record.',
-    profile: 'internal',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
@@ -189,5 +189,16 @@ export const isr = area('ISR', {
     source: [
       'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#handleBrokerFenced',
     ],
+  }),
+  'ISR-009': must({
+    title: 'A follower that stops while it joins the ISR does not block the partition',
+    text: `If the broker of a follower stops after it has caught up and before the controller has added it to the ISR, the partition
+      MUST come to acknowledge records without it, and the follower MUST join the ISR after its return.`,
+    why: 'Until the leader gives up a refused change, every write with acks=all waits for the stopped broker.',
+    profile: 'isr',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-841', `${partition}#handleAlterPartitionError`],
   }),
 });

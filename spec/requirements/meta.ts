@@ -182,8 +182,8 @@ export const meta = area('META', {
   }),
   'META-015': must({
     title: 'Metadata creates unknown topics if auto-creation is enabled',
-    text: `When \`auto.create.topics.enable\` is true and the request allows creation (versions 0 to 3 always do),
-      Metadata for an unknown topic MUST create it with the defaults of the broker. Until the topic exists,
+    text: `When \`auto.create.topics.enable\` is true and the request allows creation (versions 0 to 3 always do), Metadata for an unknown
+      topic MUST create it with the defaults of the broker, and the topic MUST accept and return records. Until the topic exists,
       the result MUST be UNKNOWN_TOPIC_OR_PARTITION (3) or LEADER_NOT_AVAILABLE (5), which clients retry.`,
     why: 'Many applications rely on topics being created on first use.',
     profile: 'protocol',

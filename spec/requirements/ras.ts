@@ -203,10 +203,10 @@ export const ras = area('RAS', {
   }),
   'RAS-016': must({
     title: 'A cancellation takes the added replicas out of the ISR',
-    text: `When a reassignment is cancelled while former replicas are in the ISR, an Apache controller MUST keep these in the ISR,
-      MUST keep a leader that is one of them, and MUST remove the added replicas from the ISR.`,
+    text: `When a reassignment is cancelled while former replicas are in the ISR, the controller MUST keep these in the ISR, MUST keep a
+      leader that is one of them, and MUST remove the added replicas from the ISR.`,
     why: 'A leader would wait for a replica that no longer exists.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: kraft,
     seenBy: ['wire'],

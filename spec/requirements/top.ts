@@ -102,11 +102,11 @@ export const top = area('TOP', {
   }),
   'TOP-016': must({
     title: 'A manual assignment has partitions without gaps and no broker twice',
-    text: `An Apache broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment whose
-      partitions are not numbered from 0 without a gap or that names a broker twice for one partition, and with
-      INVALID_REQUEST (42) for one beside a partition count or a replication factor other than −1.`,
+    text: `A broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment whose partitions are not
+      numbered from 0 without a gap or that names a broker twice for one partition, and with INVALID_REQUEST (42) for one beside a
+      partition count or a replication factor other than −1.`,
     why: 'An assignment is a plan made by hand; a gap in it is a mistake.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
@@ -420,10 +420,10 @@ export const top = area('TOP', {
   }),
   'TOP-040': must({
     title: 'In KRaft mode a manual assignment covers each partition once with brokers that exist',
-    text: `In KRaft mode an Apache broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual
-      assignment that lists a partition twice, or gives one no broker or a broker that does not exist.`,
+    text: `In KRaft mode a broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment that lists a
+      partition twice, or gives one no broker or a broker that does not exist.`,
     why: 'A partition without a broker that exists would wait for one without an end.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'other',
     applies: kraft,
     seenBy: ['wire'],
@@ -577,11 +577,10 @@ export const top = area('TOP', {
   }),
   'TOP-053': must({
     title: 'Each partition gets the replicas of its assignment',
-    text: `An Apache cluster MUST give each new partition the brokers of its manual assignment in their order, in whatever order
-      CreateTopics lists the partitions. From v5 on the response MUST have the numbers of partitions and replicas of the
-      assignment.`,
+    text: `A cluster MUST give each new partition the brokers of its manual assignment in their order, in whatever order CreateTopics
+      lists the partitions. From v5 on the response MUST have the numbers of partitions and replicas of the assignment.`,
     why: 'The first broker of an assignment is the preferred leader.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
@@ -589,10 +588,10 @@ export const top = area('TOP', {
   }),
   'TOP-054': must({
     title: 'Further partitions have the replication factor of the topic',
-    text: `For CreatePartitions without assignments, an Apache cluster MUST put each new partition on as many brokers as the
-      existing partitions have, if these all have the same number.`,
+    text: `For CreatePartitions without assignments, a cluster MUST put each new partition on as many brokers as the existing partitions
+      have, if these all have the same number.`,
     why: 'Producers expect the same durability of every partition.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire'],

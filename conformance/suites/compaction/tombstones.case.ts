@@ -19,7 +19,7 @@ function horizons(batches: readonly ParsedBatch[]): Map<bigint, bigint | undefin
 export default defineCase({
   id: 'compaction/tombstones',
   why: 'A consumer can read a deletion for delete.retention.ms; after that the tombstone is removed.',
-  checks: ['CMP-004', 'CMP-005', 'CMP-001', 'CMP-002'],
+  checks: ['CMP-004', 'CMP-005', 'CMP-001', 'CMP-002', 'CMP-033'],
   waitsFor: ['compaction'],
   minEvidence: { tombstones: 6, roundsWithin: 1 },
 
@@ -49,7 +49,8 @@ export default defineCase({
     }
     // Before release 3.1 tombstones have no horizon. They stay as long.
     const known = [...first.values()].filter((one) => one !== undefined);
-    const times = (known.length > 0 ? known : [began + BigInt(retentionMs)]).sort((a, b) => Number(a - b));
+    const bounds = [began, seen].map((time) => time + BigInt(retentionMs));
+    const times = (known.length > 0 ? known : bounds).sort((a, b) => Number(a - b));
     const [earliest, last] = [times[0]!, times.at(-1)!];
     for (let round = 0; round < 2; round++) {
       // A batch that has a delete horizon loses a record.
@@ -75,6 +76,7 @@ export default defineCase({
     await table.close();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));
     const tombstones = dataOf(batches).filter(({ value }) => value === null);
+    expect('CMP-033', tombstones, 'tombstones after delete.retention.ms').equals([]);
     expect('CMP-005', tombstones, 'tombstones after a cleaning later than their delete horizon').equals([]);
     table.expectWhole(batches, 'after the delete horizon', new Set(deleted.map(([key]) => key)));
   },

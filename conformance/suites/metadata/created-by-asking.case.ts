@@ -1,8 +1,11 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'metadata/created-by-asking',
@@ -39,5 +42,16 @@ export default defineCase({
       indexes.sort((a, b) => a - b),
       'partitions',
     ).equals(Array.from({ length: count }, (_, at) => at));
+    const bytes = await aBatch(client, 'first');
+    const written = await client.eventually(
+      async () => await client.produce(name, 0, bytes),
+      ({ errorCode }) => !isRetriable(errorCode),
+    );
+    expect('META-015', written.errorCode, 'error code of a Produce to the new topic')
+      .isError('NONE')
+      .orStop();
+    expect('META-015', valuesOf(await readUpTo(client, name, 1n)), 'records of the new topic').equals([
+      'first',
+    ]);
   },
 });

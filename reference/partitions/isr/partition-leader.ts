@@ -168,7 +168,7 @@ export class PartitionLeader {
       errorCode === errorCodes.INELIGIBLE_REPLICA ||
       errorCode === errorCodes.OPERATION_NOT_ATTEMPTED
     )
-      this.#commit(this.#image);
+      this.#commit(this.#image); // ISR-009
     else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
   }
 

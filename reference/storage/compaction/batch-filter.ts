@@ -116,7 +116,7 @@ export class BatchFilter {
     while (cursor.next()) {
       if (!isMarker && !this.#keeps(base + cursor.offsetDelta, keepsTombstones)) continue;
       this.#kept[count++] = cursor.index;
-      if (cursor.valueLength < 0) hasTombstone = true;
+      if (cursor.valueLength < 0) hasTombstone = true; // CMP-033
     }
     if (cursor.damage !== undefined) throw new CannotClean(`the batch at offset ${base}: ${cursor.damage}`);
     return { count, indexes: this.#kept, hasTombstone, cursor };
