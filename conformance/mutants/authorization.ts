@@ -360,4 +360,13 @@ export const authorizationMutants: readonly Mutant[] = [
     to: 'return undefined && `The',
     killedBy: 'authorization/unknown-codes',
   },
+  {
+    // A DENY that differs from a stored ALLOW only in its permission is dropped.
+    id: 'ACL-020-b',
+    requirement: 'ACL-020',
+    file: acl,
+    from: 'acl.operation, acl.permissionType]',
+    to: 'acl.operation]',
+    killedBy: 'authorization/create-and-delete',
+  },
 ];

@@ -18,6 +18,9 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(hourMs) };
     const table = await Table.create(context, topicName(), configs);
+    const bySize = await Table.create(context, topicName('size'), { ...configs, 'retention.bytes': '1' });
+    await bySize.send(rowsOf(3, 3, 'last'));
+    await bySize.close();
     const now = await wallClock(client);
     const old = Array.from({ length: 20 }, (_, at) => ({
       key: `old${at}`,
@@ -44,6 +47,12 @@ export default defineCase({
       .equals(start)
       .orStop();
     evidence('deleted', old.length);
+    const kept = await client.eventually(
+      () => earliest(context, bySize.topic),
+      (offset) => offset >= bySize.closedBelow,
+      { timeoutMs: patienceFor(cluster.waits.retentionMs), intervalMs },
+    );
+    expect('CMP-024', kept, 'log start offset of a log above retention.bytes').atLeast(bySize.closedBelow);
     const found = await client.eventually(
       async () => recordOffsets(await client.fetchAll(table.topic, 0, start)),
       ({ length }) => length <= wanted.length,

@@ -1,7 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { fetchBody } from '../../driver/data-requests.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'fetch/error-is-immediate',
@@ -33,5 +36,14 @@ export default defineCase({
     );
     const records = (partitions.get(0)?.records ?? new Uint8Array(0)) as Uint8Array;
     expect('FET-008', records.length, 'bytes of the good partition').equals(sent!.length);
+
+    if (version < 9) return;
+    const currentLeaderEpoch = (await leaderEpochOf(client, name)) + 1;
+    // A broker without leader epochs reports −1, and has none to compare.
+    if (currentLeaderEpoch === 0) return;
+    const waiting = { topic: name, id: topicId, partition: 1, offset: 0n, maxWaitMs: longWaitMs };
+    const request = fetchBody(version, { ...waiting, currentLeaderEpoch });
+    const reply = await connection.tryRequest('Fetch', version, request as Tree, { timeoutMs: patienceMs });
+    expect('FET-008', reply, 'reply to a Fetch with a leader epoch that is too high').isAnswer();
   },
 });

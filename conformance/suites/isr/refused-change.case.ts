@@ -14,8 +14,9 @@ export default defineCase({
   nodes: 3,
   needs: ['links', 'lifecycle'],
   apis: { Fetch: 11 },
-  // The leader sends no heartbeats while it is cut off from the controller.
-  config: { 'replica.lag.time.max.ms': '2000', 'broker.session.timeout.ms': '600000' },
+  // The leader sends no heartbeats while it is cut off. Apache Kafka refuses the follower
+  // until its former session has ended.
+  config: { 'replica.lag.time.max.ms': '2000', 'broker.session.timeout.ms': '15000' },
   destructive: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {

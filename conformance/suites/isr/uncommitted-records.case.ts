@@ -50,7 +50,7 @@ async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
 function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<typeof readsOf>>): void {
   for (const { batches, highWatermark: shown, lastStableOffset } of [reads.all, reads.committed]) {
     expect('FET-003', valuesOf(batches), 'records for a consumer').equals(['a0', 'a1']);
-    expect('FET-009', [lastStableOffset, shown], 'last stable offset and high watermark').equals([
+    expect('MARK-003', [lastStableOffset, shown], 'last stable offset and high watermark').equals([
       highWatermark,
       highWatermark,
     ]);
@@ -78,7 +78,7 @@ export default defineCase({
     'ISR-025',
     'FET-001',
     'FET-003',
-    'FET-009',
+    'MARK-003',
     'FET-036',
     'LOF-001',
     'LOF-004',

@@ -27,6 +27,8 @@ export default defineCase({
       const time = expect('PRD-020', result.logAppendTimeMs, `log append time of batch ${i}`);
       if (axis.type === 'CreateTime') time.equals(-1n);
       else time.atLeast(before - 1_000n);
+      const latest = (await wallClock(client)) + 1_000n;
+      expect('PRD-020', result.logAppendTimeMs, `log append time of batch ${i}`).atMost(latest);
       const startShown = version >= 5 ? result.logStartOffset : start;
       expect('PRD-020', startShown, `log start offset of batch ${i}`).equals(start);
       evidence('answered');
