@@ -19,6 +19,7 @@ import { renewLock } from '../conformance/ledger/lock.ts';
 import { matrixPage } from '../conformance/ledger/matrix.ts';
 import { productPages } from '../conformance/ledger/product-page.ts';
 import { ambiguitiesPage } from '../conformance/ledger/render.ts';
+import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
 import { killMatrixPage } from './mutants/kill-matrix.ts';
@@ -41,6 +42,7 @@ const ledger: Generator = {
     const lock = renewLock(collected.requirements, collected.lock, relock);
     const pages = [
       ...chapterPages(collected),
+      { path: 'spec/text/README.md', text: chapterIndex(collected.chapters) },
       ambiguitiesPage(collected),
       matrixPage(collected),
       ...productPages(collected),
@@ -70,7 +72,7 @@ const recordings: Generator = {
     const recorded = readRecordings(root);
     const inZkMode = readRecordings(root, zkRecordingsFolder);
     const all = new Map([...recorded, ...[...inZkMode].map(([name, one]) => [`zk/${name}`, one] as const)]);
-    const chapters = globSync('spec/text/*.md', { cwd: root }).map((path): [string, string] => [
+    const chapters = globSync('spec/text/[0-9]*.md', { cwd: root }).map((path): [string, string] => [
       path,
       withDiagrams(readFileSync(join(root, path), 'utf8'), all),
     ]);

@@ -113,7 +113,7 @@ export async function collectLedger(root: string): Promise<Ledger> {
   const lock = existsSync(join(root, lockPath)) ? JSON.parse(readFileSync(join(root, lockPath), 'utf8')) : {};
   return {
     requirements: new Map(Object.entries(requirements)),
-    chapters: files(root, 'spec/text/*.md').map((path) => readChapter(root, path)),
+    chapters: files(root, 'spec/text/[0-9]*.md').map((path) => readChapter(root, path)),
     marks: readMarks(root),
     cases: await readCases(root),
     vectors: JSON.parse(readFileSync(join(root, 'spec/vectors/evidence.json'), 'utf8')),

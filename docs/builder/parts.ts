@@ -2,6 +2,8 @@
  * The order in which to read the chapters, and other names under which readers look for them. The numbers of their files are the order in
  * which they were written, and stay, because they are part of their addresses.
  */
+import { basename } from 'node:path';
+import type { Chapter } from '../../conformance/ledger/model.ts';
 
 /** Part → slug of a chapter → other names. */
 export const parts: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -66,9 +68,9 @@ export const parts: Readonly<Record<string, Readonly<Record<string, readonly str
 };
 
 /** The chapters in reading order, each with its part. Throws for a chapter that no part has. */
-export function inReadingOrder<Chapter extends { readonly slug: string }>(
-  chapters: readonly Chapter[],
-): (Chapter & { readonly part: string; readonly otherNames: readonly string[] })[] {
+export function inReadingOrder<Entry extends { readonly slug: string }>(
+  chapters: readonly Entry[],
+): (Entry & { readonly part: string; readonly otherNames: readonly string[] })[] {
   const listed = Object.entries(parts).flatMap(([part, own]) =>
     Object.entries(own).map(([slug, otherNames]) => ({ part, slug, otherNames })),
   );
@@ -78,4 +80,22 @@ export function inReadingOrder<Chapter extends { readonly slug: string }>(
   return listed.flatMap((entry) =>
     chapters.filter(({ slug }) => slug === entry.slug).map((chapter) => ({ ...chapter, ...entry })),
   );
+}
+
+/** The index of `spec/text`, whose file names do not show the reading order. */
+export function chapterIndex(chapters: readonly Chapter[]): string {
+  const ordered = inReadingOrder(chapters);
+  const rows = Object.keys(parts).map((name) => {
+    const own = ordered.filter(({ part }) => part === name);
+    return `| ${name} | ${own.map(({ title, path }) => `[${title}](${basename(path)})`).join(' · ')} |`;
+  });
+  return `# Chapters
+
+The chapters of the specification, in reading order. Each explains one mechanism with an example, and then states its requirements.
+\`npm run update\` writes this page.
+
+| part | chapters |
+|---|---|
+${rows.join('\n')}
+`;
 }

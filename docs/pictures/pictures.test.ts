@@ -6,7 +6,7 @@ import { wrapped } from './drawing/svg.ts';
 import { pictureFiles } from './index.ts';
 
 const folder = new URL('../../spec/text/', import.meta.url);
-const chapters = readdirSync(folder).filter((name) => name.endsWith('.md'));
+const chapters = readdirSync(folder).filter((name) => /^\d.*\.md$/.test(name));
 const textOf = (chapter) => readFileSync(new URL(chapter, folder), 'utf8');
 const picturesIn = (text) =>
   [...text.matchAll(/!\[[^\]]{20,}\]\(pictures\/([^)]+)\)/g)].map(([, name]) => name);
