@@ -19,7 +19,7 @@ export const acl = area('ACL', {
   'ACL-001': must({
     title: 'A request without a matching Allow is refused',
     text: `With an authorizer, the broker MUST refuse an operation on a resource unless an ACL allows it to the principal
-      of the request. An ACL for another principal or for a resource of another type, also the cluster, MUST NOT
+      of the request. An ACL for another principal or for a resource of another type, including the cluster, MUST NOT
       count.`,
     why: 'A new topic is closed until an operator opens it.',
     profile: 'protocol',
@@ -42,7 +42,7 @@ export const acl = area('ACL', {
     title: 'An ACL applies to its principal and host, or with a wildcard to all',
     text: `An ACL MUST apply only if its principal equals that of the request or is \`User:*\`, and its host equals the
       address of the client or is \`*\`.`,
-    why: 'A name that only resembles that of the user must open nothing.',
+    why: 'A name that only resembles that of the user must not grant access.',
     profile: 'protocol',
     harm: 'data',
     ...everywhere,
@@ -50,7 +50,7 @@ export const acl = area('ACL', {
   }),
   'ACL-004': must({
     title: 'A Deny wins over every Allow',
-    text: `If a Deny for the operation or for All applies to a request, the broker MUST refuse it, also if an Allow with a
+    text: `If a Deny for the operation or for All applies to a request, the broker MUST refuse it, even if an Allow with a
       more exact name or principal applies.`,
     why: 'An operator can take one user or one topic out of a wide permission.',
     profile: 'protocol',
@@ -71,7 +71,7 @@ export const acl = area('ACL', {
   }),
   'ACL-006': must({
     title: 'A super user is allowed in spite of a Deny',
-    text: `The broker MUST allow every operation to a principal in \`super.users\`, also if a Deny applies.`,
+    text: `The broker MUST allow every operation to a principal in \`super.users\`, even if a Deny applies.`,
     why: 'Somebody must be able to create the first ACL, and to delete a wrong one.',
     profile: 'protocol',
     harm: 'other',
@@ -89,8 +89,8 @@ export const acl = area('ACL', {
     source: [DECISION],
   }),
   'ACL-008': must({
-    title: 'A change of ACLs counts in open connections and fetch sessions',
-    text: `Once a broker has learnt of a created or deleted ACL, it MUST decide further requests by it, also those of a
+    title: 'A change of ACLs applies to open connections and fetch sessions',
+    text: `Once a broker has learnt of a created or deleted ACL, it MUST decide further requests by it, including those of a
       connection or fetch session that was opened before.`,
     why: 'Clients keep their connections for weeks.',
     profile: 'protocol',
@@ -111,10 +111,11 @@ export const acl = area('ACL', {
   }),
   'ACL-010': must({
     title: 'Each API needs the permissions of the table',
-    text: `In every version of an API, the broker MUST refuse a request whose principal lacks a permission of the API's row
-      in the table of permissions, with the error code of the first that is lacking: 53 for a transactional id, 30 for
-      a group, 29 for a topic, 31 for the cluster. It MUST NOT answer one of these codes to a principal that has them
-      all.`,
+    text: `In every version of an API, the broker MUST refuse a request whose principal lacks a permission of the API's
+      row in the table of permissions, with the error code of the first that is lacking:
+      TRANSACTIONAL_ID_AUTHORIZATION_FAILED (53) for a transactional id, GROUP_AUTHORIZATION_FAILED (30) for a group,
+      TOPIC_AUTHORIZATION_FAILED (29) for a topic, CLUSTER_AUTHORIZATION_FAILED (31) for the cluster. It MUST NOT answer one
+      of these codes to a principal that has them all.`,
     why: 'Operators grant exactly these permissions, and clients stop retrying on these codes.',
     profile: 'protocol',
     harm: 'data',
@@ -122,10 +123,10 @@ export const acl = area('ACL', {
     source: [APIS, CONTROLLER],
   }),
   'ACL-011': must({
-    title: 'A refusal does not tell whether a name exists',
+    title: 'An authorization error does not reveal whether a name exists',
     text: `A principal without permissions MUST get the same error code for a topic or group name that exists and for one
       that does not. A refusal of Metadata or DeleteTopics for a topic id MUST NOT contain the name of the topic.`,
-    why: 'Names tell of customers and projects.',
+    why: 'Names can reveal customers and projects.',
     profile: 'protocol',
     harm: 'other',
     ...everywhere,
@@ -145,7 +146,7 @@ export const acl = area('ACL', {
   'ACL-013': must({
     title: 'Automatic creation of a topic needs Create',
     text: `When a Metadata request would create a topic and its principal may describe but not create it, the broker MUST
-      answer 29 and MUST NOT create the topic. With Create on the topic it MUST create it.`,
+      answer TOPIC_AUTHORIZATION_FAILED (29) and MUST NOT create the topic. With Create on the topic it MUST create it.`,
     why: 'Otherwise Describe on a prefix would let a user fill the cluster with topics.',
     profile: 'protocol',
     harm: 'other',
@@ -155,8 +156,8 @@ export const acl = area('ACL', {
   'ACL-014': must({
     title: 'InitProducerId without a transactional id needs Write on some topic',
     text: `The broker MUST give a producer id to a principal that has an Allow of Write on a topic pattern which no Deny
-      covers completely, also if no such topic exists. If a Deny covers each of them and the principal lacks
-      IdempotentWrite on the cluster, it MUST answer 31.`,
+      covers completely, even if no such topic exists. If a Deny covers each of them and the principal lacks
+      IdempotentWrite on the cluster, it MUST answer CLUSTER_AUTHORIZATION_FAILED (31).`,
     why: 'Producers are idempotent by default, and must not need a permission on the cluster.',
     profile: 'protocol',
     harm: 'client',
@@ -166,7 +167,8 @@ export const acl = area('ACL', {
   'ACL-015': must({
     title: 'CreateTopics returns the settings of a topic only with DescribeConfigs',
     text: `If the principal may create a topic and lacks DescribeConfigs on it, CreateTopics MUST succeed with
-      \`topic_config_error_code\` 29 and without configs. With DescribeConfigs this code MUST be 0.`,
+      \`topic_config_error_code\` TOPIC_AUTHORIZATION_FAILED (29) and without configs. With DescribeConfigs this code MUST be
+      NONE.`,
     why: 'The response would show what DescribeConfigs refuses.',
     profile: 'protocol',
     harm: 'other',
@@ -176,7 +178,8 @@ export const acl = area('ACL', {
   'ACL-016': must({
     title: 'Requests between nodes need ClusterAction',
     text: `A broker MUST refuse the requests in the table of requests between nodes unless their principal has
-      ClusterAction on the cluster: a Fetch with a replica id with 29 for each partition, and the others with 31.`,
+      ClusterAction on the cluster: a Fetch with a replica id with TOPIC_AUTHORIZATION_FAILED (29) for each partition, and
+      the others with CLUSTER_AUTHORIZATION_FAILED (31).`,
     why: 'These requests bypass the ACLs of topics, groups and transactional ids.',
     profile: 'internal',
     harm: 'data',
@@ -216,7 +219,7 @@ export const acl = area('ACL', {
   }),
   'ACL-020': must({
     title: 'CreateAcls stores each ACL once',
-    text: `CreateAcls MUST answer 0 for each valid ACL, also for one that exists or is repeated in the request.
+    text: `CreateAcls MUST answer NONE for each valid ACL, even for one that exists or is repeated in the request.
       DescribeAcls MUST then list it once, with the fields that it was created with.`,
     why: 'Tools create all wanted ACLs at each run.',
     profile: 'protocol',
@@ -248,7 +251,8 @@ export const acl = area('ACL', {
   }),
   'ACL-023': must({
     title: 'DeleteAcls deletes and lists what its filters match',
-    text: `DeleteAcls MUST delete exactly the ACLs that its filters match, and list each for a filter that matches it. A filter without a match MUST get 0 and an empty list.`,
+    text: `DeleteAcls MUST delete exactly the ACLs that its filters match, and list each for a filter that matches it. A
+      filter without a match MUST get NONE and an empty list.`,
     why: 'Tools show the list as what they have removed.',
     profile: 'protocol',
     harm: 'other',
@@ -313,8 +317,8 @@ export const acl = area('ACL', {
   'ACL-029': must({
     title: 'A consumer group shows and assigns only topics that the principal may describe',
     text: `A regular expression in ConsumerGroupHeartbeat MUST stand only for topics on which the principal has Describe.
-      ConsumerGroupDescribe MUST answer 29, without members, for a group with an assigned topic on which the principal
-      lacks Describe.`,
+      ConsumerGroupDescribe MUST answer TOPIC_AUTHORIZATION_FAILED (29), without members, for a group with an assigned topic
+      on which the principal lacks Describe.`,
     why: 'An assignment names its topics.',
     profile: 'protocol',
     harm: 'other',
@@ -344,8 +348,8 @@ export const acl = area('ACL', {
   }),
   'ACL-032': must({
     title: 'A controller serves brokers and other controllers only with ClusterAction',
-    text: `On its listener a controller MUST answer 31 to the requests of the quorum, to those of brokers and to Envelope,
-      unless their principal has ClusterAction on the cluster.`,
+    text: `On its listener a controller MUST answer CLUSTER_AUTHORIZATION_FAILED (31) to the requests of the quorum, to
+      those of brokers and to Envelope, unless their principal has ClusterAction on the cluster.`,
     why: 'An Envelope can name any principal, and the metadata log contains all credentials.',
     profile: 'internal',
     harm: 'data',

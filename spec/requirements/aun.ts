@@ -44,7 +44,7 @@ export const aun = area('AUN', {
     title: 'SaslHandshake lists the enabled mechanisms and refuses any other',
     text: `The broker MUST answer a SaslHandshake for an enabled mechanism without an error, and one for any other
       with UNSUPPORTED_SASL_MECHANISM (33). Both responses MUST list the enabled mechanisms.`,
-    why: `A client with the wrong mechanism shows the list to its user and does not try again.`,
+    why: 'A client with the wrong mechanism shows the list to its user and does not retry.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -63,7 +63,7 @@ export const aun = area('AUN', {
     source: [SERVER, 'KIP-152'],
   }),
   'AUN-004': must({
-    title: 'PLAIN with the right password logs in',
+    title: 'PLAIN accepts the correct password',
     text: `When the PLAIN token of a SaslAuthenticate has the name and the password of a user, the broker MUST
       answer without an error, and MUST serve the requests that follow.`,
     why: `Most hosted services use PLAIN over TLS.`,
@@ -77,8 +77,7 @@ export const aun = area('AUN', {
     title: 'A wrong password or an unknown user gets SASL_AUTHENTICATION_FAILED',
     text: `The broker MUST answer a PLAIN token with a wrong password or an unknown user with
       SASL_AUTHENTICATION_FAILED (58), and MUST NOT serve the requests that follow.`,
-    why: `A client takes a closed connection for a network failure and tries again for ever. Error 58 makes it
-      stop and tell its user.`,
+    why: 'A client treats a closed connection as a network failure and retries forever. SASL_AUTHENTICATION_FAILED makes it stop and report the error.',
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
@@ -87,9 +86,9 @@ export const aun = area('AUN', {
   }),
   'AUN-006': must({
     title: 'A malformed PLAIN token is refused',
-    text: `The broker MUST NOT accept a PLAIN token that has not exactly three parts, or whose user or password is
+    text: `The broker MUST NOT accept a PLAIN token that does not have exactly three parts, or whose user or password is
       empty.`,
-    why: `A parser that stops early or skips an empty part compares something else than the password.`,
+    why: 'A parser that stops early or skips an empty part compares something other than the password.',
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
@@ -123,7 +122,7 @@ export const aun = area('AUN', {
   'AUN-009': must({
     title: 'SASL requests outside a login get ILLEGAL_SASL_STATE',
     text: `On a listener without SASL, and after a login whose session has no end, an Apache broker MUST answer
-      SaslHandshake and SaslAuthenticate with ILLEGAL_SASL_STATE (34), and MUST go on serving the
+      SaslHandshake and SaslAuthenticate with ILLEGAL_SASL_STATE (34), and MUST continue serving the
       connection.`,
     why: `A client with SASL learns that it has connected to the wrong listener. No second login changes the
       principal of a connection.`,
@@ -147,9 +146,9 @@ export const aun = area('AUN', {
   }),
   'AUN-011': must({
     title: 'A client may send its login and its first request without waiting',
-    text: `An Apache broker MUST answer SaslHandshake, SaslAuthenticate and the request after them in order, also
+    text: `An Apache broker MUST answer SaslHandshake, SaslAuthenticate and the request after them in order, even
       if they arrive together.`,
-    why: `The bytes behind the last token are the first request; they must not be lost when the login ends.`,
+    why: 'The bytes after the last token are the first request; they must not be lost when the login ends.',
     profile: 'apache',
     harm: 'client',
     applies: bothModes,
@@ -157,9 +156,9 @@ export const aun = area('AUN', {
     source: [SERVER],
   }),
   'AUN-012': must({
-    title: 'SCRAM with the right password logs in, and the broker proves that it has the credential',
+    title: 'SCRAM accepts the correct password, and the broker proves that it has the credential',
     text: `For SCRAM-SHA-256 and SCRAM-SHA-512 the broker MUST answer the first message with the nonce of the
-      client followed by its own, the salt and the iterations. It MUST answer a right proof with its
+      client followed by its own, the salt and the iterations. It MUST answer a correct proof with its
       signature of the exchange, and MUST serve the requests that follow.`,
     why: `A client checks the signature, and closes the connection if it is wrong.`,
     profile: 'protocol',
@@ -214,8 +213,8 @@ export const aun = area('AUN', {
   }),
   'AUN-017': must({
     title: 'AlterUserScramCredentials creates, replaces and deletes a credential',
-    text: `After AlterUserScramCredentials has succeeded for a user, every broker MUST come to accept the password
-      of an upsertion and no earlier one, and MUST come to refuse the user after a deletion.`,
+    text: `After AlterUserScramCredentials has succeeded for a user, every broker MUST eventually accept the password
+      of an upsertion and no earlier one, and MUST eventually refuse the user after a deletion.`,
     why: `Passwords are changed and revoked without a restart.`,
     profile: 'protocol',
     harm: 'data',
@@ -270,10 +269,10 @@ export const aun = area('AUN', {
     source: [CHANGES, 'KIP-900'],
   }),
   'AUN-022': must({
-    title: 'OAUTHBEARER with a valid token logs in',
+    title: 'OAUTHBEARER accepts a valid token',
     text: `The broker MUST answer an OAUTHBEARER message with a valid token without an error and without bytes,
       whatever extensions it has, and MUST serve the requests that follow.`,
-    why: `A client takes any bytes in this answer for a refusal.`,
+    why: 'A client treats any bytes in this response as a rejection.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -318,7 +317,7 @@ export const aun = area('AUN', {
     title: 'After the end of a session the next request closes the connection',
     text: `When the lifetime of a session has passed without a new login, the broker MUST close the connection at
       the next request other than SaslHandshake, without answering it.`,
-    why: `Otherwise a connection outlives the revocation of its credential for ever.`,
+    why: 'Otherwise a connection outlives the revocation of its credential forever.',
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
@@ -328,7 +327,7 @@ export const aun = area('AUN', {
   'AUN-027': must({
     title: 'A new login on the same connection begins a new session',
     text: `On a connection whose session has a lifetime, the broker MUST accept a new login of the same user with
-      the same mechanism, also after the end of the session, and MUST then serve requests for the new
+      the same mechanism, even after the end of the session, and MUST then serve requests for the new
       lifetime.`,
     why: `Clients log in again when they next use a connection. After a pause that is later than the end.`,
     profile: 'protocol',
@@ -339,9 +338,9 @@ export const aun = area('AUN', {
   }),
   'AUN-028': must({
     title: 'A new login on the same connection cannot change user or mechanism',
-    text: `An Apache broker MUST NOT accept a second login on a connection with another user or another mechanism
+    text: `An Apache broker MUST NOT accept a second login on a connection with a different user or mechanism
       than the first.`,
-    why: `Quotas, fetch sessions and requests that are on their way belong to the first principal.`,
+    why: 'Quotas, fetch sessions and requests that are in flight belong to the first principal.',
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
@@ -349,7 +348,7 @@ export const aun = area('AUN', {
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-029': must({
-    title: 'A TLS listener serves requests over TLS and only so',
+    title: 'A TLS listener serves requests only over TLS',
     text: `A listener with TLS MUST serve requests after a handshake of TLS 1.2, and MUST NOT carry out a request
       that is sent without TLS.`,
     why: `Every current client has TLS 1.2. A port that also took plain text would hide a client that sends its
@@ -375,7 +374,7 @@ export const aun = area('AUN', {
     title: 'The principal of a client with a certificate is its subject',
     text: `On an SSL listener the name of the principal MUST be the subject of the certificate in the form of RFC
       2253, unless \`ssl.principal.mapping.rules\` change it.`,
-    why: `ACLs name this text. With another order or other escapes they match nobody.`,
+    why: 'ACLs contain this string. With another order or other escapes they match no principal.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -386,7 +385,7 @@ export const aun = area('AUN', {
     title: 'A client that has logged in with a delegation token cannot manage tokens',
     text: `The broker MUST answer the four APIs of delegation tokens with DELEGATION_TOKEN_REQUEST_NOT_ALLOWED (64)
       on a connection that has logged in with a delegation token.`,
-    why: `Otherwise the holder of a token could extend its access without end.`,
+    why: 'Otherwise the holder of a token could extend its access indefinitely.',
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
@@ -407,7 +406,7 @@ export const aun = area('AUN', {
   }),
   'AUN-034': must({
     title: 'A delegation token logs in as its owner',
-    text: `Every broker MUST come to accept a SCRAM login with the extension \`tokenauth=true\`, the id of a token
+    text: `Every broker MUST eventually accept a SCRAM login with the extension \`tokenauth=true\`, the id of a token
       as the user, and its secret in base64 as the password. The principal MUST be the owner of the
       token. The broker MUST NOT accept another password.`,
     why: `The workers get exactly the permissions of the owner.`,
@@ -430,7 +429,7 @@ export const aun = area('AUN', {
   }),
   'AUN-036': must({
     title: 'ExpireDelegationToken with a negative period revokes the token',
-    text: `After ExpireDelegationToken with a negative period every broker MUST come to refuse logins with the
+    text: `After ExpireDelegationToken with a negative period every broker MUST eventually refuse logins with the
       token, and its renewal MUST get DELEGATION_TOKEN_NOT_FOUND (62).`,
     why: `A token is revoked when its job ends, or when it was stolen.`,
     profile: 'protocol',
@@ -441,7 +440,7 @@ export const aun = area('AUN', {
   }),
   'AUN-037': must({
     title: 'DescribeDelegationToken shows a token to its owner and renewers, and not to others',
-    text: `DescribeDelegationToken MUST come to list a token with its secret for its owner and its renewers, and
+    text: `DescribeDelegationToken MUST eventually list a token with its secret for its owner and its renewers, and
       MUST NOT list it for another user without a permission.`,
     why: `The response has the secret, with which anybody can log in as the owner.`,
     profile: 'protocol',
@@ -503,7 +502,7 @@ export const aun = area('AUN', {
     title: 'The migration to KRaft keeps SCRAM credentials in both stores',
     text: `The controller MUST copy the SCRAM credentials from ZooKeeper to the metadata log. Until the migration
       is finalised it MUST write later changes of them to ZooKeeper too.`,
-    why: `Clients must be able to log in at brokers of both modes, and after a way back.`,
+    why: 'Clients must be able to log in at brokers of both modes, and after a rollback.',
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['zk'], since: '3.7' },
@@ -538,7 +537,7 @@ export const aun = area('AUN', {
     title: 'SCRAM messages follow the grammar of RFC 5802',
     text: `An Apache broker MUST ignore a single unknown extension in the first SCRAM message. It MUST answer with
       SASL_AUTHENTICATION_FAILED (58) a message that asks for channel binding or breaks the grammar of RFC 5802, and a
-      final message whose nonce does not end with that of its challenge, also if the proof is right.`,
+      final message whose nonce does not end with that of its challenge, even if the proof is right.`,
     why: 'The proof covers the text of the messages, and not their meaning.',
     profile: 'apache',
     harm: 'other',
@@ -561,7 +560,7 @@ export const aun = area('AUN', {
     title: 'A refused change leaves the SCRAM credential as it was',
     text: `When AlterUserScramCredentials returns an error for a user, the broker MUST NOT create, replace or delete a
       credential of this user.`,
-    why: 'After an error the administrator goes on using the old password.',
+    why: 'After an error the administrator continues using the old password.',
     profile: 'protocol',
     harm: 'client',
     applies: scramApis,
@@ -594,7 +593,7 @@ export const aun = area('AUN', {
   'AUN-050': must({
     title: 'An invalid unsigned token gets the status invalid_token',
     text: `An Apache broker that accepts unsigned tokens MUST answer with the status \`invalid_token\` unless the token has
-      three parts in base64, JSON in the first two, the algorithm \`none\`, no signature, a subject that is a text and not
+      three parts in base64, JSON in the first two, the algorithm \`none\`, no signature, a subject that is a string and not
       blank, a number as its expiry, and no issue time in the future.`,
     why: 'A token that names an algorithm must not count as checked when nobody has checked it.',
     profile: 'apache',
@@ -607,7 +606,7 @@ export const aun = area('AUN', {
     title: 'A new login on the same connection checks the password again',
     text: `The broker MUST NOT accept a new login with a wrong password on a connection that is logged in, and MUST NOT serve
       the connection after the end of its session.`,
-    why: 'Otherwise a client whose password was changed keeps its connection for ever.',
+    why: 'Otherwise a client whose password was changed keeps its connection forever.',
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
@@ -617,7 +616,7 @@ export const aun = area('AUN', {
   'AUN-052': must({
     title: 'A connection begins a new login at most once in a second',
     text: `Within a second after the beginning of a new login on a connection that was logged in, an Apache broker MUST answer
-      another SaslHandshake with ILLEGAL_SASL_STATE (34), and MUST go on serving the connection.`,
+      another SaslHandshake with ILLEGAL_SASL_STATE (34), and MUST continue serving the connection.`,
     why: 'Logins are not throttled by quotas.',
     profile: 'apache',
     harm: 'other',
@@ -631,7 +630,7 @@ export const aun = area('AUN', {
   'AUN-053': must({
     title: 'ExpireDelegationToken with a period of 0 or more moves the expiry',
     text: `For the owner or a renewer, ExpireDelegationToken with a period of 0 or more MUST set the expiry of this token, and
-      of no other, to that period from now, at most to its maximum time. DescribeDelegationToken MUST come to show the new
+      of no other, to that period from now, at most to its maximum time. DescribeDelegationToken MUST eventually show the new
       expiry. For a token that has expired the request MUST fail.`,
     why: 'A job that ends gives its last workers a short time to finish.',
     profile: 'protocol',
@@ -664,8 +663,8 @@ export const aun = area('AUN', {
   }),
   'AUN-056': must({
     title: 'Two permissions show the tokens of other users',
-    text: `DescribeDelegationToken MUST come to list a token for a user with Describe on this token or with DescribeTokens on
-      its owner. These permissions MUST NOT show other tokens, and MUST NOT allow a renewal.`,
+    text: `DescribeDelegationToken MUST eventually list a token for a user with Describe on this token or with
+      DescribeTokens on its owner. These permissions MUST NOT show other tokens, and MUST NOT allow a renewal.`,
     why: 'An operator lists the tokens of a user without being a super user.',
     profile: 'protocol',
     harm: 'data',
@@ -674,9 +673,9 @@ export const aun = area('AUN', {
     source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-373'],
   }),
   'AUN-057': must({
-    title: 'A renewer is a user, and an unknown secret names no token',
-    text: `An Apache broker MUST answer CreateDelegationToken with INVALID_PRINCIPAL_TYPE (67) if a renewer has another type
-      than \`User\`. It MUST answer RenewDelegationToken and ExpireDelegationToken with DELEGATION_TOKEN_NOT_FOUND (62)
+    title: 'A renewer must be a user, and an unknown secret is rejected',
+    text: `An Apache broker MUST answer CreateDelegationToken with INVALID_PRINCIPAL_TYPE (67) if a renewer has a type
+      other than \`User\`. It MUST answer RenewDelegationToken and ExpireDelegationToken with DELEGATION_TOKEN_NOT_FOUND (62)
       for a secret that no token has.`,
     why: 'Only users log in, and only the whole secret names a token.',
     profile: 'apache',
@@ -688,7 +687,7 @@ export const aun = area('AUN', {
   'AUN-058': must({
     title: 'The users of PLAIN are the options user_NAME of its login module',
     text: `An Apache broker MUST take the users of PLAIN from the options \`user_NAME\` in the \`sasl.jaas.config\` of this
-      listener and mechanism, and from no other option and no comment. A value is a word, or a text in double or single
+      listener and mechanism, and from no other option and no comment. A value is a word, or a string in double or single
       quotes.`,
     why: 'Passwords have blanks, semicolons and quotes.',
     profile: 'apache',
@@ -726,7 +725,7 @@ export const aun = area('AUN', {
     title: 'Three settings limit the life of a delegation token',
     text: `With \`delegation.token.secret.key\` an Apache broker MUST create tokens. It MUST limit the lifetime of a token to
       \`delegation.token.max.lifetime.ms\`, and its first expiry and each renewal to \`delegation.token.expiry.time.ms\`.
-      A time of 0 or less in a request MUST give these limits. A token that has expired MUST come to be unknown, by a
+      A time of 0 or less in a request MUST give these limits. A token that has expired MUST eventually be unknown, by a
       check every \`delegation.token.expiry.check.interval.ms\`.`,
     why: 'The operator decides how long a stolen token is of use.',
     profile: 'apache',
@@ -750,7 +749,7 @@ export const aun = area('AUN', {
     title: 'A broker does not start with a login module that it cannot use',
     text: `An Apache broker MUST refuse to start if the \`sasl.jaas.config\` of an enabled mechanism is malformed, or if its
       login module or its \`sasl.server.callback.handler.class\` does not exist.`,
-    why: 'Otherwise it would let in other users than the operator meant.',
+    why: 'Otherwise it would let in users that the operator did not intend.',
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
@@ -762,8 +761,8 @@ export const aun = area('AUN', {
   }),
   'AUN-064': must({
     title: 'A token for another owner names its requester',
-    text: `CreateDelegationToken from version 3 on MUST name the client as the requester. DescribeDelegationToken MUST come to
-      list the token for this requester, from version 3 on with its owner and its requester.`,
+    text: `CreateDelegationToken from version 3 on MUST name the client as the requester. DescribeDelegationToken MUST
+      eventually list the token for this requester, from version 3 on with its owner and its requester.`,
     why: 'A service that acts for many users finds the tokens that it has made.',
     profile: 'protocol',
     harm: 'other',

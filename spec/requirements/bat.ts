@@ -126,7 +126,7 @@ export const bat = area('BAT', {
   'BAT-009': must({
     title: 'An incomplete batch at the end is ignored',
     text: `A reader of several batches MUST stop without an error when fewer than 12 bytes remain, or fewer than
-      the batch length. It MUST treat a batch length below 14 and a magic other than 0 to 2 as damage.`,
+      the batch length. It MUST treat a batch length below 14 and a magic other than 0 to 2 as corruption.`,
     why: `A Fetch response and, after a crash, a log file can end inside a batch. A batch length of zero never
       occurs.`,
     profile: 'protocol',

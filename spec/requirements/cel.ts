@@ -31,7 +31,7 @@ export const cel = area('CEL', {
     title: 'Each election raises the controller epoch by one',
     text: `A broker MUST become controller by one atomic write that creates /controller and raises the number in
       /controller_epoch by one. The epoch of the first controller is 1.`,
-    why: 'Brokers and ZooKeeper refuse what a former controller sends by its lower epoch.',
+    why: 'Brokers and ZooKeeper recognise a former controller by its lower epoch, and reject its requests.',
     profile: 'apache',
     harm: 'data',
     applies: zk,
@@ -52,7 +52,7 @@ export const cel = area('CEL', {
   }),
   'CEL-004': must({
     title: 'A controller that is no longer named in /controller resigns',
-    text: `If /controller names another broker than the active controller, this controller MUST resign, and the brokers
+    text: `If /controller names a broker other than the active controller, this controller MUST resign, and the brokers
       MUST NOT elect a new one while the znode exists.`,
     why: 'Two controllers that both send requests would contradict each other.',
     profile: 'apache',
@@ -65,7 +65,7 @@ export const cel = area('CEL', {
     title: 'A former controller cannot change a partition',
     text: `The controller MUST write the state of a partition only together with a check that /controller_epoch has the
       version of its own election. If this check fails, the state MUST NOT change.`,
-    why: 'A controller that was paused still believes in its office until it reads ZooKeeper again.',
+    why: 'A controller that was paused still thinks it is the controller until it reads ZooKeeper again.',
     profile: 'apache',
     harm: 'data',
     applies: zk,
@@ -76,10 +76,10 @@ export const cel = area('CEL', {
     ],
   }),
   'CEL-006': must({
-    title: 'A controller that was paused past its session follows the new one',
+    title: 'A controller whose session expired during a pause follows the new one',
     text: `A controller whose ZooKeeper session has expired MUST resign, and MUST follow the broker that was elected in the
       meantime. The controller epoch MUST NOT rise because of its return.`,
-    why: 'Long pauses of a process are common. They must not lead to a second election or to contradicting requests.',
+    why: 'Long pauses of a process are common. They must not lead to a second election or to conflicting requests.',
     profile: 'apache',
     harm: 'data',
     applies: zk,
@@ -88,7 +88,7 @@ export const cel = area('CEL', {
     observed: ['3.9.2: as stated'],
   }),
   'CEL-007': must({
-    title: 'A malformed /controller does not end the brokers',
+    title: 'A malformed /controller does not crash the brokers',
     text: `Brokers MUST continue to serve clients while /controller is malformed, and MUST elect a controller when it is
       deleted.`,
     why: 'Any tool with access to ZooKeeper can write there.',
@@ -99,7 +99,7 @@ export const cel = area('CEL', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode.decode'],
   }),
   'CEL-008': must({
-    title: 'Other brokers refuse the requests for the controller',
+    title: 'Other brokers reject requests that are meant for the controller',
     text: `A broker that is not the controller MUST answer CreateTopics, CreatePartitions, DeleteTopics, ElectLeaders,
       AlterPartitionReassignments and ListPartitionReassignments with NOT_CONTROLLER (41), and MUST NOT change a znode for them.`,
     why: 'The client then asks Metadata for the controller.',
@@ -110,9 +110,10 @@ export const cel = area('CEL', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest'],
   }),
   'CEL-009': must({
-    title: 'Nobody is elected with a malformed controller epoch',
-    text: `While /controller_epoch is no decimal number of 32 bits, a broker MUST NOT become the controller, and MUST go on serving
-      its partitions. When /controller is deleted after a correction, the election MUST continue from the corrected epoch.`,
+    title: 'No controller is elected while the controller epoch is malformed',
+    text: `While /controller_epoch is not a 32-bit decimal number, a broker MUST NOT become the controller, and MUST continue
+      serving its partitions. When /controller is deleted after a correction, the election MUST continue from the corrected
+      epoch.`,
     why: 'A guessed epoch could be lower than one that brokers have seen.',
     profile: 'apache',
     harm: 'crash',
@@ -121,8 +122,8 @@ export const cel = area('CEL', {
     source: [`${CLIENT}#registerControllerAndIncrementControllerEpoch`],
   }),
   'CEL-010': must({
-    title: 'A controller that resigns drops its waiting requests',
-    text: `A controller that has resigned MUST NOT send the requests that were still waiting for a broker.`,
+    title: 'A controller that resigns drops its queued requests',
+    text: `A controller that has resigned MUST NOT send the requests that were still queued for a broker.`,
     why: 'A broker that has not heard of the next controller would carry them out.',
     profile: 'apache',
     harm: 'other',

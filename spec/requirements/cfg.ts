@@ -56,10 +56,10 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-007': must({
-    title: 'SET gives a value, DELETE gives up one',
-    text: `After a SET of a topic configuration DescribeConfigs MUST show the value that was given, and after a
-      DELETE the value that is in force without it. A DELETE of what is not set MUST succeed. Configurations that
-      the request does not name MUST keep their values.`,
+    title: 'SET sets a value, DELETE removes it',
+    text: `After a SET of a topic configuration DescribeConfigs MUST show the value that was given, and after a DELETE the
+      value that is in effect without it. A DELETE of a configuration that is not set MUST succeed. Configurations that the
+      request does not name MUST keep their values.`,
     why: 'Two tools that change different settings of one topic must not undo each other.',
     profile: 'protocol',
     harm: 'other',
@@ -83,9 +83,9 @@ export const cfg = area('CFG', {
     observed: [...asStated, '2.8.2: APPEND adds entries that are in the list'],
   }),
   'CFG-009': must({
-    title: 'AlterConfigs leaves nothing that it does not name',
+    title: 'AlterConfigs replaces all settings of a resource',
     text: `After an AlterConfigs a resource MUST have exactly the settings of the request: what the request does
-      not name MUST have the value that is in force without a setting.`,
+      not name MUST have the value that is in effect without a setting.`,
     why: 'It is the oldest form of the change, and clients that still use it send everything.',
     profile: 'protocol',
     harm: 'other',
@@ -157,9 +157,9 @@ export const cfg = area('CFG', {
   }),
   'CFG-015': must({
     title: 'Configuration changes survive a restart',
-    text: `A change that returned error 0 MUST still apply after the broker was restarted, after a clean stop as
+    text: `A change that succeeded MUST still apply after the broker was restarted, after a clean stop as
       well as after a kill, for topics, for one broker and for all brokers.`,
-    why: 'Error 0 confirms that the change is stored.',
+    why: 'A successful response confirms that the change is stored.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -219,7 +219,7 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-020': must({
-    title: 'What cannot be described has an error of its own',
+    title: 'DescribeConfigs returns an error for each resource that it cannot describe',
     text: `DescribeConfigs MUST be answered with UNKNOWN_TOPIC_OR_PARTITION (3) for a topic that does not exist and
       with INVALID_REQUEST (42) for a broker that is not the one asked or whose name is not a number, while other
       resources of the request are described.`,
@@ -283,7 +283,7 @@ export const cfg = area('CFG', {
   'CFG-025': must({
     title: 'Thread counts change in steps',
     text: `An Apache broker MUST answer a change of num.io.threads or log.cleaner.threads with INVALID_REQUEST (42)
-      when it is 0, more than double or less than half the number in force, and MUST accept any other change of
+      when it is 0, more than double or less than half the number in effect, and MUST accept any other change of
       num.io.threads.`,
     why: 'A typing error must not stop a broker that runs.',
     profile: 'apache',
@@ -297,9 +297,9 @@ export const cfg = area('CFG', {
     observed: [...asStated, '2.8.2: 0 cleaner threads get UNKNOWN_SERVER_ERROR (-1)'],
   }),
   'CFG-026': must({
-    title: 'A change is ConfigRecords in the metadata log',
+    title: 'A change is written to the metadata log as ConfigRecords',
     text: `A change of a topic MUST be written to the metadata log as one ConfigRecord (type 4, version 0) for each
-      configuration that gets another value, with resource type 2, the name of the topic, the name of the
+      configuration that gets a new value, with resource type 2, the name of the topic, the name of the
       configuration, and its value or null where it is deleted; and MUST write none for a value that stays.`,
     why: 'Brokers learn of the change by reading the log.',
     profile: 'disk',
@@ -335,10 +335,10 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-029': must({
-    title: 'A broker refuses a setting that does not fit the others',
+    title: 'A broker rejects a setting that conflicts with the others',
     text: `An Apache broker MUST answer a change of a broker resource with INVALID_REQUEST (42) when it would leave
       log.cleaner.dedupe.buffer.size at 1 MiB (1,048,576 bytes) per cleaner thread or less, log.retention.ms at 0,
-      or max.connections.per.ip at 0 without an override, and MUST keep the values that were in force.`,
+      or max.connections.per.ip at 0 without an override, and MUST keep the values that were in effect.`,
     why: 'Each value is valid alone; together they would stop the cleaner, the logs or the clients.',
     profile: 'apache',
     harm: 'crash',
@@ -348,10 +348,10 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-030': must({
-    title: 'Blanks around the value of a setting do not count',
+    title: 'Whitespace around the value of a setting is ignored',
     text: `An Apache broker MUST read the value of a topic configuration without the blanks before and after it, and
       DescribeConfigs MUST show it without them.`,
-    why: 'Values come from files and shell scripts, where blanks are not seen.',
+    why: 'Values come from files and shell scripts, where blanks are invisible.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -374,10 +374,10 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-032': must({
-    title: 'A stored setting that is refused does not keep a broker from starting',
+    title: 'An invalid stored setting does not prevent startup',
     text: `When a stored setting of a broker resource no longer fits the file of an Apache broker, the broker MUST
       start and serve without it.`,
-    why: 'The file was changed, or another release wrote the directory; the data must stay within reach.',
+    why: 'The file was changed, or another release wrote the directory; the data must stay accessible.',
     profile: 'apache',
     harm: 'crash',
     applies: kraft,
@@ -440,7 +440,7 @@ export const cfg = area('CFG', {
     title: 'ListConfigResources refuses an unknown resource type',
     text: `An Apache broker MUST answer ListConfigResources with UNSUPPORTED_VERSION (35) if one of the types is not
       2, 4, 8, 16 or 32.`,
-    why: 'A later release can add a type, and its clients then learn that this broker lacks it.',
+    why: 'A later release can add a type, and its clients then learn that this broker does not support it.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '4.1' },
@@ -449,8 +449,8 @@ export const cfg = area('CFG', {
     observed: ['4.3.1: as stated'],
   }),
   'CFG-038': should({
-    title: 'The configuration of a deleted topic does not reach the next topic of its name',
-    text: `A topic that is created under the name of a deleted one SHOULD NOT have a configuration of the deleted one, also
+    title: 'A recreated topic does not inherit the configuration of the deleted one',
+    text: `A topic that is created under the name of a deleted one SHOULD NOT have a configuration of the deleted one, even
       after a restart of the broker.`,
     why: 'The retention or the compaction of the deleted topic removes records that the new topic should keep.',
     profile: 'protocol',
@@ -480,10 +480,10 @@ export const cfg = area('CFG', {
     title: 'A running broker refuses changes beyond its limits',
     text: `An Apache broker MUST answer these changes of a broker resource with INVALID_REQUEST (42), and MUST accept the
       nearest values that are not among them: num.network.threads, num.replica.fetchers or background.threads below 1,
-      below half or above double the number in force; max.connections or max.connection.creation.rate of 0; a
+      below half or above double the number in effect; max.connections or max.connection.creation.rate of 0; a
       log.local.retention.ms or log.local.retention.bytes that is unlimited or larger where the whole retention has a
-      limit; max.connections.per.ip.overrides that are no list of address:count; a TLS setting without the name of a
-      listener, or a limit of a listener that is no number; and a setting of a single broker in the resource of all
+      limit; max.connections.per.ip.overrides that are not a list of address:count; a TLS setting without the name of a
+      listener, or a limit of a listener that is not a number; and a setting of a single broker in the resource of all
       brokers.`,
     why: `A mistyped number must not take the threads or the connections of a broker that serves clients.`,
     profile: 'apache',
@@ -495,7 +495,7 @@ export const cfg = area('CFG', {
   'CFG-041': must({
     title: 'A default in minutes or hours applies unless a finer unit is set',
     text: `Where a broker setting exists in several units, an Apache broker MUST give topics the value in the finest unit
-      that is set, converted to milliseconds. The synonyms of such a setting MUST begin with its own name, and go on
+      that is set, converted to milliseconds. The synonyms of such a setting MUST begin with its own name, and continue
       with the coarser units that have a value.`,
     why: 'Most files give the retention in hours, and topics have it in milliseconds.',
     profile: 'apache',
@@ -543,7 +543,7 @@ export const cfg = area('CFG', {
     source: ['KIP-1142'],
   }),
   'CFG-045': must({
-    title: 'A setting of one listener is no default of all brokers',
+    title: 'A listener setting cannot be a cluster-wide default',
     text: `An Apache broker MUST answer a change of the cluster default with INVALID_REQUEST (42) when it sets a configuration with
       the prefix of a listener, and MUST NOT store it. This does not apply to max.connections, max.connection.creation.rate and
       num.network.threads.`,

@@ -28,7 +28,7 @@ export const cgp = area('CGP', {
     title: 'A partition goes to its next member only when the former one has given it up',
     text: `The broker MUST NOT assign a partition to a member while another one has it. That one has it until a heartbeat lists its
       partitions without it, or until it has left or was removed.`,
-    why: 'Two consumers would otherwise process the same records, and overwrite the offsets of each other.',
+    why: "Two consumers would otherwise process the same records, and overwrite each other's offsets.",
     profile: 'protocol',
     harm: 'data',
     applies,
@@ -36,10 +36,10 @@ export const cgp = area('CGP', {
     source: [`${STEP}#computeNextAssignment`, 'KIP-848'],
   }),
   'CGP-003': must({
-    title: 'In the end each partition has one member',
+    title: 'Each partition is eventually assigned to one member',
     text: `When the members have sent heartbeats and given up partitions as they were told, each partition of the topics that they
       subscribe to MUST be assigned to exactly one member that subscribes to its topic.`,
-    why: 'Records of a partition without a member are processed by nobody.',
+    why: 'Records of a partition without a member are never processed.',
     profile: 'protocol',
     harm: 'client',
     applies,
@@ -62,7 +62,7 @@ export const cgp = area('CGP', {
     title: 'The partitions of a member that leaves go to others',
     text: `ConsumerGroupHeartbeat with member epoch −1 MUST remove the member. Its partitions MUST then be assigned to other members
       that subscribe to the topic.`,
-    why: 'The others go on with its work at once, and do not wait for a timeout.',
+    why: 'The others continue with its work at once, and do not wait for a timeout.',
     profile: 'protocol',
     harm: 'client',
     applies,
@@ -92,7 +92,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#scheduleConsumerGroupRebalanceTimeout`],
   }),
   'CGP-008': must({
-    title: 'A static member that starts again gets its partitions back',
+    title: 'A restarted static member gets its partitions back',
     text: `A member with an instance id that leaves with member epoch −2 MUST keep its partitions until its session timeout, and a new
       member id that joins with this instance id MUST get them. Before that a join with this instance id MUST be answered
       with UNRELEASED_INSTANCE_ID (111), and after it a heartbeat with the former member id with FENCED_INSTANCE_ID (82).`,
@@ -109,7 +109,7 @@ export const cgp = area('CGP', {
       id with an epoch above 0, a member epoch below −2, epoch −2 without instance id, and for a join without rebalance timeout,
       without a subscription, or with partitions. It MUST be answered with UNSUPPORTED_ASSIGNOR (112) for an assignor that the broker
       does not have.`,
-    why: 'A client learns of its mistake, and not of one that seems to be in the group.',
+    why: 'A client learns that its own request is wrong, and does not look for the fault in the group.',
     profile: 'protocol',
     harm: 'other',
     applies,
@@ -118,9 +118,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-010': must({
     title: 'Offsets of a member with an old epoch are refused',
-    text: `OffsetCommit of a member with an epoch that is higher than its own, or older than its assignment of the partition, MUST be
-      answered with STALE_MEMBER_EPOCH (113), and with UNKNOWN_MEMBER_ID (25) for an unknown member. OffsetFetch with a member
-      id and another epoch than that of the member MUST be answered with STALE_MEMBER_EPOCH (113).`,
+    text: `OffsetCommit of a member with an epoch that is higher than its own, or older than its assignment of the
+      partition, MUST be answered with STALE_MEMBER_EPOCH (113), and with UNKNOWN_MEMBER_ID (25) for an unknown member.
+      OffsetFetch with a member id and a different epoch than that of the member MUST be answered with STALE_MEMBER_EPOCH
+      (113).`,
     why: 'A consumer that has lost a partition must not move the offset of the next one.',
     profile: 'protocol',
     harm: 'data',
@@ -130,8 +131,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-011': must({
     title: 'A member can subscribe with a regular expression',
-    text: `From version 1 on, a member with a regular expression MUST get the partitions of all topics whose whole name matches it, also
-      of topics that are created later. An invalid expression MUST be answered with INVALID_REGULAR_EXPRESSION (128).`,
+    text: `From version 1 on, a member with a regular expression MUST get the partitions of all topics whose whole name
+      matches it, including topics that are created later. An invalid expression MUST be answered with
+      INVALID_REGULAR_EXPRESSION (128).`,
     why: 'The consumer does not have to read the names of all topics to find its own.',
     profile: 'protocol',
     harm: 'client',
@@ -152,9 +154,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-013': must({
     title: 'ConsumerGroupDescribe shows the members and their partitions',
-    text: `ConsumerGroupDescribe MUST return the state of a group, and for each member its subscription, its epoch, its partitions and
-      those that it is to have. It MUST return GROUP_ID_NOT_FOUND (69) for an unknown group and for one with the classic
-      protocol. ListGroups from version 5 on MUST return the group with type consumer.`,
+    text: `ConsumerGroupDescribe MUST return the state of a group, and for each member its subscription, its epoch, its
+      partitions and its target partitions. It MUST return GROUP_ID_NOT_FOUND (69) for an unknown group and for one with the
+      classic protocol. ListGroups from version 5 on MUST return the group with type consumer.`,
     why: 'An operator sees who reads which partition, and whom the group waits for.',
     profile: 'protocol',
     harm: 'other',
@@ -173,7 +175,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#onLoaded`],
   }),
   'CGP-015': must({
-    title: 'The assignors uniform and range share out the partitions evenly',
+    title: 'The assignors uniform and range distribute the partitions evenly',
     text: `With the assignor uniform, which is the default, the numbers of partitions of members with the same topics MUST differ by at
       most one. With the assignor range each member MUST get consecutive partitions of each topic, and the same numbers of
       topics with equally many partitions; in each topic the numbers of partitions of its subscribers MUST differ by at most one.`,
@@ -186,10 +188,11 @@ export const cgp = area('CGP', {
   }),
   'CGP-016': must({
     title: 'Members of both protocols can share a group',
-    text: `With the default group.consumer.migration.policy, a member with the consumer protocol MUST be able to join a group of consumers
-      with the classic protocol, and each partition MUST be assigned to one member of either protocol. When the last member
-      with the consumer protocol has left, the others MUST be able to go on with the classic protocol.`,
-    why: 'An application changes its protocol while it works, one process after the other.',
+    text: `With the default group.consumer.migration.policy, a member with the consumer protocol MUST be able to join a
+      group of consumers with the classic protocol, and each partition MUST be assigned to one member of either protocol.
+      When the last member with the consumer protocol has left, the others MUST be able to continue with the classic
+      protocol.`,
+    why: 'An application changes its protocol while it runs, one process after the other.',
     profile: 'apache',
     harm: 'client',
     applies,
@@ -199,7 +202,7 @@ export const cgp = area('CGP', {
   'CGP-017': must({
     title: 'A group without members can be used with the other protocol',
     text: `The first member of a group that has no members MUST be able to use either protocol, and the committed offsets MUST stay.`,
-    why: 'An application that stops all of its consumers to change the protocol goes on where it has stopped.',
+    why: 'An application that stops all of its consumers to change the protocol continues where it has stopped.',
     profile: 'protocol',
     harm: 'client',
     applies,
@@ -283,7 +286,7 @@ export const cgp = area('CGP', {
     source: [MANAGER, 'KIP-848'],
   }),
   'CGP-025': must({
-    title: 'A member that has lost one response goes on',
+    title: 'A member that has lost one response continues',
     text: `A heartbeat with the previous epoch of the member MUST be accepted if it lists only partitions that are assigned to the member.
       With other partitions, with null as partitions, and with an earlier epoch it MUST get FENCED_MEMBER_EPOCH (110). An unknown
       member that leaves MUST get UNKNOWN_MEMBER_ID (25). A refused heartbeat MUST NOT change the group.`,
@@ -295,7 +298,7 @@ export const cgp = area('CGP', {
     source: [MANAGER, 'KIP-848'],
   }),
   'CGP-026': must({
-    title: 'A rebalance goes on after a crash of the coordinator',
+    title: 'A rebalance continues after a crash of the coordinator',
     text: `After the coordinator was killed and started again during a rebalance, the group MUST have its epochs, and each member its
       instance id, rack, subscription, assignor, partitions and target. Partitions that a member has not given up MUST still be its
       own.`,
@@ -332,9 +335,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-029': must({
     title: 'A full group takes no further member',
-    text: `A new member of either protocol MUST get GROUP_MAX_SIZE_REACHED (81) from a group that has group.consumer.max.size members, and
-      the group MUST go on unchanged. A member MUST be able to join again.`,
-    why: 'The limit protects the coordinator from an application that starts consumers without end.',
+    text: `A new member of either protocol MUST get GROUP_MAX_SIZE_REACHED (81) from a group that has
+      group.consumer.max.size members, and the group MUST remain unchanged. A member MUST be able to join again.`,
+    why: 'The limit protects the coordinator from an application that starts consumers without limit.',
     profile: 'apache',
     harm: 'other',
     applies: applies,
@@ -343,8 +346,8 @@ export const cgp = area('CGP', {
   }),
   'CGP-030': must({
     title: 'A heartbeat whose records are too large changes nothing',
-    text: `If the records for a ConsumerGroupHeartbeat would exceed max.message.bytes of __consumer_offsets, it MUST get an error and
-      the group MUST go on unchanged.`,
+    text: `If the records for a ConsumerGroupHeartbeat would exceed max.message.bytes of __consumer_offsets, it MUST get
+      an error and the group MUST remain unchanged.`,
     why: 'The group in memory would differ from its records, and change with the next coordinator.',
     profile: 'apache',
     harm: 'client',
@@ -381,10 +384,10 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#consumerGroupHeartbeat`],
   }),
   'CGP-033': must({
-    title: 'In version 0 the broker makes up the member id',
+    title: 'In version 0 the broker generates the member id',
     text: `A join with version 0 of ConsumerGroupHeartbeat and an empty member id MUST get a member id that no other member has,
       and heartbeats with this id MUST be accepted.`,
-    why: 'Clients make up the member id only from version 1 on.',
+    why: 'Clients generate the member id only from version 1 on.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -404,11 +407,11 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
   }),
   'CGP-035': must({
-    title: 'A static member can leave for good',
+    title: 'A static member can leave permanently',
     text: `A member with an instance id that leaves with member epoch −1 MUST be removed: its next heartbeat MUST get
       UNKNOWN_MEMBER_ID (25), and a new member MUST be able to join with the instance id. If the former member id then leaves
       with this instance id, it MUST get FENCED_INSTANCE_ID (82), and the new member MUST stay.`,
-    why: 'A process that ends late must not remove the one that has taken its place.',
+    why: 'A process that shuts down late must not remove the one that has taken its place.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -417,10 +420,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-036': must({
     title: 'LeaveGroup removes a static member by its instance id',
-    text: `LeaveGroup from version 3 on with an empty member id MUST remove the member of a consumer group that has the instance
-      id, also one that has left with member epoch −2. Its partitions MUST then be assigned to other members. An unknown
-      instance id MUST get UNKNOWN_MEMBER_ID (25).`,
-    why: 'An operator removes a consumer that will not come back, so that its partitions are read before its session ends.',
+    text: `LeaveGroup from version 3 on with an empty member id MUST remove the member of a consumer group that has the
+      instance id, even one that has left with member epoch −2. Its partitions MUST then be assigned to other members. An
+      unknown instance id MUST get UNKNOWN_MEMBER_ID (25).`,
+    why: 'An operator removes a consumer that will not come back, so that its partitions are read before its session expires.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -429,8 +432,8 @@ export const cgp = area('CGP', {
   }),
   'CGP-037': must({
     title: 'A deleted topic leaves the assignment',
-    text: `When a topic is deleted, its partitions MUST be taken out of the assignments. When a topic of the same name is created,
-      its partitions MUST be assigned with the new topic id, also if no heartbeat came in between.`,
+    text: `When a topic is deleted, its partitions MUST be taken out of the assignments. When a topic of the same name is
+      created, its partitions MUST be assigned with the new topic id, even if no heartbeat came in between.`,
     why: 'Assignments name topics by id. A consumer with the former id reads nothing.',
     profile: 'protocol',
     harm: 'client',
@@ -440,10 +443,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-038': must({
     title: 'Topic names and the regular expression change separately',
-    text: `A member with topic names and a regular expression MUST get the partitions of both. A heartbeat that changes one of them
-      MUST NOT change the other one. An empty list ends the subscription to names, and an empty text ends the
+    text: `A member with topic names and a regular expression MUST get the partitions of both. A heartbeat that changes
+      one of them MUST NOT change the other one. An empty list ends the subscription to names, and an empty string ends the
       subscription to the expression.`,
-    why: 'A consumer that subscribes anew sends only what has changed.',
+    why: 'A consumer that changes its subscription sends only what has changed.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -452,10 +455,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-039': must({
     title: 'A consumer group can be deleted when its last member has left',
-    text: `DeleteGroups MUST return NON_EMPTY_GROUP (68) for a consumer group with members, and MUST NOT change it. It MUST delete
-      a group without members and its offsets. ConsumerGroupDescribe MUST then return GROUP_ID_NOT_FOUND (69), also after the
-      coordinator was killed and started again.`,
-    why: 'An application whose group was deleted begins anew, and a running one keeps its offsets.',
+    text: `DeleteGroups MUST return NON_EMPTY_GROUP (68) for a consumer group with members, and MUST NOT change it. It
+      MUST delete a group without members and its offsets. ConsumerGroupDescribe MUST then return GROUP_ID_NOT_FOUND (69),
+      even after the coordinator was killed and started again.`,
+    why: 'An application whose group was deleted starts without offsets, and a running one keeps its offsets.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -476,7 +479,7 @@ export const cgp = area('CGP', {
   'CGP-041': must({
     title: 'An older epoch is enough for partitions that the member has had since then',
     text: `OffsetCommit with an older epoch of the member MUST be accepted if the member has had each partition of the request
-      since that epoch, also while it is giving them up. Otherwise no offset of the request is stored.`,
+      since that epoch, even while it is giving them up. Otherwise no offset of the request is stored.`,
     why: 'A commit that crosses the response to a heartbeat does not fail.',
     profile: 'apache',
     harm: 'client',
@@ -522,7 +525,7 @@ export const cgp = area('CGP', {
       only the partitions that it keeps;
       no other member gets the rest until its JoinGroup lists its partitions without them. Meanwhile it MUST be able to commit
       offsets with its generation; a later one gets ILLEGAL_GENERATION (22).`,
-    why: 'Consumers with cooperative rebalancing go on reading during the upgrade.',
+    why: 'Consumers with cooperative rebalancing continue reading during the upgrade.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -543,7 +546,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#classicGroupHeartbeatToConsumerGroup`],
   }),
   'CGP-047': must({
-    title: 'A classic group whose bytes the broker cannot take over stays as it is',
+    title: 'A classic group that the broker cannot convert stays unchanged',
     text: `A ConsumerGroupHeartbeat that joins a classic group MUST get GROUP_ID_NOT_FOUND (69) if the subscription or the
       assignment of a member cannot be read, or if an assignment has user data. The members MUST stay in their generation.`,
     why: 'The assignors of the broker would lose what an assignor of the application has put there.',
@@ -565,11 +568,11 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#getOrMaybeSubscribeStaticConsumerGroupMember`],
   }),
   'CGP-049': must({
-    title: 'The migration policy downgrade permits only the way to the classic protocol',
+    title: 'The migration policy downgrade permits only conversion to the classic protocol',
     text: `With group.consumer.migration.policy=downgrade, a member with the classic protocol MUST be able to join a consumer
       group, which becomes a classic group when the last other member leaves. A ConsumerGroupHeartbeat that joins a classic
       group with members MUST get GROUP_ID_NOT_FOUND (69).`,
-    why: 'An operator takes an upgrade back, and no consumer begins it again.',
+    why: 'An operator rolls back an upgrade, and no consumer starts it again.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -602,7 +605,7 @@ export const cgp = area('CGP', {
     title: 'No record of a deleted group is left',
     text: `An Apache broker MUST store the topics of a regular expression as a record with key version 16, and MUST delete it when
       its last member leaves. DeleteGroups MUST write a tombstone for each other record of the group.`,
-    why: 'Compaction keeps a record without a tombstone for ever.',
+    why: 'Compaction keeps a record without a tombstone forever.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -611,9 +614,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-053': must({
     title: 'A JoinGroup whose records are too large changes no consumer group',
-    text: `If the records for a JoinGroup in a consumer group would exceed max.message.bytes of __consumer_offsets, it MUST get an
-      error and the group MUST go on unchanged.`,
-    why: 'The client would take itself for a member that the group does not have.',
+    text: `If the records for a JoinGroup in a consumer group would exceed max.message.bytes of __consumer_offsets, it
+      MUST get an error and the group MUST remain unchanged.`,
+    why: 'The client would consider itself a member although it is not in the group.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },

@@ -112,7 +112,7 @@ export const ckp = area('CKP', {
     observed: ['3.9.2, 4.3.1: version 0 with a static quorum, in clean, killed and compacted directories'],
   }),
   'CKP-011': must({
-    title: 'An unreadable quorum-state stops the start',
+    title: 'An unreadable quorum-state prevents startup',
     text: `When quorum-state is empty, is not a JSON object, or has no data_version or an unknown one, the broker
       MUST refuse to start.`,
     why: 'With a guessed epoch the node could act twice in the same one.',
@@ -127,7 +127,7 @@ export const ckp = area('CKP', {
     text: `A single voter whose quorum-state is missing, contains another clusterId, or has a leaderEpoch below or
       above those in its metadata log MUST start, serve everything as before, and become leader in an epoch
       above all of them.`,
-    why: `The batches of the metadata log contain their epochs, and with one voter there is nobody else it could
+    why: `The batches of the metadata log contain their epochs, and with one voter there is no other node that it could
       have voted for.`,
     profile: 'apache',
     harm: 'crash',
@@ -142,7 +142,7 @@ export const ckp = area('CKP', {
     ],
   }),
   'CKP-013': must({
-    title: 'A bootstrap.checkpoint without metadata.version stops the start',
+    title: 'A bootstrap.checkpoint without metadata.version prevents startup',
     text: `When a file bootstrap.checkpoint exists and no metadata.version can be read from it, the broker MUST
       refuse to start, whatever the metadata log contains. The file may be missing.`,
     why: `It determines the format in which metadata is written. Other nodes could not read a different one.`,
@@ -172,7 +172,7 @@ export const ckp = area('CKP', {
   'CKP-021': must({
     title: 'The checkpoints of a deleted partition do not apply to the next one',
     text: `A partition that is created under the name of a deleted one MUST NOT get the log start offset of the deleted
-      one, also if the broker is killed before the next regular checkpoint.`,
+      one, even if the broker is killed before the next regular checkpoint.`,
     why: 'The start would remove the records below that offset.',
     profile: 'disk',
     harm: 'data',

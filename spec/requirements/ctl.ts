@@ -43,7 +43,7 @@ export const ctl = area('CTL', {
     title: 'LeaderAndIsr marks new replicas',
     text: `In the first LeaderAndIsr for a new partition is_new MUST be true. It MUST be false when the controller repeats a
       partition for a broker that has returned.`,
-    why: 'A broker that has lost a log directory must not create the replicas again that were in it.',
+    why: 'A broker that has lost a log directory must not recreate the replicas that were in it.',
     profile: 'internal',
     harm: 'other',
     applies: zk,
@@ -55,7 +55,7 @@ export const ctl = area('CTL', {
     title: 'A replica in a failed log directory loses its leadership',
     text: `If a broker answers LeaderAndIsr with KAFKA_STORAGE_ERROR (56) for a partition that it leads, the controller MUST
       elect another in-sync replica.`,
-    why: 'The other directories of the broker still work, so that its session does not end.',
+    why: 'The other directories of the broker still work, so its session does not expire.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -95,7 +95,7 @@ export const ctl = area('CTL', {
     title: 'Only a higher leader epoch changes a partition',
     text: `If the leader epoch of a partition in LeaderAndIsr is not higher than the one that the broker has, the broker
       MUST answer STALE_CONTROLLER_EPOCH (11) for this partition and leave it as it is.`,
-    why: 'After each failover the controller repeats what the broker knows. Nothing must begin again because of it.',
+    why: 'After each failover the controller resends state that the broker already has. That must not restart leaders or followers.',
     profile: 'internal',
     harm: 'data',
     applies: zk,
@@ -104,10 +104,10 @@ export const ctl = area('CTL', {
     observed: ['3.9.2, 2.8.2: as stated, not FENCED_LEADER_EPOCH'],
   }),
   'CTL-013': must({
-    title: 'A topic with another id is not mixed with the old one',
-    text: `If LeaderAndIsr has another topic id than the log of the partition, the broker MUST answer
+    title: 'LeaderAndIsr with a different topic id is rejected',
+    text: `If LeaderAndIsr has a different topic id than the log of the partition, the broker MUST answer
       INCONSISTENT_TOPIC_ID (103) for this partition, whatever its leader epoch is.`,
-    why: 'The topic was deleted and created again under its name while the broker was away.',
+    why: 'The topic was deleted and created again under its name while the broker was offline.',
     profile: 'internal',
     harm: 'data',
     applies: zk,
@@ -128,7 +128,7 @@ export const ctl = area('CTL', {
     observed: ['3.9.2: as stated'],
   }),
   'CTL-015': must({
-    title: 'A broker leads and follows as LeaderAndIsr says',
+    title: 'A broker becomes leader or follower according to LeaderAndIsr',
     text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records of producers in this epoch if it is
       the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from the leader.`,
     why: 'This request is the only way by which a broker learns its role.',
@@ -143,7 +143,7 @@ export const ctl = area('CTL', {
     title: 'Each partition of LeaderAndIsr has one result',
     text: `The response to LeaderAndIsr MUST contain exactly one error code for each partition of the request, and an error
       of one partition MUST NOT affect the others.`,
-    why: 'The controller marks replicas as lost or found by these results.',
+    why: 'The controller marks replicas offline or online according to these results.',
     profile: 'internal',
     harm: 'other',
     applies: zk,
@@ -163,8 +163,8 @@ export const ctl = area('CTL', {
     observed: ['3.9.2: as stated', '2.8.2: an equal epoch is refused too'],
   }),
   'CTL-021': must({
-    title: 'StopReplica deletes the replica only if it says so',
-    text: `After StopReplica with delete_partition the broker MUST NOT have the records of the partition any more, also if a
+    title: 'StopReplica deletes the replica only with delete_partition',
+    text: `After StopReplica with delete_partition the broker MUST NOT have the records of the partition any more, even if a
       later LeaderAndIsr creates it again. Without delete_partition it MUST keep them.`,
     why: 'Brokers get the request without delete_partition whenever they stop, and must find their records again.',
     profile: 'internal',
@@ -176,8 +176,8 @@ export const ctl = area('CTL', {
   }),
   'CTL-022': must({
     title: 'StopReplica for an unknown partition succeeds',
-    text: `For a partition that the broker does not have, StopReplica MUST return error 0.`,
-    why: 'The controller repeats the request until it succeeds. Otherwise the topic would never be deleted.',
+    text: `For a partition that the broker does not have, StopReplica MUST return error code NONE.`,
+    why: 'The controller retries the request until it succeeds. Otherwise the topic would never be deleted.',
     profile: 'internal',
     harm: 'other',
     applies: zk,
@@ -186,10 +186,10 @@ export const ctl = area('CTL', {
     observed: ['3.9.2: as stated'],
   }),
   'CTL-030': must({
-    title: 'Metadata shows what UpdateMetadata said',
+    title: 'Metadata returns the state from UpdateMetadata',
     text: `After UpdateMetadata, Metadata MUST list exactly the live brokers of the request and show its partitions. A
       partition with the leader −2 MUST disappear, and partitions that the request does not name MUST stay.`,
-    why: 'Brokers in ZooKeeper mode have no other source for what they tell clients.',
+    why: 'Brokers in ZooKeeper mode have no other source of metadata.',
     profile: 'internal',
     harm: 'client',
     applies: zk,

@@ -17,8 +17,8 @@ const ensemble =
 /** Append only: a number is never given twice. */
 export const dir = area('DIR', {
   'DIR-004': must({
-    title: 'A node ends when the directory of its metadata log fails',
-    text: `When the log directory with the metadata log fails, the broker MUST end, whatever other log directories
+    title: 'A node exits when the directory of its metadata log fails',
+    text: `When the log directory with the metadata log fails, the broker MUST exit, whatever other log directories
       remain.`,
     why: 'Without its metadata log a node can neither lead nor follow.',
     profile: 'apache',
@@ -62,7 +62,7 @@ export const dir = area('DIR', {
     source: [`${manager}#nextLogDirs`],
   }),
   'DIR-008': must({
-    title: 'A partition in two log directories stops the start',
+    title: 'A partition in two log directories prevents startup',
     text: `When two log directories contain the same partition, the broker MUST refuse to start and name the
       partition.`,
     why: 'A crash during a move can leave both copies, and serving the wrong one would lose records.',
@@ -199,7 +199,7 @@ export const dir = area('DIR', {
     source: [`${manager}#maybeUpdatePreferredLogDir`, 'KIP-113'],
   }),
   'DIR-020': must({
-    title: 'Two log directories with the same directory.id stop the start',
+    title: 'Two log directories with the same directory.id prevent startup',
     text: `A broker MUST refuse to start when two of its log directories contain the same directory.id.`,
     why: 'One is a copy of the other, and the broker cannot know which of them is current.',
     profile: 'disk',
@@ -209,7 +209,7 @@ export const dir = area('DIR', {
     source: [ensemble, 'KIP-858'],
   }),
   'DIR-021': must({
-    title: 'Moves between log directories keep to a limited rate',
+    title: 'Moves between log directories are throttled',
     text: `The moves of a broker together MUST NOT copy more bytes per second on average than
       replica.alter.log.dirs.io.max.bytes.per.second.`,
     why: 'Producers and consumers use the same disks.',
@@ -224,7 +224,7 @@ export const dir = area('DIR', {
     text: `While a replica moves, DescribeLogDirs MUST list it in its old directory with is_future_key false, and in the new one
       with is_future_key true and the number of offsets that are still missing as offset_lag. This holds for leaders and
       followers.`,
-    why: 'Tools show by it how far a move is, and wait for its end.',
+    why: 'Tools use it to show the progress of a move and to wait for its end.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -246,11 +246,11 @@ export const dir = area('DIR', {
     ],
   }),
   'DIR-024': must({
-    title: 'The last request decides where a moving replica ends',
-    text: `While a replica moves, a request for the same directory MUST keep the copy. A request for another one, also the
-      one that has the replica, and the deletion of the topic MUST remove it. The replica MUST end in the directory of
+    title: 'The last request determines the target directory of a moving replica',
+    text: `While a replica moves, a request for the same directory MUST keep the copy. A request for another one, including
+      the one that has the replica, and the deletion of the topic MUST remove it. The replica MUST end in the directory of
       the last request, with the log start offset, batches, producers and transactions that it would have without a
-      move, also after a restart.`,
+      move, even after a restart.`,
     why: 'A move takes hours, in which clients write and delete, and operators change their plans.',
     profile: 'apache',
     harm: 'data',
@@ -263,7 +263,7 @@ export const dir = area('DIR', {
     text: `If the name of the copy would have more than 255 characters, an Apache broker MUST answer AlterReplicaLogDirs
       with INVALID_TOPIC_EXCEPTION (17) and leave the replica where it is. It MUST move a replica whose copy has a
       name of 255.`,
-    why: 'A directory that cannot be made would count as a failed disk.',
+    why: 'A directory that cannot be created would count as a failed disk.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },

@@ -15,7 +15,7 @@ const replicaManager = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaMa
 export const drc = area('DRC', {
   'DRC-001': must({
     title: 'DeleteRecords moves the log start offset to the requested offset',
-    text: `After DeleteRecords returned error 0 for a partition, its earliest offset MUST be the requested one,
+    text: `After DeleteRecords succeeded for a partition, its earliest offset MUST be the requested one,
       also inside a batch. The low_watermark in the response MUST be at least that offset. A Fetch at that
       offset MUST be served, and a Fetch below it MUST get OFFSET_OUT_OF_RANGE (1).`,
     why: 'The caller has to be sure that deleted records can no longer be read.',
@@ -29,7 +29,7 @@ export const drc = area('DRC', {
     title: 'The log start offset set by DeleteRecords survives a restart',
     text: `A log start offset set by DeleteRecords MUST be kept across a clean restart, and across a kill once
       log.flush.start.offset.checkpoint.interval.ms has passed.`,
-    why: 'Applications treat deleted records as gone for good.',
+    why: 'Applications treat deleted records as gone permanently.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -38,9 +38,9 @@ export const drc = area('DRC', {
   }),
   'DRC-003': must({
     title: 'Repeating DeleteRecords succeeds',
-    text: `For an offset at or below the log start offset, DeleteRecords MUST return error 0 with the log start
+    text: `For an offset at or below the log start offset, DeleteRecords MUST return error code NONE with the log start
       offset as low_watermark, and MUST NOT change anything.`,
-    why: 'A client that did not receive the response repeats the request.',
+    why: 'A client that did not receive the response retries the request.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -92,7 +92,7 @@ export const drc = area('DRC', {
     text: `DeleteRecords MUST return success for a partition only when the log start offset of every replica whose broker
       is not fenced has reached the requested offset. low_watermark is the lowest of them. A request that waits MUST
       be answered when the last follower has reached it.`,
-    why: 'After an election the deleted records would be there again.',
+    why: 'After an election the deleted records would reappear.',
     profile: 'isr',
     harm: 'data',
     applies: both,
@@ -102,9 +102,9 @@ export const drc = area('DRC', {
   }),
   'DRC-008': must({
     title: 'DeleteRecords answers REQUEST_TIMED_OUT if a replica does not follow',
-    text: `If a living replica has not followed within timeout_ms, DeleteRecords MUST answer REQUEST_TIMED_OUT (7). The log
+    text: `If a live replica has not followed within timeout_ms, DeleteRecords MUST answer REQUEST_TIMED_OUT (7). The log
       start offset of the leader stays where it was moved.`,
-    why: 'The client learns that it may have to repeat the request.',
+    why: 'The client learns that it may have to retry the request.',
     profile: 'isr',
     harm: 'other',
     applies: both,

@@ -58,7 +58,7 @@ export const ele = area('ELE', {
   'ELE-004': must({
     title: 'Without eligible leader replicas the last replica stays in the ISR',
     text: `If the cluster keeps no eligible leader replicas, the controller MUST NOT remove the last replica from an ISR.`,
-    why: 'Nobody would know any more which replica has all acknowledged records.',
+    why: 'The controller would no longer know which replica has all acknowledged records.',
     profile: 'apache',
     harm: 'data',
     applies: kraft,
@@ -67,9 +67,9 @@ export const ele = area('ELE', {
   }),
   'ELE-005': must({
     title: 'Each election raises the leader epoch by one',
-    text: `When the leader of a partition changes, also to none, the leader epoch in Metadata MUST be one larger than
+    text: `When the leader of a partition changes, even to none, the leader epoch in Metadata MUST be one larger than
       before.`,
-    why: 'Replicas compare epochs to find the records that a lost leader had alone.',
+    why: 'Replicas compare epochs to find the records that only a lost leader had.',
     profile: 'apache',
     harm: 'data',
     applies: bothModes,
@@ -78,7 +78,7 @@ export const ele = area('ELE', {
     observed: ['4.3.1: as stated'],
   }),
   'ELE-006': must({
-    title: 'A change that changes nothing is not written',
+    title: 'No record is written for an unchanged partition',
     text: `The controller MUST NOT write a record for a partition whose leader, ISR and replicas stay as they are.`,
     why: 'Each record raises the partition epoch, and a leader with the old epoch could not change the ISR.',
     profile: 'internal',
@@ -88,10 +88,10 @@ export const ele = area('ELE', {
     source: [`${BUILDER}#changeRecordIsNoOp`],
   }),
   'ELE-010': must({
-    title: 'Only a replica that is there can join the ISR',
+    title: 'A replica on a fenced or stopping broker cannot join the ISR',
     text: `AlterPartition MUST return INELIGIBLE_REPLICA (107) for a partition, and MUST NOT change it, if a replica of
       the new ISR is on a broker that is fenced or stopping.`,
-    why: 'The controller has just removed the replica. Its leader must not bring it back before the broker is.',
+    why: 'The controller has just removed the replica. Its leader must not add it again before the broker is back.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -100,10 +100,10 @@ export const ele = area('ELE', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'ELE-011': must({
-    title: 'A leader learns that its change has replaced it',
+    title: 'AlterPartition tells a leader that a completed reassignment has replaced it',
     text: `If a change of the ISR completes a reassignment that removes the leader, AlterPartition MUST return
       NEW_LEADER_ELECTED (108).`,
-    why: 'The sender must stop to lead, instead of using the new ISR.',
+    why: 'The sender must stop leading instead of using the new ISR.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -114,7 +114,7 @@ export const ele = area('ELE', {
     title: 'Only the leader changes the ISR',
     text: `AlterPartition from a broker that does not lead the partition MUST get INVALID_REQUEST (42) for the partition, and
       MUST NOT change it.`,
-    why: 'Only the leader knows how far the other replicas are.',
+    why: 'Only the leader knows the progress of the other replicas.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -122,9 +122,9 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#validateAlterPartitionData`, 'KIP-497'],
   }),
   'ELE-013': must({
-    title: 'An impossible ISR is refused',
+    title: 'An invalid ISR is rejected',
     text: `AlterPartition MUST return INVALID_REQUEST (42) for a partition, and MUST NOT change it, if the new ISR is empty,
-      lacks the leader, names a replica twice, or names a broker that has no replica of the partition.`,
+      does not contain the leader, names a replica twice, or names a broker that has no replica of the partition.`,
     why: 'Any member of the ISR can be elected.',
     profile: 'internal',
     harm: 'data',
@@ -144,11 +144,11 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#validateAlterPartitionData`, 'KIP-704'],
   }),
   'ELE-015': must({
-    title: 'A replica whose broker crashed is no eligible leader',
+    title: 'A replica whose broker crashed is not an eligible leader',
     text: `When a broker registers with a previous_broker_epoch that is not its last broker epoch, the controller MUST NOT
       elect its replica of a partition without an in-sync replica while another replica may have all acknowledged
       records, unless unclean elections are allowed.`,
-    why: 'What the broker had not flushed may be gone. The other replica can still return with all records.',
+    why: 'Records that the broker had not flushed may be lost. The other replica can still return with all records.',
     profile: 'internal',
     harm: 'data',
     applies: eligible,
@@ -157,10 +157,10 @@ export const ele = area('ELE', {
     observed: ['4.3.1: as stated'],
   }),
   'ELE-016': must({
-    title: 'The last leader is elected when its broker serves again',
+    title: 'The last leader is elected when its broker is unfenced',
     text: `If no replica of a partition is known to have all acknowledged records, an Apache controller MUST elect the last
       leader, and MUST NOT elect it while its broker is fenced.`,
-    why: 'No other replica can have more records. But a fenced broker would be a leader that nobody reaches.',
+    why: 'No other replica can have more records. But a fenced broker would be an unreachable leader.',
     profile: 'apache',
     harm: 'client',
     applies: eligible,
@@ -169,7 +169,7 @@ export const ele = area('ELE', {
     observed: ['4.3.1: as stated'],
   }),
   'ELE-020': must({
-    title: 'ElectLeaders says where no election is needed',
+    title: 'ElectLeaders reports partitions that need no election',
     text: `ElectLeaders MUST return ELECTION_NOT_NEEDED (84) for a partition that its preferred replica leads already,
       and for an unclean election of a partition that has a leader.`,
     why: 'Tools that balance leaders repeat the request, and treat this error as success.',
@@ -193,7 +193,7 @@ export const ele = area('ELE', {
     observed: ['4.3.1: as stated'],
   }),
   'ELE-022': must({
-    title: 'Preferred replicas become leaders again without a request',
+    title: 'Leadership returns to the preferred replica automatically',
     text: `If auto.leader.rebalance.enable is true, the controller MUST elect the preferred replica of a partition that it
       does not lead, once it is in sync. The controller checks this every leader.imbalance.check.interval.seconds.`,
     why: 'After each broker has been restarted once, the last one would lead nothing.',
@@ -204,9 +204,9 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#maybeBalancePartitionLeaders`],
   }),
   'ELE-023': must({
-    title: 'Allowing unclean elections ends a wait for a lost leader',
+    title: 'Enabling unclean elections gives a leaderless partition a leader',
     text: `If unclean.leader.election.enable becomes true for a topic with a partition that has no leader, the controller MUST
-      elect any replica whose broker is there, in KRaft mode within unclean.leader.election.interval.ms.`,
+      elect any replica whose broker is available, in KRaft mode within unclean.leader.election.interval.ms.`,
     why: 'An operator who gives up the lost records wants the partition back.',
     profile: 'isr',
     harm: 'client',
@@ -244,7 +244,7 @@ export const ele = area('ELE', {
     ],
   }),
   'ELE-024': must({
-    title: 'unclean.leader.election.enable counts in any letter case',
+    title: 'The value of unclean.leader.election.enable is case-insensitive',
     text: `An Apache controller MUST elect a replica outside the ISR for a topic with unclean.leader.election.enable=TRUE, as
       it does with true.`,
     why: 'The value is accepted, and the operator relies on it when the last in-sync replica is lost.',
@@ -267,7 +267,7 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#alterPartition`],
   }),
   'ELE-026': must({
-    title: 'An unclean election on request takes any replica that is there',
+    title: 'A requested unclean election elects any unfenced replica',
     text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is not fenced, and MUST
       make it the whole ISR. The partition MUST be recovering until this leader says otherwise. Without such a replica it MUST return
       ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
@@ -279,7 +279,7 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#electLeaders`, 'KIP-460', 'KIP-704'],
   }),
   'ELE-027': must({
-    title: 'ElectLeaders decides each partition by itself',
+    title: 'ElectLeaders handles each partition independently',
     text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and MUST hold the elections of the
       other partitions that it names, and no others. With null as partitions it MUST hold all that are needed, and MUST NOT list a
       partition that needed none.`,
@@ -293,7 +293,7 @@ export const ele = area('ELE', {
   'ELE-028': must({
     title: 'ElectLeaders refuses an unknown type of election',
     text: `An Apache controller in KRaft mode MUST return INVALID_REQUEST (42) to ElectLeaders with an election_type other than 0 and 1.`,
-    why: 'Taking it for an unclean election could lose records.',
+    why: 'Treating it as an unclean election could lose records.',
     profile: 'apache',
     harm: 'data',
     applies: kraft,
@@ -317,7 +317,7 @@ export const ele = area('ELE', {
     title: 'A change of min.insync.replicas ends the eligibility of replicas',
     text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas of this topic and of no
       other. It MUST accept a change of the default of all brokers, and then clear those of all topics.`,
-    why: 'With a lower minimum, records are committed that these replicas lack.',
+    why: 'With a lower minimum, records are committed that these replicas do not have.',
     profile: 'apache',
     harm: 'data',
     applies: eligible,
@@ -325,7 +325,7 @@ export const ele = area('ELE', {
     source: ['KIP-966'],
   }),
   'ELE-031': must({
-    title: 'Switching eligible leader replicas on leaves one minimum for all brokers',
+    title: 'Enabling eligible leader replicas leaves one min.insync.replicas for all brokers',
     text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and ELE-018 does not apply.
       When the level rises to 1, the controller MUST remove min.insync.replicas from each registered broker, and make its own value
       the default of all brokers if there is none.`,
@@ -341,7 +341,7 @@ export const ele = area('ELE', {
     text: `If a partition has no leader and the broker of a replica outside the ISR runs, this replica MUST become the leader and the
       whole ISR when unclean.leader.election.enable is true for the topic, and after ElectLeaders with the type UNCLEAN. While no
       broker of a replica runs, this request MUST get ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
-    why: 'An operator may prefer the loss of records to a partition that does not serve.',
+    why: 'An operator may prefer the loss of records to a partition that is unavailable.',
     profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

@@ -15,7 +15,7 @@ export const fai = area('FAI', {
     title: 'Partitions of a lost broker get new leaders',
     text: `When the znode of a broker disappears, the controller MUST elect the first live in-sync replica of the list for
       each partition that this broker led, remove the broker from the ISR, and raise the leader epoch by one.`,
-    why: 'Every acknowledged record is on all in-sync replicas, so that any of them can continue.',
+    why: 'Every acknowledged record is on all in-sync replicas, so any of them can continue.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -30,7 +30,7 @@ export const fai = area('FAI', {
     title: 'A lost follower leaves the ISR at once',
     text: `When the znode of a broker disappears, the controller MUST remove it from the ISR of each partition that it
       followed, and raise the leader epoch by one, without waiting for replica.lag.time.max.ms.`,
-    why: 'Producers with acks=all would otherwise wait for a broker that is not there.',
+    why: 'Producers with acks=all would otherwise wait for a broker that is down.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -51,7 +51,7 @@ export const fai = area('FAI', {
     observed: ['3.9.2: as stated'],
   }),
   'FAI-004': must({
-    title: 'Brokers soon agree about the leader',
+    title: 'Brokers agree on the leader within the session timeout',
     text: `When the state znode of a partition has changed, Metadata of every live broker MUST show its leader, leader epoch
       and ISR within zookeeper.session.timeout.ms.`,
     why: 'ZooKeeper, the controller and the brokers change one after the other. Until then clients ask the wrong broker.',
@@ -66,7 +66,7 @@ export const fai = area('FAI', {
     title: 'A returning broker follows the current leaders',
     text: `When a broker returns, the partitions that it holds MUST keep their leader, if they have one, and their replicas.
       The broker MUST get LeaderAndIsr with them, and MUST join the ISR when it has caught up.`,
-    why: 'Its log may lack records, or have some that were never acknowledged.',
+    why: 'Its log may be missing records, or have some that were never acknowledged.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -91,7 +91,7 @@ export const fai = area('FAI', {
     title: 'A broker reports a failed log directory',
     text: `When a log directory fails, the broker MUST create a sequential znode
       /log_dir_event_notification/log_dir_event_<number> with version 1, its id in broker and the event 1.`,
-    why: 'Its session goes on, so that the controller would not notice that replicas are lost.',
+    why: 'Its session stays alive, so the controller would not otherwise notice that replicas are lost.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -115,7 +115,7 @@ export const fai = area('FAI', {
     observed: ['3.9.2: as stated'],
   }),
   'FAI-009': must({
-    title: 'An unclean election on request takes any live replica',
+    title: 'A requested unclean election elects any live replica',
     text: `An unclean election by ElectLeaders MUST elect a live replica of a partition without a live leader, make it the whole ISR, raise
       the leader epoch by one, and tell it to recover. It MUST return ELECTION_NOT_NEEDED (84) while the leader is live, and
       ELIGIBLE_LEADERS_NOT_AVAILABLE (83) if no replica is.`,

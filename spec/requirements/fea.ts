@@ -12,7 +12,7 @@ const kraft = { modes: ['kraft'], since: '3.9' } as const;
 /** Append only: a number is never given twice. */
 export const fea = area('FEA', {
   'FEA-001': must({
-    title: 'A feature gets no level that a node does not support',
+    title: 'A feature cannot be set to a level that a node does not support',
     text: `UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) and change no feature if it names a feature or a level that the
       controller or a registered broker does not support, or an unknown upgrade_type.`,
     why: 'A node that does not know the level could not read the records that are written in it.',
@@ -23,7 +23,7 @@ export const fea = area('FEA', {
     source: [`${FEATURES}#reasonNotSupported`, 'KIP-584'],
   }),
   'FEA-002': must({
-    title: 'UpdateFeatures says whether a level rises or falls',
+    title: 'UpdateFeatures must state whether it is an upgrade or a downgrade',
     text: `UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) for a lower level with upgrade_type 1, and for a higher level with
       upgrade_type 2 or 3.`,
     why: 'An administrator with an old tool must not lower a level by mistake.',
@@ -70,10 +70,10 @@ export const fea = area('FEA', {
   }),
   'FEA-006': must({
     title: 'Records have the versions of the metadata.version',
-    text: `A controller MUST accept a higher metadata.version that all nodes support, and MUST write records in the versions of the
-      present one: RegisterBrokerRecord in version 1 at level 7, 2 from level 8 and 3 from 17; PartitionRecord and
-      PartitionChangeRecord in version 1 from level 17 and 2 from 23. From level 17 on a new partition MUST name the directory of a
-      broker that has one.`,
+    text: `A controller MUST accept a higher metadata.version that all nodes support, and MUST write records in the
+      versions of the current one: RegisterBrokerRecord in version 1 at level 7, 2 from level 8 and 3 from 17;
+      PartitionRecord and PartitionChangeRecord in version 1 from level 17 and 2 from 23. From level 17 on a new partition
+      MUST name the directory of a broker that has one.`,
     why: 'Nodes of an earlier release cannot read later versions.',
     profile: 'internal',
     harm: 'crash',

@@ -14,7 +14,7 @@ const replicationControl =
 /** Append only: a number is never given twice. */
 export const fen = area('FEN', {
   'FEN-001': must({
-    title: 'A Fetch of an earlier registration of a follower is refused',
+    title: 'A Fetch from an earlier registration of a follower is rejected',
     text: `If the replica epoch in a Fetch is not −1 and lower than the broker epoch that the leader knows for this
       follower, the leader MUST answer NOT_LEADER_OR_FOLLOWER (6) without records.`,
     why: 'A broker may have lost its records since. What its former process had fetched must not count.',
@@ -42,11 +42,11 @@ export const fen = area('FEN', {
     ],
   }),
   'FEN-003': must({
-    title: 'AlterPartition changes only the state that its sender knows',
+    title: 'AlterPartition requires the current leader epoch and partition epoch',
     text: `In an AlterPartition, a leader epoch below that of the partition MUST get FENCED_LEADER_EPOCH (74), a
       partition epoch below it INVALID_UPDATE_VERSION (95), and either epoch above it NOT_CONTROLLER (41). The
       partition MUST NOT change.`,
-    why: 'The sender is no longer the leader, or decided on old data. With a higher epoch the receiver is an old controller.',
+    why: 'The sender is no longer the leader, or decided on stale state. With a higher epoch the receiver is an old controller.',
     profile: 'internal',
     harm: 'data',
     applies: bothModes,

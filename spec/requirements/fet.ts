@@ -20,7 +20,7 @@ export const fet = area('FET', {
   'FET-001': must({
     title: 'A Fetch outside the log gets OFFSET_OUT_OF_RANGE',
     text: `A Fetch offset that is negative, below the log start offset or above the log end offset MUST get
-      OFFSET_OUT_OF_RANGE (1). A Fetch offset equal to the log end offset MUST get error 0 and no records.`,
+      OFFSET_OUT_OF_RANGE (1). A Fetch offset equal to the log end offset MUST get error code NONE and no records.`,
     why: `A consumer at the end of the log waits for new records. A consumer outside the log has to choose a new
       position.`,
     profile: 'protocol',
@@ -46,7 +46,7 @@ export const fet = area('FET', {
     text: `From version 3 on, when a partition in the request has data, the first such partition in the order of
       the request MUST return at least one complete batch, even if that batch is larger than
       partition_max_bytes and max_bytes.`,
-    why: 'Otherwise one large batch would stop its consumers for ever.',
+    why: 'Otherwise one large batch would stop its consumers forever.',
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -173,7 +173,7 @@ export const fet = area('FET', {
   }),
   'FET-021': must({
     title: 'A waiting Fetch is answered as soon as enough records are appended',
-    text: `A waiting Fetch MUST be answered as soon as an append makes min_bytes available, also when the append
+    text: `A waiting Fetch MUST be answered as soon as an append makes min_bytes available, even when the append
       happens between the first check and the start of the wait.`,
     why: 'A missed notification delays every record by up to max_wait_ms.',
     profile: 'protocol',
@@ -184,7 +184,7 @@ export const fet = area('FET', {
   }),
   'FET-023': should({
     title: 'A Fetch without partitions is answered at once',
-    text: `A Fetch without partitions and without a session SHOULD be answered at once with error 0 and no
+    text: `A Fetch without partitions and without a session SHOULD be answered at once with error code NONE and no
       partitions, whatever its max_wait_ms.`,
     why: 'There is no partition to wait for.',
     profile: 'protocol',
@@ -293,8 +293,8 @@ export const fet = area('FET', {
     title: 'A negative size limit of a Fetch is an error',
     text: `A partition that has records at the fetch offset MUST be answered by an Apache broker with
       UNKNOWN_SERVER_ERROR (−1) and without records when its partition_max_bytes is negative, and, if it is the
-      first partition of the request that exists, also when max_bytes is negative.`,
-    why: 'No number of bytes is below zero; a client that sends one has a fault that should be seen.',
+      first partition of the request that exists, even when max_bytes is negative.`,
+    why: 'A negative limit is a bug in the client, and should be visible.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -308,7 +308,7 @@ export const fet = area('FET', {
     title: 'Followers answer consumers from version 11 on',
     text: `A replica that does not lead MUST answer a Fetch of a consumer from version 11 on with the records below the high
       watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions.`,
-    why: 'Consumers can read from a near replica. Older ones do not know that a follower may be behind.',
+    why: 'Consumers can read from a nearby replica. Older ones do not know that a follower may be behind.',
     profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
@@ -349,9 +349,9 @@ export const fet = area('FET', {
   }),
   'FET-036': must({
     title: 'A consumer above the high watermark gets no error',
-    text: `A Fetch of a consumer at an offset above the high watermark and below the log end offset MUST get error 0 and no
-      records.`,
-    why: 'After an election the leader may know a lower high watermark than the consumer. An error would make it begin anew.',
+    text: `A Fetch of a consumer at an offset above the high watermark and below the log end offset MUST get error code
+      NONE and no records.`,
+    why: 'After an election the leader may know a lower high watermark than the consumer. An error would make it reset its position.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -363,7 +363,7 @@ export const fet = area('FET', {
     text: `From version 16 on, a broker that answers a partition with NOT_LEADER_OR_FOLLOWER (6) or
       FENCED_LEADER_EPOCH (74) and knows its leader SHOULD name it in \`current_leader\`, and give its address
       in \`node_endpoints\`.`,
-    why: 'The consumer can go on at once, without a Metadata request. Versions 12 to 15 have `current_leader` too, but Apache Kafka fills it there only for the metadata log.',
+    why: 'The consumer can continue at once, without a Metadata request. Versions 12 to 15 have `current_leader` too, but Apache Kafka fills it there only for the metadata log.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
@@ -388,7 +388,7 @@ export const fet = area('FET', {
     title: 'An unknown partition has an empty list of aborted transactions',
     text: `For a partition that does not exist, an Apache broker MUST return an empty list of aborted transactions,
       not null, with both isolation levels.`,
-    why: 'Clients ignore the list beside an error, but the bytes of the response differ.',
+    why: 'Clients ignore the list after an error, but the bytes of the response differ.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
@@ -397,7 +397,7 @@ export const fet = area('FET', {
     observed: ['4.3.1: as stated'],
   }),
   'FET-040': must({
-    title: 'Of several close followers the one with the longest log is preferred',
+    title: 'Of several followers in the rack, the one with the longest log is preferred',
     text: `Of the in-sync followers in the rack of the consumer whose log start offset is at most the fetch offset and
       whose log end offset is at least that, an Apache leader MUST name the one with the highest log end offset, and
       none if there is none.`,
@@ -424,9 +424,9 @@ export const fet = area('FET', {
   }),
   'FET-042': must({
     title: 'A partition without records has empty records, not null',
-    text: `For a partition with error 0 and no records to return, the field records of a Fetch response MUST be empty, and MUST NOT be
-      null.`,
-    why: 'The schema allows null, but kafka-python ends with a TypeError on it.',
+    text: `For a partition with error code NONE and no records to return, the field records of a Fetch response MUST be
+      empty, and MUST NOT be null.`,
+    why: 'The schema allows null, but kafka-python fails with a TypeError on it.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

@@ -11,7 +11,7 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 /** Append only: a number is never given twice. */
 export const fov = area('FOV', {
   'FOV-001': must({
-    title: 'A new controller first names the live brokers',
+    title: 'A new controller first sends the list of live brokers',
     text: `The first request of a new controller to each broker MUST be UpdateMetadata with the live brokers.`,
     why: 'A follower that does not know the address of its leader cannot follow it.',
     profile: 'internal',
@@ -25,7 +25,7 @@ export const fov = area('FOV', {
     title: 'A new controller sends each broker its replicas again',
     text: `After its election a controller MUST send each live broker LeaderAndIsr with every partition that has a replica
       on it, and UpdateMetadata with all partitions.`,
-    why: 'The former controller may have ended between its write to ZooKeeper and its request to the broker.',
+    why: 'The former controller may have failed between its write to ZooKeeper and its request to the broker.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -39,10 +39,10 @@ export const fov = area('FOV', {
     ],
   }),
   'FOV-003': must({
-    title: 'A new controller completes what was begun',
+    title: 'A new controller completes operations that are in progress',
     text: `After its election a controller MUST elect leaders for partitions of /brokers/topics that have no state yet,
       delete the topics in /admin/delete_topics, and continue the reassignments that the topic znodes contain.`,
-    why: 'The former controller may have ended in the middle of each of them.',
+    why: 'The former controller may have failed in the middle of each of them.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -62,7 +62,7 @@ export const fov = area('FOV', {
     source: [`${CONTROLLER}#onControllerFailover`],
   }),
   'FOV-005': must({
-    title: 'A new controller takes the orders and notifications that it finds',
+    title: 'A new controller processes pending admin znodes and notifications',
     text: `A new controller MUST begin the reassignments in /admin/reassign_partitions, carry out and delete
       /admin/preferred_replica_election, and delete the children of /isr_change_notification and /log_dir_event_notification.`,
     why: 'No watch reports a znode that exists already.',
@@ -73,10 +73,10 @@ export const fov = area('FOV', {
     source: [`${CONTROLLER}#onControllerFailover`],
   }),
   'FOV-006': must({
-    title: 'A deletion that a new controller finds waits for lost brokers',
+    title: 'A new controller resumes a topic deletion and waits for lost brokers',
     text: `If a topic in /admin/delete_topics has a replica on a broker without a znode, a new controller MUST keep the znode of
       the topic, and MUST delete the topic when this broker has registered.`,
-    why: 'The broker would otherwise keep records of a topic that nobody knows.',
+    why: 'The broker would otherwise keep records of a topic that no longer exists.',
     profile: 'apache',
     harm: 'data',
     applies: zk,

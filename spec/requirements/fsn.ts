@@ -63,7 +63,7 @@ export const fsn = area('FSN', {
     title: 'The response of a session contains every changed partition',
     text: `The response to a Fetch with an epoch above 0 MUST contain each partition of the session that returns
       records, or whose high watermark or log start offset is not the one that the client was told last.`,
-    why: 'A client takes a partition that is not in the response for unchanged.',
+    why: 'A client treats a partition that is not in the response as unchanged.',
     profile: 'protocol',
     harm: 'client',
     applies: since11,
@@ -73,10 +73,10 @@ export const fsn = area('FSN', {
   }),
   'FSN-006': must({
     title: 'The response of a session contains every partition with an error',
-    text: `Every response of a session MUST contain all its partitions that have an error, also if the last response
+    text: `Every response of a session MUST contain all its partitions that have an error, even if the last response
       had the same error. The first response after the end of the error MUST contain the partition, even without
       records.`,
-    why: 'The client must not take a partition that still fails for an idle one.',
+    why: 'The client must not mistake a partition that still fails for an idle one.',
     profile: 'protocol',
     harm: 'client',
     applies: since11,
@@ -108,7 +108,7 @@ export const fsn = area('FSN', {
   }),
   'FSN-009': must({
     title: 'A session can be continued on another connection',
-    text: `An Apache broker MUST accept the next Fetch of a session on any connection, also after the connection that
+    text: `An Apache broker MUST accept the next Fetch of a session on any connection, even after the connection that
       created the session was closed.`,
     why: 'A client that reconnects does not have to send its full list of partitions again.',
     profile: 'apache',
@@ -122,7 +122,7 @@ export const fsn = area('FSN', {
     title: 'Session epochs 0 and −1 close the session',
     text: `A Fetch with the id of a session and epoch 0 or −1 MUST make an Apache broker close this session and answer
       as if the request had no session id.`,
-    why: 'A client that starts again or ends must not occupy two slots.',
+    why: 'A client that restarts or closes must not occupy two slots.',
     profile: 'apache',
     harm: 'other',
     applies: since11,
@@ -170,7 +170,7 @@ export const fsn = area('FSN', {
     title: 'A waiting Fetch fails if its session was continued',
     text: `When an Apache broker accepts the next Fetch of a session while the one before still waits for records, the
       waiting one MUST get INVALID_FETCH_SESSION_EPOCH (71) and no partitions.`,
-    why: 'Its partitions would be taken for known to the client, which no longer expects this response.',
+    why: 'The broker would assume that the client knows these partitions, but the client no longer expects this response.',
     profile: 'apache',
     harm: 'other',
     applies: since11,
@@ -196,7 +196,7 @@ export const fsn = area('FSN', {
     title: 'A session that was unused for two minutes can be replaced',
     text: `When all slots are taken, a new session MUST replace one that an Apache broker has not used for more than
       120 seconds. Until then a session MUST NOT be replaced by a session of the same size.`,
-    why: 'Clients that ended without closing their session would otherwise occupy the slots for ever.',
+    why: 'Clients that exited without closing their session would otherwise occupy the slots forever.',
     profile: 'apache',
     harm: 'other',
     applies: since11,
@@ -228,7 +228,7 @@ export const fsn = area('FSN', {
     source: [`${session}#tryEvict`],
   }),
   'FSN-019': must({
-    title: 'A session reads a partition that returned records last',
+    title: 'A partition that has returned records is read last in the next Fetch',
     text: `When a response of a session contains records of a partition, the next Fetch MUST make an Apache broker read
       the other partitions before it.`,
     why: 'With a low max_bytes one busy partition would otherwise keep the others from being read.',
@@ -261,7 +261,7 @@ export const fsn = area('FSN', {
     source: [`${session}#newSessionId`],
   }),
   'FSN-022': must({
-    title: 'A session does not go on in a later topic of the same name',
+    title: 'A session does not continue in a later topic of the same name',
     text: `When a topic that a session reads by id is deleted, the next Fetch of the session MUST get an error, for
       the partition or as a whole. The session MUST NOT return records of a topic that was created later with
       the same name.`,
@@ -288,9 +288,9 @@ export const fsn = area('FSN', {
   }),
   'FSN-024': must({
     title: 'A refused Fetch does not change its session',
-    text: `If a broker continues a session after it has refused a Fetch with error 71 or 106, it MUST read the partitions as if
-      that Fetch had not come.`,
-    why: 'The client takes the refused request for lost, and would get records from offsets that it never asked for.',
+    text: `If a broker continues a session after it has refused a Fetch with INVALID_FETCH_SESSION_EPOCH (71) or
+      FETCH_SESSION_TOPIC_ID_ERROR (106), it MUST read the partitions as if that Fetch had not arrived.`,
+    why: 'The client treats the rejected request as lost, and would get records from offsets that it never asked for.',
     profile: 'protocol',
     harm: 'data',
     applies: since11,

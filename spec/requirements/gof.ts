@@ -19,7 +19,7 @@ export const gof = area('GOF', {
   'GOF-001': must({
     title: 'A committed offset survives a crash',
     text: `After the coordinator was killed and started again, OffsetFetch MUST return the offset, leader epoch and metadata
-      of the last OffsetCommit that was answered with error 0.`,
+      of the last OffsetCommit that was answered without an error.`,
     why: 'A consumer that gets an older offset processes records twice; without an offset it may skip records.',
     profile: 'protocol',
     harm: 'data',
@@ -30,8 +30,8 @@ export const gof = area('GOF', {
   }),
   'GOF-002': must({
     title: 'OffsetFetch returns −1 for a partition without an offset, and all offsets if no topics are named',
-    text: `For a partition for which the group has no offset, OffsetFetch MUST return offset −1, empty metadata and error 0,
-      for unknown groups too. From version 2 on, null as topics MUST return all offsets of the group and no other
+    text: `For a partition for which the group has no offset, OffsetFetch MUST return offset −1, empty metadata and error
+      code NONE, for unknown groups too. From version 2 on, null as topics MUST return all offsets of the group and no other
       partition. From version 8 on each group of the request MUST get its own answer.`,
     why: 'The consumer then starts where auto.offset.reset says.',
     profile: 'protocol',
@@ -56,8 +56,8 @@ export const gof = area('GOF', {
   }),
   'GOF-004': must({
     title: 'OffsetFetch returns what was committed last',
-    text: `After an OffsetCommit that was answered with error 0, OffsetFetch MUST return its offset, metadata and leader epoch,
-      as far as the versions contain them, whatever was committed before. A lower offset than before MUST be
+    text: `After an OffsetCommit that was answered without an error, OffsetFetch MUST return its offset, metadata and
+      leader epoch, as far as the versions contain them, whatever was committed before. A lower offset than before MUST be
       accepted.`,
     why: 'Consumers can go back. The broker does not check that the offset exists.',
     profile: 'protocol',
@@ -124,7 +124,7 @@ export const gof = area('GOF', {
     title: 'The offsets of a deleted topic are deleted',
     text: `After a topic was deleted and created again under the same name, OffsetFetch MUST return offset −1 for its partitions. The
       offsets of other topics MUST stay.`,
-    why: 'The new topic begins at offset 0: an old offset would point behind its end.',
+    why: 'The new topic begins at offset 0: an old offset would point beyond its end.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -137,7 +137,7 @@ export const gof = area('GOF', {
     text: `An Apache broker MUST delete the offsets of a group when the group has had no members for
       offsets.retention.minutes, and an offset that was committed with a retention time (versions 2 to 4) when this time
       has passed. Offsets of topics that members read MUST stay.`,
-    why: 'Groups with random names would otherwise stay for ever.',
+    why: 'Groups with random names would otherwise stay forever.',
     profile: 'apache',
     harm: 'data',
     applies: always,
@@ -158,10 +158,10 @@ export const gof = area('GOF', {
     observed,
   }),
   'GOF-012': must({
-    title: 'OffsetDelete deletes only offsets of topics that nobody reads',
+    title: 'OffsetDelete deletes only offsets of topics without subscribers',
     text: `OffsetDelete MUST return GROUP_SUBSCRIBED_TO_TOPIC (86) for a topic to which a member is subscribed, and
       GROUP_ID_NOT_FOUND (69) for an unknown group. It MUST delete the offsets of all other existing partitions.`,
-    why: 'A member that reads the topic would continue at another place.',
+    why: 'A member that reads the topic would continue at a different offset.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -170,7 +170,7 @@ export const gof = area('GOF', {
     observed,
   }),
   'GOF-013': must({
-    title: 'What was deleted does not come back after cleaning and a restart',
+    title: 'Deleted offsets and groups do not reappear after compaction and a restart',
     text: `After __consumer_offsets was cleaned and the coordinator killed and started again, OffsetFetch MUST return the last
       committed offset of each partition and −1 for a deleted one, and a deleted group MUST NOT exist.`,
     why: 'The coordinator only knows what the records say, and cleaning removes most of them.',
@@ -183,8 +183,8 @@ export const gof = area('GOF', {
   }),
   'GOF-014': must({
     title: 'Deleting offsets includes those of open transactions',
-    text: `After OffsetDelete for a partition, or DeleteGroups, OffsetFetch MUST return −1 also if a transaction that had sent an offset
-      before is committed afterwards.`,
+    text: `After OffsetDelete for a partition, or DeleteGroups, OffsetFetch MUST return −1 even if a transaction that had
+      sent an offset before is committed afterwards.`,
     why: 'An offset that an operator has deleted does not come back.',
     profile: 'apache',
     harm: 'data',
@@ -194,8 +194,9 @@ export const gof = area('GOF', {
   }),
   'GOF-015': must({
     title: 'A crash does not change the offsets of a committed transaction',
-    text: `After a transaction with offsets was committed, and the coordinator of the group was killed and started again, OffsetFetch MUST
-      return the same as before. This MUST hold also if the group changed its protocol or was deleted while the transaction was open.`,
+    text: `After a transaction with offsets was committed, and the coordinator of the group was killed and started again,
+      OffsetFetch MUST return the same as before. This MUST hold even if the group changed its protocol or was deleted while
+      the transaction was open.`,
     why: 'A consumer that gets another offset after the crash of a broker processes records twice, or skips them.',
     profile: 'protocol',
     harm: 'data',
@@ -216,8 +217,9 @@ export const gof = area('GOF', {
   }),
   'GOF-017': must({
     title: 'OffsetDelete deletes only the offsets that it names',
-    text: `OffsetDelete MUST return NON_EMPTY_GROUP (68) for a group with members that are no consumers, and UNKNOWN_TOPIC_OR_PARTITION (3)
-      for a partition that does not exist. It MUST NOT delete the offsets of such a group, of other partitions, or of other groups.`,
+    text: `OffsetDelete MUST return NON_EMPTY_GROUP (68) for a group with members that are not consumers, and
+      UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist. It MUST NOT delete the offsets of such a group, of
+      other partitions, or of other groups.`,
     why: 'A consumer without an offset skips records, or reads them again.',
     profile: 'protocol',
     harm: 'data',
@@ -226,7 +228,7 @@ export const gof = area('GOF', {
     source: [`${OFFSETS}#deleteOffsets`, 'KIP-496'],
   }),
   'GOF-018': must({
-    title: 'Offsets and assignments count when they are replicated',
+    title: 'Offsets and assignments take effect when they are replicated',
     text: `Until the in-sync replicas of \`__consumer_offsets\` have their records, OffsetCommit and the SyncGroup of a leader MUST NOT
       succeed, and OffsetFetch MUST NOT return the new offset. After offsets.commit.timeout.ms the commit MUST get
       COORDINATOR_NOT_AVAILABLE (15) or REQUEST_TIMED_OUT (7).`,
@@ -307,7 +309,7 @@ export const gof = area('GOF', {
     source: ['KIP-496'],
   }),
   'GOF-025': must({
-    title: 'Offsets of a group that is no consumer group stay while it has members',
+    title: 'Offsets of a non-consumer group do not expire while it has members',
     text: `An Apache broker MUST NOT delete expired offsets of a classic group that has members and whose protocol type is not
       \`consumer\`. This also holds for offsets that were committed with a retention time (GOF-010).`,
     why: 'The broker cannot read the subscriptions of such a group, so any offset may be in use.',

@@ -18,7 +18,7 @@ const observed = ['4.3.1, 3.9.2: as stated'];
 /** Append only: a number is never given twice. */
 export const grp = area('GRP', {
   'GRP-001': must({
-    title: 'The name of a group decides its partition of __consumer_offsets',
+    title: 'The group id determines its partition of __consumer_offsets',
     text: `The state of a group MUST be stored in the partition of __consumer_offsets whose number is the absolute value
       of the group id's Java string hash, modulo the number of partitions. FindCoordinator MUST return the leader
       of this partition.`,
@@ -31,10 +31,10 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-002': must({
-    title: 'A group that cannot be served yet gets an error that clients try again',
+    title: 'A group that cannot be served yet gets a retriable error',
     text: `While a broker does not coordinate a group, or is still loading its state, it MUST answer requests about the
       group with COORDINATOR_LOAD_IN_PROGRESS (14), COORDINATOR_NOT_AVAILABLE (15) or NOT_COORDINATOR (16). A
-      Heartbeat MAY be answered with error 0 instead.`,
+      Heartbeat MAY be answered without an error instead.`,
     why: 'Every other answer would be wrong: the broker does not know the group yet.',
     profile: 'protocol',
     harm: 'client',
@@ -48,7 +48,7 @@ export const grp = area('GRP', {
     text: `From version 4 on, a JoinGroup without member id and without instance id MUST be answered with
       MEMBER_ID_REQUIRED (79) and a new member id. The client MUST NOT become a member before it has joined with
       this id.`,
-    why: 'A client that repeats its first JoinGroup would otherwise leave a member behind that never answers.',
+    why: 'A client that retries its first JoinGroup would otherwise leave a member behind that never answers.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -73,7 +73,7 @@ export const grp = area('GRP', {
     text: `In a stable group a follower that sends JoinGroup with the same protocols MUST get the current generation, and
       SyncGroup MUST return its current assignment. A JoinGroup of the leader, or one with other metadata, MUST
       start a rebalance.`,
-    why: 'A client repeats a JoinGroup whose response was lost. The leader joins again to assign new partitions.',
+    why: 'A client retries a JoinGroup whose response was lost. The leader joins again to assign new partitions.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -83,8 +83,8 @@ export const grp = area('GRP', {
   }),
   'GRP-006': must({
     title: 'Heartbeat tells a member whether it has to join again',
-    text: `Heartbeat MUST return REBALANCE_IN_PROGRESS (27) while members are joining, and error 0 from then on until the
-      next rebalance. It MUST return UNKNOWN_MEMBER_ID (25) for a member id that is not in the group and
+    text: `Heartbeat MUST return REBALANCE_IN_PROGRESS (27) while members are joining, and error code NONE from then on
+      until the next rebalance. It MUST return UNKNOWN_MEMBER_ID (25) for a member id that is not in the group and
       ILLEGAL_GENERATION (22) for another generation.`,
     why: 'Members learn of a rebalance only by this response.',
     profile: 'protocol',
@@ -147,7 +147,7 @@ export const grp = area('GRP', {
     title: 'A member that never sends SyncGroup is removed',
     text: `A member that has joined a generation and does not send SyncGroup within the rebalance timeout MUST be removed,
       even if it sends heartbeats, and a rebalance MUST start.`,
-    why: 'If the leader fails between JoinGroup and SyncGroup, nobody gets an assignment.',
+    why: 'If the leader fails between JoinGroup and SyncGroup, no member gets an assignment.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
@@ -156,7 +156,7 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-012': must({
-    title: 'A static member that starts again fences its former member id',
+    title: 'A restarted static member fences its former member id',
     text: `When a client joins with the instance id of a member and without member id, requests with this instance id and
       the former member id MUST be answered with FENCED_INSTANCE_ID (82), a JoinGroup that still waits included.`,
     why: 'Two processes with the same instance id must not read the same partitions.',
@@ -168,7 +168,7 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-013': must({
-    title: 'A static member that starts again keeps its assignment without a rebalance',
+    title: 'A restarted static member keeps its assignment without a rebalance',
     text: `In a stable group a client that joins with the instance id of a member and without member id MUST get the current
       generation and, by SyncGroup, the assignment of that member. The other members MUST NOT see a rebalance.`,
     why: 'Static membership exists so that a consumer can restart without stopping the others.',
@@ -184,7 +184,7 @@ export const grp = area('GRP', {
     text: `SyncGroup MUST return UNKNOWN_MEMBER_ID (25) for a member id that is not in the group, ILLEGAL_GENERATION (22) for
       another generation, REBALANCE_IN_PROGRESS (27) while members are joining, and from version 5 on
       INCONSISTENT_GROUP_PROTOCOL (23) for another protocol type or name.`,
-    why: 'The client decides by the error whether it joins again, and whether as a new member.',
+    why: 'The client uses the error to decide whether it rejoins, and whether it does so as a new member.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -208,7 +208,7 @@ export const grp = area('GRP', {
     title: 'LeaveGroup starts a rebalance at once and has an error for each member',
     text: `After a LeaveGroup that removed a member the others MUST see a rebalance at once. From version 3 on the response
       MUST contain each member of the request with its own error, UNKNOWN_MEMBER_ID (25) if it is not in the group.`,
-    why: 'A consumer that stops in an orderly way hands over its partitions without waiting for a timeout.',
+    why: 'A consumer that shuts down cleanly hands over its partitions without waiting for a timeout.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -220,7 +220,7 @@ export const grp = area('GRP', {
     title: 'A stable group survives a crash of its coordinator',
     text: `After the coordinator was killed and started again, the members of a group that was stable MUST still be members
       in the same generation with the same assignment.`,
-    why: 'Consumers go on reading while the coordinator restarts.',
+    why: 'Consumers continue reading while the coordinator restarts.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -243,7 +243,7 @@ export const grp = area('GRP', {
   'GRP-019': must({
     title: 'A full group accepts no more members',
     text: `JoinGroup MUST return GROUP_MAX_SIZE_REACHED (81) to a new client of a group that has group.max.size members, and
-      the group MUST go on unchanged.`,
+      the group MUST remain unchanged.`,
     why: 'A rebalance of a very large group takes longer than its members wait.',
     profile: 'apache',
     harm: 'other',
@@ -268,7 +268,7 @@ export const grp = area('GRP', {
     title: 'DeleteGroups deletes only groups without members',
     text: `DeleteGroups MUST return NON_EMPTY_GROUP (68) for a group with members and GROUP_ID_NOT_FOUND (69) for an unknown
       one. A group without members MUST be deleted with its committed offsets.`,
-    why: 'A deleted group begins anew, so nobody may be using it.',
+    why: 'Deleting a group discards its offsets, so it must not be in use.',
     profile: 'protocol',
     harm: 'other',
     applies: always,
@@ -281,7 +281,7 @@ export const grp = area('GRP', {
     text: `DescribeGroups MUST return the state of a group, "Empty", "PreparingRebalance", "CompletingRebalance" or "Stable",
       and its members. For a stable group it MUST return the protocol, and the metadata and assignment of each
       member. For an unknown group it MUST return the state "Dead".`,
-    why: 'Tools show by it who reads which partition.',
+    why: 'Tools use it to show which member reads which partition.',
     profile: 'protocol',
     harm: 'other',
     applies: always,
@@ -294,7 +294,7 @@ export const grp = area('GRP', {
     text: `ListGroups MUST return every group that the broker coordinates, with its protocol type, groups that only have
       offsets included. From version 4 on it MUST return only groups in one of the requested states, if there are any
       in the request.`,
-    why: 'Administrators find unused groups by it.',
+    why: 'Administrators use it to find unused groups.',
     profile: 'protocol',
     harm: 'other',
     applies: always,
@@ -306,7 +306,7 @@ export const grp = area('GRP', {
     title: 'A client that never uses its member id does not stop the group',
     text: `A rebalance MUST NOT wait for a client that got a member id with MEMBER_ID_REQUIRED (79) and has not joined with it
       within its session timeout.`,
-    why: 'A client that crashes between the two requests is no member, and nobody else can remove it.',
+    why: 'A client that crashes between the two requests is not a member, and nothing else would remove it.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -316,9 +316,9 @@ export const grp = area('GRP', {
   }),
   'GRP-025': must({
     title: 'JoinGroup does not wait for followers',
-    text: `An Apache broker MUST answer JoinGroup, also the first one of a new group, even while no follower gets the records
-      of __consumer_offsets.`,
-    why: 'Members that start together would otherwise miss each other, and then join one after the other for ever.',
+    text: `An Apache broker MUST answer JoinGroup, including the first one of a new group, even while no follower gets the
+      records of __consumer_offsets.`,
+    why: 'Members that start together would otherwise miss each other, and then join one after the other forever.',
     profile: 'apache',
     harm: 'other',
     applies: always,
@@ -362,8 +362,8 @@ export const grp = area('GRP', {
   }),
   'GRP-029': must({
     title: 'A stable group stays in its generation',
-    text: `While the members of a stable group send heartbeats and nobody joins or leaves, Heartbeat MUST return error 0. The timeouts of
-      former members, of unused member ids and of earlier rebalances MUST NOT start a rebalance.`,
+    text: `While the members of a stable group send heartbeats and nobody joins or leaves, Heartbeat MUST return error
+      code NONE. The timeouts of former members, of unused member ids and of earlier rebalances MUST NOT start a rebalance.`,
     why: 'Each rebalance stops all consumers of the group.',
     profile: 'protocol',
     harm: 'client',
@@ -385,10 +385,10 @@ export const grp = area('GRP', {
   }),
   'GRP-031': must({
     title: 'A static member can be removed by its instance id',
-    text: `From version 3 on, LeaveGroup with an instance id and without member id MUST remove the member with this instance id. It MUST
-      return UNKNOWN_MEMBER_ID (25) for an unknown instance id and FENCED_INSTANCE_ID (82) for the member id of another member, and
-      then MUST NOT remove anybody.`,
-    why: 'The partitions of a static member that will not come back are not read until its session ends.',
+    text: `From version 3 on, LeaveGroup with an instance id and without member id MUST remove the member with this
+      instance id. It MUST return UNKNOWN_MEMBER_ID (25) for an unknown instance id and FENCED_INSTANCE_ID (82) for the
+      member id of another member, and then MUST NOT remove any member.`,
+    why: 'The partitions of a static member that will not come back are not read until its session expires.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -398,7 +398,7 @@ export const grp = area('GRP', {
   'GRP-032': must({
     title: 'A static member that misses a rebalance stays a member',
     text: `A member with an instance id that has not joined again within the rebalance timeout MUST be in the next generation
-      unless its session has ended, and a member
+      unless its session has expired, and a member
       that has joined MUST lead it. If a static member is replaced between JoinGroup and the SyncGroup of the leader, another
       rebalance MUST start.`,
     why: 'The member gets its partitions when it is back. The leader assigns by member ids, so it has to know the current ones.',
@@ -445,10 +445,10 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#onUnloaded`],
   }),
   'GRP-036': must({
-    title: 'What does not fit into the record of a group is refused',
+    title: 'A change that does not fit into the record of a group is rejected',
     text: `If the record of a group would exceed max.message.bytes of __consumer_offsets, the SyncGroup of the leader MUST fail and a
       rebalance MUST start. The JoinGroup of a restarted static member MUST fail too, and the former member MUST stay.`,
-    why: 'Members would read by an assignment that the next coordinator does not know.',
+    why: 'Members would consume with an assignment that the next coordinator does not know.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
@@ -471,9 +471,9 @@ export const grp = area('GRP', {
     ],
   }),
   'GRP-038': must({
-    title: 'A rebalance does not wait for a member that has gone',
-    text: `When the only member that has not joined again leaves, or its session ends, the JoinGroup of the others MUST be answered
-      without waiting for the rebalance timeout.`,
+    title: 'A rebalance does not wait for a member that has left',
+    text: `When the only member that has not joined again leaves, or its session expires, the JoinGroup of the others MUST
+      be answered without waiting for the rebalance timeout.`,
     why: 'With the usual rebalance timeout no consumer would read for five minutes.',
     profile: 'protocol',
     harm: 'client',
@@ -483,8 +483,8 @@ export const grp = area('GRP', {
   }),
   'GRP-039': must({
     title: 'A rebalance waits for a busy member',
-    text: `A member that sends heartbeats MUST be in the next generation if it joins again within its rebalance timeout, also if
-      shorter timeouts of other members or of unused member ids pass meanwhile.`,
+    text: `A member that sends heartbeats MUST be in the next generation if it joins again within its rebalance timeout,
+      even if shorter timeouts of other members or of unused member ids pass meanwhile.`,
     why: 'The member still processes records of its partitions, and commits their offsets before it joins.',
     profile: 'protocol',
     harm: 'client',
@@ -493,9 +493,9 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#prepareRebalance`],
   }),
   'GRP-040': must({
-    title: 'A session also ends in the middle of a rebalance',
-    text: `A member that has no request waiting and stays silent for its session timeout MUST be removed also while others join,
-      and between JoinGroup and SyncGroup, whether or not it has an instance id.`,
+    title: 'A session also expires during a rebalance',
+    text: `A member that has no request waiting and stays silent for its session timeout MUST be removed even while others
+      join, and between JoinGroup and SyncGroup, whether or not it has an instance id.`,
     why: 'A consumer that crashes in a rebalance would stop the others until the rebalance timeout.',
     profile: 'protocol',
     harm: 'client',
@@ -516,10 +516,10 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#classicGroupJoinExistingMember`],
   }),
   'GRP-042': must({
-    title: 'Other protocols start a rebalance',
+    title: 'A changed list of protocols starts a rebalance',
     text: `A JoinGroup with the id of a member and a changed list of protocols MUST start a rebalance, in a stable group and before the
       SyncGroup of the leader.`,
-    why: 'The leader would assign partitions by what the member no longer asks for.',
+    why: 'The leader would assign partitions according to an outdated subscription.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -527,7 +527,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#classicGroupJoinExistingMember`],
   }),
   'GRP-043': must({
-    title: 'Only the present members restrict the protocol',
+    title: 'Only the current members restrict the protocol',
     text: `The protocols of a member that has left, and those that a member has replaced in an accepted JoinGroup,
       MUST NOT count for GRP-008. A group
       whose members have all left MUST accept any protocol type and protocol.`,
@@ -540,8 +540,8 @@ export const grp = area('GRP', {
   }),
   'GRP-044': must({
     title: 'The leader stays the leader',
-    text: `An Apache broker MUST name the same leader in the next generation if this member has joined again, also after it was
-      replaced as in GRP-013.`,
+    text: `An Apache broker MUST name the same leader in the next generation if this member has joined again, even after
+      it was replaced as in GRP-013.`,
     why: 'An assignor can then use what it remembers of the former assignment.',
     profile: 'apache',
     harm: 'other',
@@ -550,7 +550,7 @@ export const grp = area('GRP', {
     source: [`${GROUP}#maybeElectNewJoinedLeader`],
   }),
   'GRP-045': must({
-    title: 'Each new member prolongs the first delay',
+    title: 'Each new member extends the initial rebalance delay',
     text: `If another member joins a new group during the delay of GRP-018, an Apache broker MUST wait at least
       group.initial.rebalance.delay.ms after this JoinGroup too, as far as the rebalance timeout allows.`,
     why: 'Many consumers that start one after the other need only one rebalance.',

@@ -16,7 +16,7 @@ export const idm = area('IDM', {
   'IDM-001': must({
     title: 'A retry of one of the last five batches is recognised as a duplicate',
     text: `An exact retry (same producer id, epoch, first and last sequence number) of any of the last five batches
-      of a producer on a partition MUST get error 0 with the base offset of the original batch, and MUST NOT
+      of a producer on a partition MUST get error code NONE with the base offset of the original batch, and MUST NOT
       be appended again.`,
     why: `A producer has up to five batches in flight. When it does not receive the responses, it sends all of
       them again.`,
@@ -94,9 +94,9 @@ export const idm = area('IDM', {
   }),
   'IDM-007': must({
     title: 'Producer state survives a restart',
-    text: `After a restart, clean or by SIGKILL, a partition MUST still know the producers whose last batch is in
-      its log and newer than producer.id.expiration.ms: that batch, sent again, MUST be answered with its old base offset and MUST NOT be appended, a gap
-      MUST be refused (45), and the next sequence MUST be accepted.`,
+    text: `After a restart, clean or by SIGKILL, a partition MUST still know the producers whose last batch is in its log
+      and newer than producer.id.expiration.ms: that batch, sent again, MUST be answered with its old base offset and MUST
+      NOT be appended, a gap MUST be refused with OUT_OF_ORDER_SEQUENCE_NUMBER (45), and the next sequence MUST be accepted.`,
     why: 'The answer that a client waits for is most likely to be lost when the broker goes down.',
     profile: 'protocol',
     harm: 'data',
@@ -125,7 +125,7 @@ export const idm = area('IDM', {
     title: 'A refused batch does not change the producer state',
     text: `A batch that is refused for whatever reason MUST NOT advance the sequence or the epoch of its
       producer: the corrected batch with the same sequence MUST then be accepted.`,
-    why: 'The producer corrects the batch and sends it again with the same sequence, and would be refused for ever.',
+    why: 'The producer corrects the batch and sends it again with the same sequence, which would otherwise be rejected forever.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -157,7 +157,7 @@ export const idm = area('IDM', {
     ],
   }),
   'IDM-014': must({
-    title: 'A batch that repeats old sequence numbers but is no exact retry is rejected',
+    title: 'A batch that repeats old sequence numbers but is not an exact retry is rejected',
     text: `A batch with earlier sequence numbers that equals none of the last five batches, because it is older or
       has different boundaries, MUST get an error and MUST NOT be appended.`,
     why: 'Its records are already in the log, but the broker no longer knows at which offset.',
@@ -174,7 +174,7 @@ export const idm = area('IDM', {
     title: 'An old retry gets OUT_OF_ORDER_SEQUENCE_NUMBER',
     text: `A batch that is rejected by IDM-014 SHOULD get OUT_OF_ORDER_SEQUENCE_NUMBER (45), never
       DUPLICATE_SEQUENCE_NUMBER (46).`,
-    why: 'The Java client treats error 46 as success, but no release has returned it since 1.0.',
+    why: 'The Java client treats DUPLICATE_SEQUENCE_NUMBER as success, but no release has returned it since 1.0.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -184,7 +184,7 @@ export const idm = area('IDM', {
   'IDM-016': should({
     title: 'The response to a recognised duplicate contains the timestamp of the batch',
     text: `The response to a recognised duplicate SHOULD contain the max timestamp of the stored batch as log
-      append time, also on topics with CreateTime.`,
+      append time, even on topics with CreateTime.`,
     why: 'The broker responds from its producer state, which contains the timestamp but not its type.',
     profile: 'apache',
     harm: 'other',
@@ -231,7 +231,7 @@ export const idm = area('IDM', {
     observed: ['3.9.2, 4.3.1: epochs −2 and −5 answer 47; epoch −1 answers 0'],
   }),
   'IDM-020': should({
-    title: 'A partition without records knows no producer after a restart',
+    title: 'A partition without records has no producer state after a restart',
     text: `When a broker starts with a partition whose records were all deleted, the partition SHOULD know no
       producer: DescribeProducers names none.`,
     why: `Producer snapshots at or below the log start offset are removed at a start. The state of a producer

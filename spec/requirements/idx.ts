@@ -91,7 +91,7 @@ export const idx = area('IDX', {
   }),
   'IDX-007': must({
     title: 'The batches of a segment determine its index entries',
-    text: `When a leader appends a batch, or recovery reads one, more than index.interval.bytes behind the last offset
+    text: `When a leader appends a batch, or recovery reads one, more than index.interval.bytes after the last offset
       entry or the start of the segment, an Apache broker MUST add the last offset and the position of this batch to
       the offset index. Then, and when the segment is closed, it MUST add the largest timestamp so far to the time
       index if that has none as large, with the last offset of the first batch that has it. It MUST NOT add other
@@ -107,8 +107,8 @@ export const idx = area('IDX', {
   }),
   'IDX-008': must({
     title: 'A lookup by time does not find deleted records',
-    text: `ListOffsets for a timestamp ≥ 0 MUST NOT return an offset below the log start offset, also if the log start offset lies
-      inside a batch or a segment.`,
+    text: `ListOffsets for a timestamp ≥ 0 MUST NOT return an offset below the log start offset, even if the log start
+      offset lies inside a batch or a segment.`,
     why: 'A consumer that seeks to such an offset gets OFFSET_OUT_OF_RANGE, and may then skip to the end of the log.',
     profile: 'protocol',
     harm: 'data',

@@ -13,9 +13,9 @@ const kraft = { modes: ['kraft'], since: '3.0' } as const;
 /** Append only: a number is never given twice. */
 export const lec = area('LEC', {
   'LEC-001': must({
-    title: 'A new leader records its epoch, also without records',
+    title: 'A new leader records its epoch, even without records',
     text: `When a replica becomes the leader in a new leader epoch, it MUST add this epoch with the log end offset to
-      leader-epoch-checkpoint, also if no record follows.`,
+      leader-epoch-checkpoint, even if no record follows.`,
     why: 'Followers ask the leader where earlier epochs ended. Without the entry it would answer with offsets of its own records.',
     profile: 'disk',
     harm: 'data',
@@ -25,10 +25,10 @@ export const lec = area('LEC', {
     observed: ['4.3.1: leaders write the entry at once, followers with the first record of the epoch'],
   }),
   'LEC-002': must({
-    title: 'A truncated log has no epochs behind its end',
+    title: 'A truncated log has no epochs beyond its end',
     text: `After a replica truncated its log, leader-epoch-checkpoint MUST NOT contain an epoch whose start offset is at or
       above the log end offset.`,
-    why: 'The follower would ask its next leader with an epoch of which it has no record, and keep wrong ones.',
+    why: 'The follower would send its next leader an epoch of which it has no record, and keep divergent records.',
     profile: 'disk',
     harm: 'data',
     applies: kraft,

@@ -49,7 +49,7 @@ export const lof = area('LOF', {
   }),
   'LOF-004': must({
     title: 'A timestamp after the last record returns offset −1 without an error',
-    text: `When no readable record has the requested timestamp or a later one, ListOffsets MUST return error 0,
+    text: `When no readable record has the requested timestamp or a later one, ListOffsets MUST return error code NONE,
       offset −1 and timestamp −1.`,
     why: 'The client can then choose between waiting and starting at the end.',
     profile: 'protocol',
@@ -98,7 +98,7 @@ export const lof = area('LOF', {
   }),
   'LOF-009': must({
     title: 'Timestamp −1 returns the current leader epoch',
-    text: `From version 4 on, the response for timestamp −1 MUST contain the current leader epoch, also when no
+    text: `From version 4 on, the response for timestamp −1 MUST contain the current leader epoch, even when no
       record was appended in it yet.`,
     why: 'Clients use it to detect a truncated log. With an older epoch they could miss one.',
     profile: 'protocol',
@@ -131,7 +131,7 @@ export const lof = area('LOF', {
   'LOF-012': must({
     title: 'Without tiered storage, timestamp −4 returns the log start offset and −5 returns −1',
     text: `On a topic without tiered storage, ListOffsets MUST answer timestamp −4 (from version 8 on) like −2, and
-      −5 (from version 9 on) with error 0 and offset −1.`,
+      −5 (from version 9 on) with error code NONE and offset −1.`,
     why: 'Tools use these timestamps without knowing whether a topic has tiered storage.',
     profile: 'protocol',
     harm: 'other',
@@ -206,9 +206,9 @@ export const lof = area('LOF', {
   'LOF-018': must({
     title: 'ListOffsets of a replica sees the whole log',
     text: `An Apache leader MUST answer the ListOffsets of a replica up to its log end offset, and that of a client for the
-      earliest offset or the time of a committed record, also while its high watermark is below the start of its
+      earliest offset or the time of a committed record, even while its high watermark is below the start of its
       leader epoch.`,
-    why: 'A follower that has lost its place needs the end of the log before anything can be committed.',
+    why: 'A follower that has lost its position needs the end of the log before anything can be committed.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -227,7 +227,7 @@ export const lof = area('LOF', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
   }),
   'LOF-020': must({
-    title: 'Replica id −2 asks any replica for its own offsets',
+    title: 'Replica id −2 reads the offsets of any replica',
     text: `An Apache follower MUST answer a ListOffsets with replica id −2 from its own log: with its log end offset for timestamp
       −1, and with its log start offset for −2.`,
     why: 'Operators compare the replicas of a partition in this way.',

@@ -43,7 +43,7 @@ export const log = area('LOG', {
     title: 'partition.metadata contains the topic id',
     text: `Before the first batch is written, a partition directory MUST contain a file partition.metadata with the
       topic id that Metadata returns.`,
-    why: 'A broker that was offline detects by it that a topic was deleted and created again.',
+    why: 'A broker that was offline uses it to detect that a topic was deleted and created again.',
     profile: 'disk',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
@@ -90,7 +90,7 @@ export const log = area('LOG', {
     text: `The indexes of a segment that is no longer active MUST be as long as their entries: a multiple of 8
       bytes for .index and of 12 for .timeindex, with no empty tail. After a clean stop this MUST hold for the
       last segment too.`,
-    why: 'Whoever opens the file trusts its length.',
+    why: 'Readers derive the number of entries from the length of the file.',
     profile: 'disk',
     harm: 'other',
     applies: both,
@@ -171,7 +171,7 @@ export const log = area('LOG', {
   'LOG-014': must({
     title: 'Preallocated space contains no records',
     text: `With preallocate=true the .log file of a new segment MUST have a size of segment.bytes from the
-      beginning. The zeros after its records MUST NOT be served or counted, and MUST be cut off when the
+      beginning. The zeros after its records MUST NOT be served or counted, and MUST be truncated when the
       segment rolls and at a clean stop. After a kill the log MUST end after its last record.`,
     why: 'Some file systems write faster to allocated space.',
     profile: 'disk',
@@ -228,7 +228,7 @@ export const log = area('LOG', {
     ],
   }),
   'LOG-018': must({
-    title: 'A segment is closed only for a reason',
+    title: 'A segment rolls only when one of its limits requires it',
     text: `An Apache broker MUST append a batch to the active segment unless its size, its time, the indexes or its offsets
       require a new one (LOG-004, LOG-005, LOG-006, LOG-013). A batch that fills the segment to exactly segment.bytes
       still belongs to it.`,
@@ -246,7 +246,7 @@ export const log = area('LOG', {
     text: `An Apache broker MUST remove the directory of a deleted partition with all its files when
       log.segment.delete.delay.ms has passed, and not before. This includes directories that end in -delete at its
       start.`,
-    why: 'Reads that are under way can end, and then the disk is free.',
+    why: 'Reads in progress can finish before the disk space is freed.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -256,8 +256,8 @@ export const log = area('LOG', {
   'LOG-020': must({
     title: 'A segment without a first timestamp rolls by the clock',
     text: `If the first batch of the active segment has no timestamp, an append MUST go to a new segment once more than
-      segment.ms have passed since the segment was created or loaded, and MUST NOT do so earlier for the sake of its
-      time.`,
+      segment.ms have passed since the segment was created or loaded, and MUST NOT do so earlier because of
+      its age.`,
     why: 'Otherwise retention would never reach the records of producers that send no timestamps.',
     profile: 'disk',
     harm: 'other',

@@ -107,7 +107,7 @@ export const mark = area('MARK', {
   'MARK-007': must({
     title: 'A Fetch with isolation level 1 lists every aborted transaction in its records',
     text: `With isolation_level 1 the list of aborted transactions MUST contain the producer id and first offset of
-      each aborted transaction with records in the response, also when the transaction began before the fetch
+      each aborted transaction with records in the response, even when the transaction began before the fetch
       offset, when its marker is after the returned records, and when there are segments between its first
       record and its marker.`,
     why: 'The broker returns aborted records as well. Consumers filter them out by this list.',
@@ -163,7 +163,7 @@ export const mark = area('MARK', {
     text: `After a marker with a higher producer epoch, a batch with an older epoch MUST get INVALID_PRODUCER_EPOCH
       (47), and the first batch with the new epoch MUST have sequence number 0.`,
     why: `This is how a coordinator fences a producer that no longer responds. A late batch of it would open a
-      transaction that nobody ends.`,
+      transaction that is never ended.`,
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -173,9 +173,9 @@ export const mark = area('MARK', {
   'MARK-012': must({
     title: 'A marker without an open transaction only takes an offset',
     text: `A marker with current epochs for a producer without an open transaction on the partition, or without any
-      state there, MUST get error 0. Apart from its own offset it MUST NOT change the last stable offset, and
+      state there, MUST get error code NONE. Apart from its own offset it MUST NOT change the last stable offset, and
       it MUST NOT change the list of aborted transactions.`,
-    why: `Coordinators repeat a marker when they did not receive the response, and send it to partitions that were
+    why: `Coordinators retry a marker when they did not receive the response, and send it to partitions that were
       added to the transaction but never written.`,
     profile: 'internal',
     harm: 'data',
@@ -184,12 +184,12 @@ export const mark = area('MARK', {
     source: [`${storage}/ProducerAppendInfo.java#appendEndTxnMarker`],
   }),
   'MARK-013': must({
-    title: 'Under transaction version 2 a marker is above the records it ends',
+    title: 'Under transaction version 2 a marker has a higher epoch than the records it ends',
     text: `A marker with transaction_version 2 whose producer epoch equals that of the open transaction, and is below
       32,767, MUST be answered with INVALID_PRODUCER_EPOCH (47) and MUST NOT be appended. With a higher epoch, or
-      when nothing is open, it MUST be answered with 0.`,
+      when nothing is open, it MUST be answered without an error.`,
     why: `There the coordinator raises the epoch with every transaction. A marker of the same epoch is the
-      late one of the transaction before, and must not end this one; with nothing open it is a repetition.`,
+      late one of the transaction before, and must not end this one; with nothing open it is a retry.`,
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.3' },
@@ -231,7 +231,7 @@ export const mark = area('MARK', {
     text: `A segment in which the marker of an aborted transaction lies MUST have a .txnindex file that holds,
       for each of them in the order of the markers, 34 bytes: the int16 version 0 and, int64 each, producer
       id, offset of the first record, offset of the marker, and the last stable offset: the first offset of
-      the earliest transaction that was open then, or the offset behind the marker. Commits, and markers that
+      the earliest transaction that was open then, or the offset after the marker. Commits, and markers that
       ended nothing, MUST have none. The entry MAY be missing once compaction has removed every batch of the
       transaction, while its marker is still there.`,
     why: 'Readers use the index instead of the log: without the entry they are given aborted records.',
@@ -252,7 +252,7 @@ export const mark = area('MARK', {
     text: `The entry of a producer in a .snapshot MUST hold the first offset of its open transaction, −1 for
       none, and the epoch of the coordinator that sent its last marker, −1 for none; a producer that is known
       by a marker alone MUST have last sequence −1 and last offset −1.`,
-    why: 'After a clean stop nothing else is read: what the snapshot leaves out, the broker forgets.',
+    why: 'After a clean shutdown only the snapshot is read, so any state that it omits is lost.',
     profile: 'disk',
     harm: 'data',
     applies: both,
@@ -289,7 +289,7 @@ export const mark = area('MARK', {
   'MARK-020': must({
     title: 'A damaged transaction index is rebuilt at startup',
     text: `When a .txnindex file contains an entry whose marker is below the base offset of its segment, the next
-      start MUST rebuild the file from the log, also after a clean stop, and the lists of aborted transactions
+      start MUST rebuild the file from the log, even after a clean stop, and the lists of aborted transactions
       MUST be the same as before.`,
     why: `Other errors in this file would not be noticed later, because it is only checked when the log is loaded.`,
     profile: 'disk',
@@ -376,10 +376,10 @@ export const mark = area('MARK', {
   }),
   'MARK-027': must({
     title: 'A marker of the last producer epoch ends its transaction',
-    text: `A marker with transaction_version 2 and producer epoch 32,767 MUST be answered with 0 and MUST end the open
-      transaction of that epoch.`,
+    text: `A marker with transaction_version 2 and producer epoch 32,767 MUST be answered without an error and MUST end
+      the open transaction of that epoch.`,
     why: `No higher epoch exists. If the marker were refused as late, the transaction could never end and would hold
-      back the last stable offset for good.`,
+      back the last stable offset permanently.`,
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.3' },
@@ -399,8 +399,8 @@ export const mark = area('MARK', {
   }),
   'MARK-029': must({
     title: 'WriteTxnMarkers appends the marker that it names',
-    text: `For each partition that WriteTxnMarkers answers with error 0, the broker MUST append one marker (MARK-001) with
-      the result, producer id, producer epoch and coordinator epoch of the request.`,
+    text: `For each partition that WriteTxnMarkers answers with error code NONE, the broker MUST append one marker
+      (MARK-001) with the result, producer id, producer epoch and coordinator epoch of the request.`,
     why: 'A leader that takes over the partition learns from the markers which coordinators and producers are outdated.',
     profile: 'internal',
     harm: 'data',
@@ -411,7 +411,7 @@ export const mark = area('MARK', {
   }),
   'MARK-030': must({
     title: 'The list of aborted transactions ends near the returned records',
-    text: `An Apache broker MUST NOT list a transaction that begins behind the segment of the returned records, or above
+    text: `An Apache broker MUST NOT list a transaction that begins after the segment of the returned records, or above
       the offset of the first index entry whose position is beyond their end.`,
     why: 'Otherwise each Fetch at the start of a long log would list all of its aborted transactions.',
     profile: 'apache',

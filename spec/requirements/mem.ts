@@ -51,7 +51,7 @@ export const mem = area('MEM', {
   }),
   'MEM-004': must({
     title: 'A second process with the same broker id does not start',
-    text: `If /brokers/ids/<id> belongs to the session of another process, a starting broker MUST end, and MUST NOT change
+    text: `If /brokers/ids/<id> belongs to the session of another process, a starting broker MUST exit, and MUST NOT change
       the znode.`,
     why: 'Two processes with one id would both believe that they lead the same partitions.',
     profile: 'apache',
@@ -61,9 +61,9 @@ export const mem = area('MEM', {
     source: [`${CLIENT}#CheckedEphemeral`, 'KAFKA-1387', 'KAFKA-7165'],
   }),
   'MEM-005': must({
-    title: 'A broker that stops in good order unregisters at once',
-    text: `When a broker has stopped in good order, /brokers/ids/<id> MUST be gone before the session timeout.`,
-    why: 'The controller would otherwise count on the broker until ZooKeeper ends its session.',
+    title: 'A broker that stops cleanly unregisters at once',
+    text: `When a broker has stopped cleanly, /brokers/ids/<id> MUST be gone before the session timeout.`,
+    why: 'The controller would otherwise consider the broker alive until its session expires.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -82,10 +82,10 @@ export const mem = area('MEM', {
     observed: ['3.9.2: as stated, 1.4 to 2 s after the process continues'],
   }),
   'MEM-007': must({
-    title: 'The controller tells all brokers who is in the cluster',
+    title: 'The controller sends the list of live brokers to all brokers',
     text: `When a znode in /brokers/ids appears or disappears, the controller MUST send every live broker an
       UpdateMetadata request with the live brokers.`,
-    why: 'Only the controller watches /brokers/ids. The other brokers tell clients what they learn from it.',
+    why: 'Only the controller watches /brokers/ids. The other brokers answer clients from the metadata that it sends.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -94,10 +94,10 @@ export const mem = area('MEM', {
     observed: ['3.9.2: as stated'],
   }),
   'MEM-008': must({
-    title: 'A new broker gets all partitions before its replicas',
+    title: 'A new broker gets UpdateMetadata before LeaderAndIsr',
     text: `The controller MUST send a new broker UpdateMetadata with all partitions, and then LeaderAndIsr with every
       partition that has a replica on it.`,
-    why: 'A follower finds its leader in the metadata. Without it, it would follow nobody.',
+    why: 'A follower finds its leader in the metadata. Without it, it could not start fetching.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -106,10 +106,10 @@ export const mem = area('MEM', {
     observed: ['3.9.2: as stated'],
   }),
   'MEM-009': must({
-    title: 'A broker that registers again gets everything again',
+    title: 'A broker that registers again gets the full state again',
     text: `If a znode in /brokers/ids was deleted and created again, the controller MUST treat the broker as a new one,
-      also if it never saw the znode missing.`,
-    why: 'The broker may have restarted between two looks of the controller, and then knows none of its partitions.',
+      even if it never saw the znode missing.`,
+    why: 'The broker may have restarted between two reads by the controller, and then has no state for its partitions.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -117,7 +117,7 @@ export const mem = area('MEM', {
     source: [`${CONTROLLER}#processBrokerChange`, 'KIP-380', 'KAFKA-7235'],
   }),
   'MEM-010': must({
-    title: 'Registrations of older brokers are understood',
+    title: 'The controller accepts the registrations of older brokers',
     text: `The controller MUST accept registrations of the JSON versions 1 to 5, and MUST ignore fields that it does not
       know.`,
     why: 'During an upgrade brokers of several releases are in one cluster.',
@@ -128,7 +128,7 @@ export const mem = area('MEM', {
     source: [`${DATA}#BrokerIdZNode.decode`],
   }),
   'MEM-011': must({
-    title: 'A malformed registration does not end the controller',
+    title: 'A malformed registration does not crash the controller',
     text: `If a znode in /brokers/ids is malformed, the controller MUST stay the controller, and MUST handle new brokers
       again when this znode is gone.`,
     why: 'Any tool with access to ZooKeeper can write there. One mistake must not leave the cluster without a controller.',
@@ -139,11 +139,11 @@ export const mem = area('MEM', {
     source: [`${DATA}#BrokerIdZNode.decode`, `${CONTROLLER}#process`],
   }),
   'MEM-012': must({
-    title: 'Brokers serve clients while ZooKeeper is away',
+    title: 'Brokers serve clients while ZooKeeper is unavailable',
     text: `While ZooKeeper does not answer, brokers MUST continue to serve Produce and Fetch for the partitions that they
-      lead, also for longer than the session timeout. When it answers again, each broker MUST be registered, and new topics
+      lead, even for longer than the session timeout. When it answers again, each broker MUST be registered, and new topics
       MUST get leaders.`,
-    why: 'Only ZooKeeper ends sessions. Brokers that stopped themselves would turn its restart into a loss of all partitions.',
+    why: 'Only ZooKeeper expires sessions. If brokers stopped themselves, a restart of ZooKeeper would take all partitions offline.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -153,7 +153,8 @@ export const mem = area('MEM', {
   }),
   'MEM-013': must({
     title: 'A changed registration reaches all brokers',
-    text: `When the endpoints in the znode of a registered broker change, Metadata MUST come to list the broker with the new ones.`,
+    text: `When the endpoints in the znode of a registered broker change, Metadata MUST eventually list the broker with
+      the new ones.`,
     why: 'advertised.listeners can be changed while a broker runs.',
     profile: 'apache',
     harm: 'client',
@@ -164,9 +165,9 @@ export const mem = area('MEM', {
     ],
   }),
   'MEM-014': must({
-    title: 'A broker applies the settings that were changed during its absence',
-    text: `A broker MUST apply the settings of a topic that a notification of version 1 or 2 in /config/changes names, also if it was
-      written while the broker had no session.`,
+    title: 'A broker applies configuration changes that it missed without a session',
+    text: `A broker MUST apply the settings of a topic that a notification of version 1 or 2 in /config/changes names,
+      even if it was written while the broker had no session.`,
     why: 'The watches of a broker end with its session.',
     profile: 'apache',
     harm: 'client',

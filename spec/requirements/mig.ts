@@ -23,7 +23,7 @@ const migrating = {
 /** Append only: a number is never given twice. */
 export const mig = area('MIG', {
   'MIG-001': must({
-    title: 'The migration driver changes its state only along the table',
+    title: 'The migration driver makes only valid state transitions',
     text: 'A KRaft controller MUST go through the steps of the migration only as the table of states permits.',
     why: 'Each step relies on the ones before: brokers must not get requests before the metadata are copied.',
     ...migrating,
@@ -50,10 +50,10 @@ export const mig = area('MIG', {
     source: [`${DRIVER}#areZkBrokersReadyForMigration`],
   }),
   'MIG-004': must({
-    title: 'Before the metadata are copied the controller decides only who is there',
+    title: 'Before the metadata is copied the controller only handles membership',
     text: `Until the metadata are copied, the controller MUST return NOT_CONTROLLER (41) to requests that change the metadata,
       and BROKER_ID_NOT_REGISTERED (102) to the registration of a broker in KRaft mode.`,
-    why: 'What it decided without the metadata could contradict them.',
+    why: 'Decisions that it made without the metadata could conflict with it.',
     ...migrating,
     harm: 'data',
     source: [`${ACTIVATION}#recordsForEmptyLog`, REGISTRATION],
@@ -62,15 +62,15 @@ export const mig = area('MIG', {
     title: 'The KRaft controller replaces /controller by a persistent znode',
     text: `A KRaft controller MUST take over the cluster by one atomic write that replaces /controller by a persistent znode with
       its id and its quorum epoch in kraftControllerEpoch, and raises the number in /controller_epoch by one.`,
-    why: `The higher epoch makes void what the last controller still sends and writes. A persistent znode stays while the quorum
-      elects another leader, so that no broker becomes controller.`,
+    why: `The higher epoch fences the requests and writes of the previous controller. A persistent znode stays while the
+      quorum elects another leader, so that no broker becomes controller.`,
     ...migrating,
     harm: 'data',
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`, 'KIP-866'],
   }),
   'MIG-006': must({
     title: 'A former KRaft controller does not take over again',
-    text: `A KRaft controller MUST NOT replace /controller if its kraftControllerEpoch is the same as the own quorum epoch or
+    text: `A KRaft controller MUST NOT replace /controller if its kraftControllerEpoch is the same as its own quorum epoch or
       later.`,
     why: 'A controller that was paused may still believe that it leads the quorum.',
     ...migrating,
@@ -81,7 +81,7 @@ export const mig = area('MIG', {
     title: 'The metadata are copied in one transaction',
     text: `The controller MUST write topics with their ids, partitions with replicas, leader, ISR and epochs, configurations, and delegation
       tokens from ZooKeeper to the metadata log in one metadata transaction, which also sets the migration state to 1.`,
-    why: 'A controller that ends in between leaves a transaction that the next one aborts, and not half of a cluster.',
+    why: 'A controller that fails in between leaves a transaction that the next one aborts, and not half of a cluster.',
     ...migrating,
     harm: 'data',
     source: [`${COPY}#readAllMetadata`, 'KIP-866', 'KIP-868'],
@@ -101,7 +101,7 @@ export const mig = area('MIG', {
     title: 'No producer id is given out again after the migration',
     text: `The first producer id that the KRaft controller gives out MUST be higher than all in the block in
       /latest_producer_id_block.`,
-    why: 'Two producers with one id would have their batches taken for duplicates.',
+    why: 'Two producers with one id would have their batches treated as duplicates.',
     ...migrating,
     harm: 'data',
     source: [`${COPY}#migrateProducerId`, 'KAFKA-15552'],
@@ -126,7 +126,7 @@ export const mig = area('MIG', {
     source: [DRIVER, 'KAFKA-16171', 'KAFKA-16667'],
   }),
   'MIG-012': must({
-    title: '/migration says how far ZooKeeper is',
+    title: '/migration contains the last offset that was written to ZooKeeper',
     text: `After each change that it has written to ZooKeeper the controller MUST store the offset of the metadata record in
       /migration, with its id and its quorum epoch.`,
     why: 'An operator sees there whether ZooKeeper is up to date before the cluster goes back.',
@@ -149,18 +149,18 @@ export const mig = area('MIG', {
     ],
   }),
   'MIG-014': must({
-    title: 'A migrating broker obeys the controller that directs it',
+    title: 'A migrating broker follows the KRaft controller',
     text: `A broker in ZooKeeper mode with zookeeper.metadata.migration.enable MUST register with the KRaft controllers. It MUST
       carry out their LeaderAndIsr, UpdateMetadata and StopReplica, whose broker epoch is that of this registration, and from
       then on send AlterPartition and the administrative requests of clients to them.`,
-    why: 'The brokers go on to serve while they are moved to KRaft mode one after another.',
+    why: 'The brokers keep serving while they are moved to KRaft mode one after another.',
     ...migrating,
     harm: 'client',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkBrokerEpochManager.scala', 'KIP-866'],
   }),
   'MIG-015': must({
-    title: 'The KRaft controller sends brokers in ZooKeeper mode what changes',
+    title: 'The KRaft controller sends each change to the brokers in ZooKeeper mode',
     text: `While brokers run in ZooKeeper mode, the KRaft controller MUST send them LeaderAndIsr, UpdateMetadata and StopReplica
       for each change, with is_kraft_controller, the controller epoch of its take-over, and at least the brokers that are not fenced. A
       broker MUST NOT get them while it is fenced, and MUST get the state of all partitions when it is unfenced.`,
@@ -170,7 +170,7 @@ export const mig = area('MIG', {
     source: ['kafka@3.9:core/src/main/scala/kafka/migration/MigrationPropagator.scala', 'KIP-866'],
   }),
   'MIG-016': must({
-    title: 'Replicas that the first LeaderAndIsr does not name are set aside',
+    title: 'Replicas that are missing from the first LeaderAndIsr become strays',
     text: `The first LeaderAndIsr of a KRaft controller to a broker in ZooKeeper mode MUST have type 2 and name all replicas of the
       broker. The broker MUST NOT serve other replicas from then on, and MUST keep their files in directories that end in
       -stray.`,
@@ -215,9 +215,10 @@ export const mig = area('MIG', {
   }),
   'MIG-020': must({
     title: 'Brokers elect a controller again when the znode of the KRaft controller is deleted',
-    text: `While /controller has a kraftControllerEpoch of 0 or more, brokers in ZooKeeper mode MUST NOT elect a controller, also
-      when no controller answers. When the znode is deleted they MUST elect one, with a higher controller epoch.`,
-    why: 'So an operator takes the cluster back to ZooKeeper mode.',
+    text: `While /controller has a kraftControllerEpoch of 0 or more, brokers in ZooKeeper mode MUST NOT elect a
+      controller, even when no controller answers. When the znode is deleted they MUST elect one, with a higher controller
+      epoch.`,
+    why: 'This is how an operator rolls the cluster back to ZooKeeper mode.',
     ...migrating,
     harm: 'client',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
@@ -251,8 +252,8 @@ export const mig = area('MIG', {
   }),
   'MIG-023': must({
     title: 'The migration begins when all nodes are ready',
-    text: `When every voter and every broker has registered as MIG-002 and MIG-003 say, the active controller MUST take over the
-      cluster, copy the metadata, and note an offset in /migration.`,
+    text: `When every voter and every broker has registered as MIG-002 and MIG-003 say, the active controller MUST take
+      over the cluster, copy the metadata, and record an offset in /migration.`,
     why: 'The operator has no command that would begin it.',
     profile: 'apache',
     harm: 'other',

@@ -134,7 +134,7 @@ export const old = area('OLD', {
   'OLD-010': should({
     title: 'An empty set of messages succeeds without an offset',
     text: `In a Produce request below version 3, records of zero bytes or of a single truncated message SHOULD get
-      error 0 and base offset −1. A truncated message after complete ones SHOULD be ignored.`,
+      error code NONE and base offset −1. A truncated message after complete ones SHOULD be ignored.`,
     why: 'The old protocol allowed clients to cut their buffer at any byte.',
     profile: 'apache',
     harm: 'other',

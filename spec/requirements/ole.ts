@@ -48,7 +48,7 @@ export const ole = area('OLE', {
   'OLE-004': must({
     title: 'For an epoch above the current one, epoch −1 and offset −1 are returned',
     text: `For an epoch higher than any that the leader has recorded, and for −1, OffsetForLeaderEpoch MUST return
-      epoch −1 and offset −1 with error 0.`,
+      epoch −1 and offset −1 with error code NONE.`,
     why: 'The caller knows a later epoch than this leader and must not truncate its log.',
     profile: 'protocol',
     harm: 'data',

@@ -68,7 +68,7 @@ export const pipe = area('PIPE', {
   'PIPE-007': must({
     title: 'An idle connection is closed, even while a request waits',
     text: `An Apache broker MUST close a connection on which nothing was read or written for
-      \`connections.max.idle.ms\` (600,000 by default), also when it has not answered the last request yet. It MUST
+      \`connections.max.idle.ms\` (600,000 by default), even when it has not answered the last request yet. It MUST
       NOT close one earlier.`,
     why: 'Connections of clients that crashed without closing them would accumulate.',
     profile: 'apache',
@@ -114,7 +114,7 @@ export const pipe = area('PIPE', {
     text: `While \`max.connections\` connections are open, an Apache broker MUST NOT answer on a new connection, and
       MUST serve it after another one has closed. When the limit is lowered, the broker MUST close the connections
       that were idle longest until the limit holds.`,
-    why: 'A client that is told to wait by TCP does not connect again and again.',
+    why: 'A client that waits in the TCP backlog does not keep reconnecting.',
     profile: 'apache',
     harm: 'crash',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

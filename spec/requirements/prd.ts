@@ -81,8 +81,8 @@ export const prd = area('PRD', {
   }),
   'PRD-009': must({
     title: 'An acknowledged record can be read',
-    text: `After error 0 for acks=−1, a Fetch at the returned offset MUST return the records. On a partition with
-      one replica this also applies to acks=1, without delay.`,
+    text: `After a successful response for acks=−1, a Fetch at the returned offset MUST return the records. On a partition
+      with one replica this also applies to acks=1, without delay.`,
     why: 'A producer may tell other clients where to find the record.',
     profile: 'protocol',
     harm: 'data',
@@ -185,7 +185,7 @@ export const prd = area('PRD', {
   }),
   'PRD-019': should({
     title: 'acks=−1 with a timeout of 0 succeeds when no other replica is needed',
-    text: `With acks=−1 and a timeout of 0 or below, an append that needs no other replica SHOULD get error 0.`,
+    text: `With acks=−1 and a timeout of 0 or below, an append that needs no other replica SHOULD get error code NONE.`,
     why: 'The broker checks the condition once before it starts to wait.',
     profile: 'apache',
     harm: 'other',
@@ -220,7 +220,7 @@ export const prd = area('PRD', {
     title: 'A transactional batch needs a transactional id in the request',
     text: `A batch with the transactional bit (attribute bit 4) in a request without a transactional id MUST get an
       error and MUST NOT be appended.`,
-    why: 'Nobody could end that transaction, and it would block all READ_COMMITTED consumers.',
+    why: 'No coordinator could end that transaction, and it would block all READ_COMMITTED consumers.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -315,7 +315,7 @@ export const prd = area('PRD', {
     title: 'A batch that was not appended has no offset and no time',
     text: `For a partition to which the broker did not append the records, base offset and log append time SHOULD be
       −1.`,
-    why: 'A client must not take a rejected batch for one that is in the log.',
+    why: 'A client must not mistake a rejected batch for one that is in the log.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -398,7 +398,7 @@ export const prd = area('PRD', {
       MUST return one error for all partitions and MUST NOT append any. For different producers it is
       INVALID_PRODUCER_ID_MAPPING (49). Records that end before the field, and a damaged second batch, MUST fail only
       their partition.`,
-    why: 'A producer repeats the batch of each partition that got an error.',
+    why: 'A producer retries the batch of each partition that got an error.',
     profile: 'apache',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },

@@ -29,7 +29,7 @@ export const purg = area('PURG', {
   'PURG-002': must({
     title: 'A waiting request does not time out early',
     text: `A waiting request whose condition is not met MUST NOT be answered before its maximum wait has passed. A
-      Fetch MUST then get the available records and error 0.`,
+      Fetch MUST then get the available records and no error.`,
     why: 'A wait that ends early turns a long poll into a busy loop.',
     profile: 'protocol',
     harm: 'other',
@@ -54,7 +54,7 @@ export const purg = area('PURG', {
   'PURG-004': must({
     title: 'A condition that becomes true while a request starts to wait is not missed',
     text: `A waiting request MUST be answered when its condition becomes true, without waiting for its timeout,
-      also when that happens while the request is being registered.`,
+      even when that happens while the request is being registered.`,
     why: `Records can be appended between the first check and the registration. The broker therefore has to check
       again after registering the request.`,
     profile: 'protocol',
@@ -95,7 +95,7 @@ export const purg = area('PURG', {
     source: [`${DELAYED_FETCH}#tryComplete`],
   }),
   'PURG-008': must({
-    title: 'Deleting a partition answers the Fetch requests that wait for it',
+    title: 'Deleting a partition completes the Fetch requests that wait for it',
     text: `When a partition is deleted, a waiting Fetch for it MUST be answered with an error for that partition,
       without waiting for its timeout.`,
     why: `No records will ever be appended to that partition, and the consumer has to refresh its metadata.`,
@@ -107,7 +107,7 @@ export const purg = area('PURG', {
     observed: ['4.3.1: UNKNOWN_TOPIC_OR_PARTITION (3) a few milliseconds after DeleteTopics'],
   }),
   'PURG-009': must({
-    title: 'An election answers the Fetch requests that the former leader cannot serve',
+    title: 'An election completes the Fetch requests that the former leader cannot serve',
     text: `When a broker ceases to lead a partition, it MUST answer a waiting Fetch without waiting for its timeout: with
       FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with NOT_LEADER_OR_FOLLOWER (6) if it names none and
       is below version 11. When its replica is removed, a waiting Fetch without a leader epoch MUST get NOT_LEADER_OR_FOLLOWER (6)

@@ -70,7 +70,7 @@ export const qta = area('QTA', {
     title: 'The throttle time brings the measured rate down to the quota',
     text: `For the first Produce of a client, an Apache broker MUST return the size of the request divided by
       \`producer_byte_rate\`, less \`quota.window.num\` − 1 windows of \`quota.window.size.seconds\`, or 0 if that is
-      negative. The size is that of the frame without its length, also if the records are refused.`,
+      negative. The size is that of the frame without its length, even if the records are refused.`,
     why: `The rate is measured over ten seconds by default, so a client may send the bytes of ten seconds at once.`,
     profile: 'apache',
     harm: 'other',
@@ -130,8 +130,7 @@ export const qta = area('QTA', {
     title: 'A fetch session loses nothing by a throttled response',
     text: `After a throttled response without an error, a fetch session MUST continue with the next epoch. Records
       and changed offsets that the response has left out MUST be in a later one.`,
-    why: `An incremental response has only the partitions with news. If the broker noted news as told that it has not
-      sent, the consumer would never learn them.`,
+    why: 'An incremental response has only the partitions that changed. If the broker recorded changes as sent that it has withheld, the consumer would never get them.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -141,7 +140,7 @@ export const qta = area('QTA', {
   'QTA-011': must({
     title: 'A consumer with a quota gets records, however large its max_bytes is',
     text: `When each batch is smaller than the bytes of one second of \`consumer_byte_rate\`, a consumer that waits
-      for its throttle times MUST get records, also if \`max_bytes\` and the log are far above its quota.`,
+      for its throttle times MUST get records, even if \`max_bytes\` and the log are far above its quota.`,
     why: `A broker that withholds every response above the quota, and reads as much as \`max_bytes\` permits, withholds
       all of them.`,
     profile: 'protocol',
@@ -154,7 +153,7 @@ export const qta = area('QTA', {
   'QTA-012': must({
     title: 'The quota of a client id replaces the default, for each key separately',
     text: `The quota of the default client id MUST apply to each client id that has no value of its own for that key.
-      A value of its own MUST apply instead, also if it is larger.`,
+      A value of its own MUST apply instead, even if it is larger.`,
     why: `An operator limits all clients with one entry, and exempts single ones.`,
     profile: 'protocol',
     harm: 'other',
@@ -221,8 +220,8 @@ export const qta = area('QTA', {
   'QTA-018': must({
     title: 'Versions that do not know THROTTLING_QUOTA_EXCEEDED are carried out',
     text: `CreateTopics before version 6, CreatePartitions before version 3 and DeleteTopics before version 5 MUST be
-      carried out also above \`controller_mutation_rate\`.`,
-    why: `A client of such a version would report the unknown error to its application instead of trying again.`,
+      carried out even above \`controller_mutation_rate\`.`,
+    why: 'A client of such a version would report the unknown error to its application instead of retrying.',
     profile: 'protocol',
     harm: 'client',
     applies: since3,
@@ -257,7 +256,7 @@ export const qta = area('QTA', {
   'QTA-021': must({
     title: 'Connections above the connection_creation_rate of their address are closed',
     text: `When an address opens connections faster than its \`connection_creation_rate\` permits, an Apache broker MUST
-      close the further ones without serving them. It MUST go on serving those that are open.`,
+      close the further ones without serving them. It MUST continue serving those that are open.`,
     why: `A client that connects in a loop costs the broker a TLS handshake and a login each time.`,
     profile: 'apache',
     harm: 'other',
@@ -272,7 +271,7 @@ export const qta = area('QTA', {
     title: 'Connections above max.connection.creation.rate are served later',
     text: `When connections arrive faster than the \`max.connection.creation.rate\` of the broker or of their listener
       permits, an Apache broker MUST delay them, and MUST NOT close them for that reason.`,
-    why: `After a restart all clients connect at once. They have done nothing wrong, and would only try again.`,
+    why: 'After a restart all clients connect at once. They have done nothing wrong, and would only retry.',
     profile: 'apache',
     harm: 'client',
     applies: bothModes,
@@ -295,7 +294,7 @@ export const qta = area('QTA', {
     title: 'AlterClientQuotas changes only the keys that it names',
     text: `AlterClientQuotas MUST set or remove the keys that it names and keep the others. Removing a key that is not
       set MUST succeed. An entity without keys MUST NOT be described.`,
-    why: `A tool changes one limit without reading the others, and repeats a request whose response was lost.`,
+    why: 'A tool changes one limit without reading the others, and retries a request whose response was lost.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -329,7 +328,7 @@ export const qta = area('QTA', {
     text: `An Apache controller MUST return INVALID_REQUEST (42) for an entry with a value of 0 or less, a byte rate
       with a fraction, an unknown key, a key of another entity type, a key twice, an empty name or entity, or an \`ip\` together
       with another type. For an entity that a request has twice it MUST return one entry, with this error.`,
-    why: `A rate of 0 would mute a connection for ever.`,
+    why: 'A rate of 0 would mute a connection forever.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.5' },
@@ -341,7 +340,7 @@ export const qta = area('QTA', {
     title: 'A filter matches a name, the default, or any name',
     text: `A component of DescribeClientQuotas MUST match the entities that have a part of its type: with match type 0
       those with its name, with 1 those with the default, and with 2 those with any name.`,
-    why: `The default is no name, so that no client id can be mistaken for it.`,
+    why: 'The default is not a name, so that no client id can be mistaken for it.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -425,7 +424,7 @@ export const qta = area('QTA', {
   }),
   'QTA-035': must({
     title: 'Client quotas do not slow down replication',
-    text: `A leader MUST NOT apply the quotas of clients, also not the defaults, to its followers.`,
+    text: `A leader MUST NOT apply the quotas of clients, not even the defaults, to its followers.`,
     why: `A throttled follower would leave the ISR, and writes with acks=all would time out.`,
     profile: 'protocol',
     harm: 'client',

@@ -17,7 +17,7 @@ const kraft = { modes: ['kraft'], since: '3.3' } as const;
 /** Append only: a number is never given twice. */
 export const quo = area('QUO', {
   'QUO-001': must({
-    title: 'Epoch and vote are durable before anybody learns of them',
+    title: 'Epoch and vote are flushed before they are sent',
     text: `A voter MUST write its epoch, its vote and the leader that it follows to quorum-state, and flush the file, before it
       sends a request or a response that depends on them.`,
     why: 'A voter that forgets its vote after a power failure could vote twice, and an epoch could have two leaders.',
@@ -29,7 +29,7 @@ export const quo = area('QUO', {
     observed: ['4.3.1: two writes for a vote in a new epoch, first the epoch, then the vote'],
   }),
   'QUO-002': must({
-    title: 'A node changes its role only along the table',
+    title: 'A node makes only valid role transitions',
     text: 'A node MUST change its role in the quorum only as the table of roles permits.',
     why: 'A leader that became a candidate in its own epoch could be elected in it a second time.',
     profile: 'internal',
@@ -40,11 +40,11 @@ export const quo = area('QUO', {
     observed: ['4.3.1: 16 different changes of role were recorded, and all are in the table'],
   }),
   'QUO-003': must({
-    title: 'A leader that starts again neither leads nor votes in its old epoch',
+    title: 'A restarted leader neither leads nor votes in its old epoch',
     text: `A voter that finds itself as the leader in quorum-state when it starts MUST NOT append records or vote in that
       epoch.`,
-    why: `It may have lost records that it had not flushed. New ones at the same offsets and in the same epoch could not be told
-      from those that others have.`,
+    why: `It may have lost records that it had not flushed. New ones at the same offsets and in the same epoch could not
+      be distinguished from those that others have.`,
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -53,7 +53,7 @@ export const quo = area('QUO', {
     observed: ['4.3.1: starts as Resigned and sends EndQuorumEpoch'],
   }),
   'QUO-004': must({
-    title: 'Each voter has an id of its own',
+    title: 'Each voter has a unique id',
     text: 'A node MUST NOT start if controller.quorum.voters names an id twice.',
     why: 'Two nodes with one id would count as one vote, or vote twice.',
     profile: 'internal',
@@ -81,7 +81,7 @@ export const quo = area('QUO', {
     title: 'Committed records are never removed',
     text: `A node MUST NOT remove records that it knows to be committed, whatever the log of the leader says. It MUST stop
       instead.`,
-    why: 'The quorum has lost records that controllers and brokers have acted on. To go on would hide it.',
+    why: 'The quorum has lost records that controllers and brokers have acted on. Continuing would hide it.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -90,7 +90,7 @@ export const quo = area('QUO', {
     observed: ['4.3.1: a broker ends with exit code 1; started again, it removes the records'],
   }),
   'QUO-007': must({
-    title: 'A pre-vote begins no epoch',
+    title: 'A pre-vote does not start a new epoch',
     text: `A node MUST ask for pre-votes in the epoch that it has. A node that gets such a request in its own epoch MUST NOT change
       its epoch or its vote.`,
     why: 'A voter that was cut off returns without ending the epoch of a leader that the others follow.',
@@ -104,7 +104,8 @@ export const quo = area('QUO', {
   'QUO-050': must({
     title: 'A request of another quorum is refused',
     text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch a controller MUST answer INCONSISTENT_CLUSTER_ID (104) for another
-      cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, also beside it, and MUST keep its epoch and leader.`,
+      cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, even in addition to it, and MUST
+      keep its epoch and leader.`,
     why: 'A node with the address of a former cluster must not disturb the new one.',
     profile: 'internal',
     harm: 'data',
@@ -116,7 +117,7 @@ export const quo = area('QUO', {
     title: 'A request of an earlier epoch is refused',
     text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch with an epoch below its own a controller MUST answer
       FENCED_LEADER_EPOCH (74), with its own epoch and the leader that it knows.`,
-    why: 'The sender was cut off or slept, and learns from the response whom to follow.',
+    why: 'The sender was disconnected or paused, and learns the current leader from the response.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -128,7 +129,7 @@ export const quo = area('QUO', {
     text: `To a Vote with a negative candidate id, a negative end of the log, or a last epoch that is not below that of the
       vote, a controller MUST answer INVALID_REQUEST (42), and MUST keep its epoch and leader, whatever the epoch of the
       vote is.`,
-    why: 'A vote of a later epoch ends the work of the leader. No such candidate exists.',
+    why: 'A vote of a later epoch makes the leader step down. No such candidate exists.',
     profile: 'internal',
     harm: 'crash',
     applies: kraft,
@@ -157,9 +158,10 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595', 'KIP-996'],
   }),
   'QUO-055': must({
-    title: 'A voter grants one vote in each epoch, also after a kill',
-    text: `A voter that has granted its vote MUST NOT grant a Vote of the same epoch to another candidate, also after it was killed
-      and started again. It MUST grant it again to the same candidate. The same id with another directory is another candidate.`,
+    title: 'A voter grants one vote in each epoch, even after a crash',
+    text: `A voter that has granted its vote MUST NOT grant a Vote of the same epoch to another candidate, even after it
+      was killed and started again. It MUST grant it again to the same candidate. The same id with another directory is
+      another candidate.`,
     why: 'With two leaders in one epoch, the quorum would have two logs.',
     profile: 'internal',
     harm: 'data',
@@ -185,7 +187,7 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-057': must({
-    title: 'A log that differs from that of the leader is truncated where they part',
+    title: "A log that diverges from the leader's is truncated at the point of divergence",
     text: `To a Fetch of the metadata log whose offset or last epoch is not in the log of the leader, the leader MUST answer without
       records and with diverging_epoch: the last epoch in its log that is not above that of the Fetch, and its end offset.`,
     why: 'The follower has records that were never committed, and has to remove them.',
@@ -208,7 +210,7 @@ export const quo = area('QUO', {
     observed: ['4.3.1: as stated for Fetch; FetchSnapshot at a follower gets UNKNOWN_SERVER_ERROR (−1)'],
   }),
   'QUO-059': must({
-    title: 'A snapshot is fetched in pieces',
+    title: 'A snapshot is fetched in chunks',
     text: `To FetchSnapshot the leader MUST answer at most max_bytes bytes of the snapshot from position on, and its whole size. It
       MUST answer with an error for a snapshot that it does not have, and for a position that is negative or not below the
       size.`,
@@ -246,10 +248,10 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-062': must({
-    title: 'A new active controller goes on where the lost one ended',
+    title: 'A new active controller continues with all acknowledged changes',
     text: `When the active controller is lost and a majority of the voters is left, another one MUST become active in a later epoch,
       with all changes that were acknowledged, and MUST serve administrative requests.`,
-    why: 'A cluster without a controller can replace no lost leader.',
+    why: 'A cluster without a controller cannot replace a lost leader.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -257,10 +259,10 @@ export const quo = area('QUO', {
     source: [RAFT, 'KIP-595'],
   }),
   'QUO-063': must({
-    title: 'A controller that was replaced while it slept changes nothing',
-    text: `A controller that was active, was frozen for so long that another one became active, and goes on, MUST answer
+    title: 'A controller that was replaced during a pause changes nothing',
+    text: `A controller that was active, was frozen for so long that another one became active, and resumes, MUST answer
       NOT_CONTROLLER (41) to administrative requests that reached it meanwhile, and MUST NOT carry them out.`,
-    why: 'Two active controllers would take back the decisions of each other.',
+    why: "Two active controllers would undo each other's decisions.",
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -287,9 +289,9 @@ export const quo = area('QUO', {
   }),
   'QUO-065': must({
     title: 'An epoch keeps its leader',
-    text: `When BeginQuorumEpoch or EndQuorumEpoch names another leader than the one of this epoch, a controller MUST keep its
-      leader, and MUST NOT end.`,
-    why: 'An epoch has one leader. A single wrong request must not end a controller.',
+    text: `When BeginQuorumEpoch or EndQuorumEpoch names a leader other than the one of this epoch, a controller MUST keep its
+      leader, and MUST NOT exit.`,
+    why: 'An epoch has one leader. A single invalid request must not crash a controller.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -302,7 +304,7 @@ export const quo = area('QUO', {
     text: `To FetchSnapshot a controller MUST answer with an error for another cluster id, for any partition but that of the metadata
       log, and for an epoch that is not its own.`,
     ambiguity: 'AMB-QUO-1',
-    why: 'The pieces of a snapshot come from one leader.',
+    why: 'The chunks of a snapshot come from one leader.',
     profile: 'internal',
     harm: 'other',
     applies: kraft,
@@ -311,7 +313,7 @@ export const quo = area('QUO', {
   }),
   'QUO-067': must({
     title: 'A Vote of a later epoch ends the current one',
-    text: `When a controller gets a well-formed Vote of a later epoch, it MUST move to that epoch without a leader, also if it
+    text: `When a controller gets a well-formed Vote of a later epoch, it MUST move to that epoch without a leader, even if it
       leads or does not grant the vote.`,
     why: 'A majority may have elected another leader already.',
     profile: 'internal',
@@ -335,10 +337,10 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-069': must({
-    title: 'Static voters can be made changeable, and not static again',
+    title: 'A static quorum can become dynamic, but not static again',
     text: `When UpdateFeatures raises kraft.version to 1, and all voters support it, the leader MUST accept changes of the voters from then
       on. It MUST answer INVALID_UPDATE_VERSION (95) to a lower level.`,
-    why: 'A cluster of an earlier release gets controllers with other disks or addresses without a stop.',
+    why: 'A cluster of an earlier release can replace the disks or addresses of its controllers without downtime.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '4.1' },
@@ -352,7 +354,7 @@ export const quo = area('QUO', {
     title: 'Brokers describe the metadata quorum',
     text: `To DescribeQuorum for partition 0 of \`__cluster_metadata\` a broker MUST answer with the leader, its epoch, the high watermark
       and the voters, of which the leader is one. For any other partition it MUST answer UNKNOWN_TOPIC_OR_PARTITION (3).`,
-    why: 'kafka-metadata-quorum asks a broker, also where the only one is the controller, too.',
+    why: 'kafka-metadata-quorum asks a broker, even in a cluster with a single combined node.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.3' },
@@ -371,7 +373,7 @@ export const quo = area('QUO', {
     source: [`${ADD_VOTER}#handleAddVoterRequest`, `${REMOVE_VOTER}#handleRemoveVoterRequest`, 'KIP-853'],
   }),
   'QUO-011': must({
-    title: 'A set of voters counts from the moment it is appended',
+    title: 'A voter set takes effect when it is appended',
     text: `A node MUST use the last set of voters in its log, committed or not. When it removes that record, it MUST use the set
       before it again. A leader that loses its epoch before the commit MUST answer the change with an error.`,
     why: 'The new majority commits the change. A node that waited for the commit would count by another majority.',
@@ -389,7 +391,7 @@ export const quo = area('QUO', {
     title: 'A leader that was removed leads until the change is committed',
     text: `A leader that is removed from the voters MUST lead until the new set is committed, without counting itself in
       majorities, and then resign.`,
-    why: 'Nobody else could commit the change without an election first.',
+    why: 'No other node could commit the change without an election first.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['kraft'], since: '3.9' },
@@ -399,9 +401,9 @@ export const quo = area('QUO', {
   }),
   'QUO-013': must({
     title: 'Voters that cannot be added or removed are refused',
-    text: `The leader MUST answer AddRaftVoter with DUPLICATE_VOTER (126) if the id is that of a voter, and RemoveRaftVoter with
-      VOTER_NOT_FOUND (127) if the node and directory are no voter. With kraft.version 0 both MUST get UNSUPPORTED_VERSION
-      (35).`,
+    text: `The leader MUST answer AddRaftVoter with DUPLICATE_VOTER (126) if the id is that of a voter, and
+      RemoveRaftVoter with VOTER_NOT_FOUND (127) if the node and directory are not a voter. With kraft.version 0 both MUST
+      get UNSUPPORTED_VERSION (35).`,
     why: 'A replaced disk is another voter: removing by the id alone could remove the new one.',
     profile: 'internal',
     harm: 'other',
@@ -412,9 +414,9 @@ export const quo = area('QUO', {
   }),
   'QUO-071': must({
     title: 'A slow controller carries out a request once',
-    text: `A CreateTopics of a new name MUST NOT get TOPIC_ALREADY_EXISTS (36) because the active controller stands still for
+    text: `A CreateTopics of a new name MUST NOT get TOPIC_ALREADY_EXISTS (36) because the active controller is stalled for
       less than request.timeout.ms of the broker, 30 s by default.`,
-    why: 'A broker that sends the request again makes the client believe that somebody else has created the topic.',
+    why: 'If the broker retried the request, the client would conclude that another client had created the topic.',
     profile: 'apache',
     harm: 'client',
     applies: kraft,
@@ -428,7 +430,7 @@ export const quo = area('QUO', {
     title: 'A candidate leads only with the votes of a majority',
     text: `A voter MUST NOT lead an epoch unless a majority of the voters, itself included, has granted its Vote. A refusal and a missing
       response MUST NOT count.`,
-    why: 'A leader that a majority has refused may lack committed records, and would remove them from the others.',
+    why: 'A leader that a majority has refused may be missing committed records, and would remove them from the others.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -436,9 +438,9 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleVoteResponse`, 'KIP-595'],
   }),
   'QUO-073': must({
-    title: 'A node removes the records that its leader does not have',
-    text: `A node whose log has records that were never committed and that the leader lacks MUST remove them and copy the log of the
-      leader. It MUST NOT apply them.`,
+    title: 'A node truncates the records that its leader does not have',
+    text: `A node whose log has records that were never committed and that the leader does not have MUST remove them and
+      copy the log of the leader. It MUST NOT apply them.`,
     why: 'A former leader would never follow again, or would know a topic that no other node knows.',
     profile: 'internal',
     harm: 'data',
@@ -447,11 +449,11 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleFetchResponse`, 'KIP-595'],
   }),
   'QUO-074': must({
-    title: 'A leader that stops has another one elected',
-    text: `When the leader is stopped in good order, it MUST send EndQuorumEpoch to the other voters, and these MUST elect another leader
-      without waiting for controller.quorum.fetch.timeout.ms. The second of two preferred candidates MUST leave the first one half of
-      controller.quorum.election.backoff.max.ms.`,
-    why: 'No broker that fails in this time is replaced.',
+    title: 'A leader that shuts down triggers an immediate election',
+    text: `When the leader is stopped cleanly, it MUST send EndQuorumEpoch to the other voters, and these MUST elect
+      another leader without waiting for controller.quorum.fetch.timeout.ms. The second of two preferred candidates MUST
+      leave the first one half of controller.quorum.election.backoff.max.ms.`,
+    why: 'A broker that fails during the election is not replaced until it ends.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -459,9 +461,10 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleEndQuorumEpochRequest`, 'KIP-595'],
   }),
   'QUO-075': must({
-    title: 'The leader describes how far each observer is',
-    text: `DescribeQuorum MUST list each node that fetches and is no voter as an observer, with the offset and the time of its last Fetch.
-      The time at which it was caught up MUST be −1 until it has all that the leader had at this Fetch or at the one before.`,
+    title: 'DescribeQuorum shows the progress of each observer',
+    text: `DescribeQuorum MUST list each node that fetches and is not a voter as an observer, with the offset and the time
+      of its last Fetch. The time at which it was caught up MUST be −1 until it has all that the leader had at this Fetch or
+      at the one before.`,
     why: 'A node is added as a voter when it has caught up.',
     profile: 'internal',
     harm: 'other',
@@ -471,8 +474,8 @@ export const quo = area('QUO', {
   }),
   'QUO-076': must({
     title: 'A malformed Fetch of the metadata log is refused',
-    text: `To a Fetch for any partition but that of the metadata log, or with a negative offset, last epoch or wait, or a last epoch above
-      its leader epoch, a controller MUST answer INVALID_REQUEST (42), and MUST NOT note its offset.`,
+    text: `To a Fetch for any partition but that of the metadata log, or with a negative offset, last epoch or wait, or a
+      last epoch above its leader epoch, a controller MUST answer INVALID_REQUEST (42), and MUST NOT record its offset.`,
     why: 'The offsets of Fetch requests decide what is committed.',
     profile: 'internal',
     harm: 'data',
@@ -482,8 +485,8 @@ export const quo = area('QUO', {
   }),
   'QUO-077': must({
     title: 'An observer that has caught up can become a voter',
-    text: `The leader MUST answer AddRaftVoter for an observer that has caught up with error 0, and the node MUST count for majorities from
-      then on.`,
+    text: `The leader MUST answer AddRaftVoter for an observer that has caught up with error code NONE, and the node MUST
+      count for majorities from then on.`,
     why: 'A failed controller is replaced in this way.',
     profile: 'internal',
     harm: 'client',
@@ -493,10 +496,11 @@ export const quo = area('QUO', {
   }),
   'QUO-078': must({
     title: 'A misdirected or incomplete change of the voters changes nothing',
-    text: `AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter MUST get INCONSISTENT_CLUSTER_ID (104) for another cluster and
-      NOT_LEADER_OR_FOLLOWER (6) from a follower. AddRaftVoter MUST get INVALID_REQUEST (42) without directory id or listener, and
-      REQUEST_TIMED_OUT (7) for a node that has never caught up. UpdateRaftVoter MUST get 74 or 75 for another epoch, 42 without
-      listener, and VOTER_NOT_FOUND (127) for a node that is no voter. The voters and their listeners MUST stay as they are.`,
+    text: `AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter MUST get INCONSISTENT_CLUSTER_ID (104) for another cluster
+      and NOT_LEADER_OR_FOLLOWER (6) from a follower. AddRaftVoter MUST get INVALID_REQUEST (42) without directory id or
+      listener, and REQUEST_TIMED_OUT (7) for a node that has never caught up. UpdateRaftVoter MUST get FENCED_LEADER_EPOCH
+      (74) or UNKNOWN_LEADER_EPOCH (75) for another epoch, INVALID_REQUEST (42) without listener, and VOTER_NOT_FOUND (127)
+      for a node that is not a voter. The voters and their listeners MUST stay as they are.`,
     why: 'A voter that cannot follow makes the majority harder to reach.',
     profile: 'internal',
     harm: 'client',
@@ -505,7 +509,7 @@ export const quo = area('QUO', {
     source: [`${ADD_VOTER}#handleAddVoterRequest`, 'KIP-853'],
   }),
   'QUO-079': must({
-    title: 'A candidate names the end of its log, and announces its epoch',
+    title: 'A candidate sends the end of its log, and announces its epoch when elected',
     text: `A Vote MUST name the log end offset of the candidate and the epoch of its last record. The elected leader MUST send
       BeginQuorumEpoch for the epoch of this Vote to the other voters, and MUST append a batch of that epoch.`,
     why: 'Voters compare this log with their own, and learn of the leader only from it or from each other.',
@@ -516,7 +520,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#buildVoteRequest`, 'KIP-595'],
   }),
   'QUO-080': must({
-    title: 'A node that is behind or lacks the version of the quorum does not become a voter',
+    title: 'A node that is behind or does not support the kraft.version cannot become a voter',
     text: `The leader MUST answer AddRaftVoter with INVALID_REQUEST (42) if the ApiVersions response of the node has no range of
       kraft.version with the level of the quorum, and with REQUEST_TIMED_OUT (7) if the node has fetched and has never caught up.
       The voters MUST stay as they are.`,
@@ -528,7 +532,7 @@ export const quo = area('QUO', {
     source: [`${ADD_VOTER}#handleApiVersionsResponse`, 'KIP-853'],
   }),
   'QUO-081': must({
-    title: 'The high watermark is the end of what a majority of the voters has',
+    title: 'The high watermark is the largest offset that a majority of the voters has reached',
     text: `The leader MUST raise the high watermark to the largest offset that a majority of the voters has fetched, and answer a change
       when that is above its records, not before. A node with the id of a voter and another directory MUST count as an observer.
       DescribeQuorum MUST show the directory and the offset of each, −1 as offset and times of a voter that has
@@ -545,7 +549,7 @@ export const quo = area('QUO', {
     title: 'The latest epoch reaches every voter',
     text: `The leader MUST repeat BeginQuorumEpoch, with its endpoints and the id and directory of the receiver, to a voter that does
       not fetch. A voter MUST move to a later epoch that a response to its Vote names.`,
-    why: 'A voter that has missed an election would go on asking for votes that nobody can grant.',
+    why: 'A voter that has missed an election would keep asking for votes that no voter can grant.',
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['kraft'], since: '3.9' },
@@ -553,7 +557,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#maybeSendBeginQuorumEpochRequests`, `${RAFT}#maybeHandleCommonResponse`],
   }),
   'QUO-083': must({
-    title: 'A leader resigns when no majority fetches, and tells the voters',
+    title: 'A leader resigns when no majority fetches, and notifies the voters',
     text: `A leader MUST NOT resign for missing Fetch requests before a majority of the voters has sent none for
       controller.quorum.fetch.timeout.ms; observers MUST NOT count. When it resigns it MUST send EndQuorumEpoch to the other
       voters, with those that have the longest logs as the first candidates. A leader that starts again MUST send EndQuorumEpoch
@@ -566,7 +570,7 @@ export const quo = area('QUO', {
     source: [`${LEADER}#timeUntilCheckQuorumExpires`, `${RAFT}#pollResigned`, 'KAFKA-15489'],
   }),
   'QUO-084': must({
-    title: 'The first record of an epoch says who has elected its leader',
+    title: 'The first record of an epoch lists the voters that elected its leader',
     text: `The first record that a leader appends MUST be a LeaderChange control record with its id, the voters, and the voters that
       have granted their vote.`,
     why: 'It commits the records of earlier epochs, and shows an operator how the leader was elected.',
@@ -577,10 +581,10 @@ export const quo = area('QUO', {
     source: [`${LEADER}#appendStartOfEpochControlRecords`, 'KIP-595'],
   }),
   'QUO-085': must({
-    title: 'A Fetch at the end of the metadata log waits only without news',
+    title: 'A Fetch at the end of the metadata log waits unless the high watermark has advanced',
     text: `The leader MUST hold a Fetch at the end of the metadata log for max_wait_ms if nothing is appended and its high_watermark is
       that of the leader. It MUST answer without this wait if the high_watermark is lower.`,
-    why: 'Idle nodes must not ask without a pause, and a node applies a record only when it knows that it is committed.',
+    why: 'Idle nodes must not poll in a busy loop, and a node applies a record only when it knows that it is committed.',
     profile: 'internal',
     harm: 'other',
     applies: { modes: ['kraft'], since: '4.1' },
@@ -589,10 +593,10 @@ export const quo = area('QUO', {
   }),
   'QUO-086': must({
     title: 'A follower fetches from its leader at the end of its log',
-    text: `While its leader answers, a follower MUST send Fetch only to that one, with the cluster id, its directory, its epoch, the
-      high watermark that it knows, and the end offset and last epoch of its log. It MUST append the whole batches of a response
-      without an error, and MUST NOT append a batch that is cut short or has a wrong checksum.`,
-    why: 'The leader counts the records below this offset as copied.',
+    text: `While its leader answers, a follower MUST send Fetch only to that one, with the cluster id, its directory, its
+      epoch, the high watermark that it knows, and the end offset and last epoch of its log. It MUST append the whole
+      batches of a response without an error, and MUST NOT append a batch that is truncated or has a wrong checksum.`,
+    why: 'The leader counts the records below this offset as replicated.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.1' },
@@ -623,7 +627,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#pollFollowerAsVoter`, 'KIP-996'],
   }),
   'QUO-089': must({
-    title: 'The active controller decides on all that it has appended',
+    title: 'The active controller bases its decisions on all appended records',
     text: `The active controller MUST decide CreateTopics, CreatePartitions and ElectLeaders on the state after all records that it has
       appended, committed or not. When it
       has lost its epoch, records that were removed MUST have no effect on its later decisions.`,
@@ -640,9 +644,9 @@ export const quo = area('QUO', {
   }),
   'QUO-090': must({
     title: 'A metadata transaction takes effect at its end',
-    text: `A broker MUST NOT apply the records behind a BeginTransactionRecord before an EndTransactionRecord is committed. A controller
-      that becomes active while a transaction is open MUST append an AbortTransactionRecord, and then its records MUST NOT take
-      effect on any node.`,
+    text: `A broker MUST NOT apply the records after a BeginTransactionRecord before an EndTransactionRecord is committed.
+      A controller that becomes active while a transaction is open MUST append an AbortTransactionRecord, and then its
+      records MUST NOT take effect on any node.`,
     why: 'A change that needs several batches must happen as a whole or not at all.',
     profile: 'internal',
     harm: 'data',
@@ -655,9 +659,9 @@ export const quo = area('QUO', {
   }),
   'QUO-091': must({
     title: 'A voter without a leader grants pre-votes by the log alone',
-    text: `A voter that follows no leader and does not lead MUST grant a pre-vote of its epoch if the log of the candidate is not
-      shorter than its own, also after it has voted, and MUST NOT grant it otherwise.`,
-    why: 'A pre-vote binds nobody, and the next election needs a majority of them.',
+    text: `A voter that follows no leader and does not lead MUST grant a pre-vote of its epoch if the log of the candidate
+      is not shorter than its own, even after it has voted, and MUST NOT grant it otherwise.`,
+    why: 'A pre-vote is not binding, and the next election needs a majority of them.',
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },

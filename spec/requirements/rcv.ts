@@ -97,7 +97,7 @@ export const rcv = area('RCV', {
     source: [`${manager}#loadLogs`, 'KAFKA-10471', 'KAFKA-15375'],
   }),
   'RCV-008': must({
-    title: 'A directory that is no partition stops the start',
+    title: 'An unrecognised directory in a log directory prevents startup',
     text: `A directory in a log directory whose name is neither a partition's nor one of Kafka's own suffixes MUST make
       the broker refuse to start, naming it.`,
     why: 'It may be a partition whose name was damaged; serving without it would be silent loss.',
@@ -138,7 +138,7 @@ export const rcv = area('RCV', {
   'RCV-011': must({
     title: 'A failed log directory does not affect the others',
     text: `When a log directory fails, its partitions MUST get KAFKA_STORAGE_ERROR (56) and all others MUST be
-      served as before. A broker without any remaining log directory MUST end.`,
+      served as before. A broker without any remaining log directory MUST exit.`,
     why: 'A broker with many disks has to survive the failure of one.',
     profile: 'apache',
     harm: 'crash',
@@ -206,7 +206,7 @@ export const rcv = area('RCV', {
   }),
   'RCV-022': must({
     title: 'A partition directory that belongs to no topic is renamed to -stray',
-    text: `A partition directory with batches whose partition.metadata is missing, or contains another topic id
+    text: `A partition directory with batches whose partition.metadata is missing, or contains a different topic id
       than the metadata has for that topic name, MUST be renamed to a name that ends in -stray and keep its
       files. The partition MUST begin as an empty log. The directory of a partition that the metadata does not assign
       to the broker, for example a copied one, MUST be renamed in the same way.`,
@@ -265,10 +265,10 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-026': must({
-    title: 'meta.properties is read as Java reads properties',
-    text: `In meta.properties the broker MUST pass over blanks before and behind a key and before a value, comments and
-      unknown keys, and of two lines with one key the last MUST count. A blank behind a value belongs to it: a node.id or
-      directory.id that ends in one MUST be refused like any other word (RCV-025). A version 0 that names its node as
+    title: 'meta.properties is parsed as a Java properties file',
+    text: `In meta.properties the broker MUST ignore blanks before and after a key and before a value, comments and
+      unknown keys, and of two lines with one key the last MUST count. A blank after a value belongs to it: a node.id or
+      directory.id that ends in one MUST be refused like any other invalid value (RCV-025). A version 0 that names its node as
       broker.id MUST be served like a version 1.`,
     why: 'People edit the file by hand, and directories come from releases that wrote less into it.',
     profile: 'disk',
@@ -339,10 +339,10 @@ export const rcv = area('RCV', {
     source: [`${manager}#createLogDirectory`],
   }),
   'RCV-031': must({
-    title: 'A segment file without an offset in its name stops the start',
+    title: 'A segment file without an offset in its name prevents startup',
     text: `A broker MUST refuse to start when a file in a partition directory has a name that ends in .log, .index,
       .timeindex, .txnindex, .snapshot, .cleaned or .swap and no number before its first dot.`,
-    why: 'The number is the offset at which the file belongs; a start without the file could pass over a segment.',
+    why: 'The number is the offset at which the file belongs; a start without the file could skip a segment.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.9' },
@@ -355,7 +355,7 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-032': must({
-    title: 'A partition.metadata without a topic id stops the start',
+    title: 'A partition.metadata without a topic id prevents startup',
     text: `A broker MUST NOT serve a log directory in which the partition.metadata of a partition is empty or has no uuid
       for a topic_id; without any other directory it MUST refuse to start.`,
     why: 'Whether the records belong to the topic of that name cannot be told without the id.',
@@ -368,7 +368,7 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-033': must({
-    title: 'What was flushed is not recovered again',
+    title: 'Flushed segments are not recovered again',
     text: `After an unclean stop an Apache broker MUST NOT verify the batches of a segment that ends at or below the
       recovery point. After a clean stop it MUST keep the entries of valid indexes.`,
     why: 'Otherwise each start would read the whole log.',
@@ -381,12 +381,12 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-034': must({
-    title: 'After a start the state of a log follows from its batches',
+    title: 'After a restart the state of a log is derived from its batches',
     text: `After a start, the producers, the last stable offset, the aborted transactions, the ends of leader epochs and
       the records that are found by time MUST be those that follow from the batches in the log. This MUST also hold if
       recovery has removed batches, and if indexes, producer snapshots or leader epochs above the recovery point were
       missing or outdated.`,
-    why: 'A transaction whose marker was lost is open again, and a batch that was lost is no duplicate.',
+    why: 'A transaction whose marker was lost is open again, and a batch that was lost is not a duplicate.',
     profile: 'disk',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -396,11 +396,11 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-035': must({
-    title: 'Producer snapshots belong to segments',
+    title: 'Producer snapshots are written at segment boundaries',
     text: `An Apache broker MUST write a producer snapshot at the base offset of each segment that it rolls, and at the log
       end offset when it stops cleanly. A start MUST remove the snapshots above the log end offset, and those below
       the active segment that are at no base offset.`,
-    why: `Recovery reads the log only from the last snapshot on, and one behind the end would describe lost batches.`,
+    why: 'Recovery reads the log only from the last snapshot on, and one beyond the end would describe lost batches.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -410,7 +410,7 @@ export const rcv = area('RCV', {
     ],
   }),
   'RCV-036': must({
-    title: 'A start keeps valid producer snapshots',
+    title: 'Startup keeps valid producer snapshots',
     text: `After a clean stop an Apache broker MUST keep the producer snapshot at the base offset of each segment above the log
       start offset, if the files of the partition are valid.`,
     why: 'Without them a truncation or a recovery has to read the log from its start.',

@@ -21,11 +21,11 @@ const kraft = { modes: ['kraft'], since: '3.3' } as const;
 /** Append only: a number is never given twice. */
 export const reg = area('REG', {
   'REG-001': must({
-    title: 'A broker that does not fit the cluster is refused',
+    title: 'A broker that is incompatible with the cluster cannot register',
     text: `BrokerRegistration MUST return INCONSISTENT_CLUSTER_ID (104) for another cluster id, INVALID_REGISTRATION
       (119) if a log directory id is missing, repeated or another broker's, and UNSUPPORTED_VERSION (35) if the
       cluster uses a feature level that the broker does not support.`,
-    why: 'A broker with the disk of another cluster would replace records by those of a topic with the same name.',
+    why: 'A broker with the disk of another cluster would mix up the records of topics that have the same name.',
     profile: 'internal',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.7' },
@@ -37,7 +37,7 @@ export const reg = area('REG', {
     title: 'Each process of a broker has a larger broker epoch than the one before',
     text: `BrokerRegistration with a new incarnation id MUST return a broker epoch that is larger than that of every
       earlier registration of this broker. Repeated with the same incarnation id, it MUST return the same epoch.`,
-    why: 'The epoch tells a restarted broker from its earlier process, whose requests may still be on their way.',
+    why: 'The epoch distinguishes a restarted broker from its previous process, whose requests may still be in flight.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -58,10 +58,10 @@ export const reg = area('REG', {
     observed: ['4.3.1, 3.9.2: as stated; also for 9 s after a clean stop'],
   }),
   'REG-004': must({
-    title: 'A broker is fenced until it knows its own registration',
+    title: 'A broker is fenced until it has applied its own registration',
     text: `The controller MUST keep a registered broker fenced until a heartbeat says that the broker has applied the
       metadata up to its registration and wants to be unfenced.`,
-    why: 'A broker that does not know the topics yet would answer clients that they do not exist.',
+    why: 'A broker that has not loaded the topics yet would report to clients that they do not exist.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -70,7 +70,7 @@ export const reg = area('REG', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'REG-005': must({
-    title: 'A silent broker is fenced when its session ends',
+    title: 'A broker without heartbeats is fenced when its session expires',
     text: `A broker that has sent no heartbeat for broker.session.timeout.ms MUST be fenced: Metadata no longer lists it,
       and shows its replicas as offline.`,
     why: 'Clients would wait for a broker that is gone.',
@@ -83,9 +83,9 @@ export const reg = area('REG', {
   }),
   'REG-006': must({
     title: 'A broker that stops hands over its partitions first',
-    text: `When a broker stops in good order, each partition that it leads and that has another in-sync replica MUST get
+    text: `When a broker stops cleanly, each partition that it leads and that has another in-sync replica MUST get
       a new leader before the process ends.`,
-    why: 'Clients then find the new leader at once, and need not wait for the end of a session.',
+    why: 'Clients then find the new leader at once, and need not wait for the session timeout.',
     profile: 'isr',
     harm: 'client',
     applies: kraft,
@@ -110,7 +110,7 @@ export const reg = area('REG', {
     title: 'A Fetch at the end of the metadata log waits for the next record',
     text: `A Fetch at the end of the metadata log MUST be answered when a record is committed, without waiting for its
       maximum wait.`,
-    why: 'The controller sends metadata to nobody: brokers learn of a new leader by this response.',
+    why: 'The controller does not push metadata: brokers learn of a new leader from this response.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -123,7 +123,7 @@ export const reg = area('REG', {
   }),
   'REG-012': must({
     title: 'The metadata log of another quorum is refused',
-    text: `A node MUST NOT start on a directory whose quorum-state file names other voters than its configuration.`,
+    text: `A node MUST NOT start on a directory whose quorum-state file lists different voters than its configuration.`,
     why: `A broker keeps a copy of its controller's log. Started alone, it would continue that log as its own.`,
     profile: 'disk',
     harm: 'data',
@@ -132,10 +132,10 @@ export const reg = area('REG', {
     source: ['kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java#initialize'],
   }),
   'REG-013': must({
-    title: 'A broker says whether its last process stopped cleanly',
+    title: 'A broker reports whether its previous process shut down cleanly',
     text: `BrokerRegistration MUST name the broker epoch with which all log directories were closed cleanly, and −1 if
       one of them was not.`,
-    why: 'After a crash, records that were not flushed may be missing. The broker is then no eligible leader any more.',
+    why: 'After a crash, records that were not flushed may be missing. The broker is then no longer an eligible leader.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -151,7 +151,7 @@ export const reg = area('REG', {
     text: `The controller MUST process the request in an Envelope as if the client had sent it to the controller, and
       MUST return the response, header included, in response_data. The header has the correlation id of the client's
       request.`,
-    why: 'The broker only forwards: it must not have to know what each request means.',
+    why: 'The broker only forwards: it does not need to interpret each request.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -175,7 +175,7 @@ export const reg = area('REG', {
   'REG-016': must({
     title: 'A broker forwards administrative requests unchanged',
     text: `A broker MUST send an administrative request to the controller in an Envelope that contains the bytes of the
-      request with its header, and the principal and the address of the client. It MUST repeat an Envelope that gets
+      request with its header, and the principal and the address of the client. It MUST retry an Envelope that gets
       no response or NOT_CONTROLLER (41), and return REQUEST_TIMED_OUT (7) to the client after 60 s. It MUST close the
       connection of the client on UNSUPPORTED_VERSION (35), and return UNKNOWN_SERVER_ERROR (−1) on any other error and for a
       response that is malformed or belongs to another request.`,
@@ -191,7 +191,7 @@ export const reg = area('REG', {
     title: 'A new active controller gives every broker a full session',
     text: `A controller that becomes active MUST NOT fence a broker for missing heartbeats before
       broker.session.timeout.ms have passed since then.`,
-    why: 'Brokers could send no heartbeats while there was no active controller. All of them would be fenced at once.',
+    why: 'Brokers could not send heartbeats while there was no active controller. All of them would be fenced at once.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -211,9 +211,10 @@ export const reg = area('REG', {
     ],
   }),
   'REG-030': must({
-    title: 'The first reason to refuse a registration decides',
-    text: `BrokerRegistration MUST check the cluster id (104), then whether another process has a session (101), then the
-      log directories (119), then the features (35), and return the error of the first check that fails.`,
+    title: 'A registration gets the error of the first check that fails',
+    text: `BrokerRegistration MUST check the cluster id (INCONSISTENT_CLUSTER_ID), then whether another process has a
+      session (DUPLICATE_BROKER_REGISTRATION), then the log directories (INVALID_REGISTRATION), then the features
+      (UNSUPPORTED_VERSION), and return the error of the first check that fails.`,
     why: 'The first error names the mistake that an operator has to correct first.',
     profile: 'internal',
     harm: 'other',
@@ -224,7 +225,7 @@ export const reg = area('REG', {
   'REG-031': must({
     title: 'A repeated registration does not fence the broker',
     text: `BrokerRegistration with the incarnation id of an unfenced broker MUST keep the broker unfenced.`,
-    why: 'A broker that got no response repeats the request. Its partitions must keep their leaders.',
+    why: 'A broker that got no response retries the request. Its partitions must keep their leaders.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -235,7 +236,7 @@ export const reg = area('REG', {
     title: 'A broker that asks to be fenced is fenced',
     text: `To a heartbeat of an unfenced broker with want_fence=true and want_shut_down=false, the controller MUST answer
       is_fenced=true and should_shut_down=false, and Metadata MUST NOT list the broker any more.`,
-    why: 'The broker knows before the end of its session that it cannot serve.',
+    why: 'The broker knows before its session expires that it cannot serve.',
     profile: 'internal',
     harm: 'other',
     applies: kraft,
@@ -246,7 +247,7 @@ export const reg = area('REG', {
     title: 'A broker that leads nothing may stop at once',
     text: `To a heartbeat with want_shut_down=true of a broker that is fenced, or that leads no partition, the controller
       MUST answer should_shut_down=true.`,
-    why: 'Nobody has to take over, so there is nothing to wait for.',
+    why: 'No leadership has to move, so there is nothing to wait for.',
     profile: 'internal',
     harm: 'other',
     applies: kraft,
@@ -257,7 +258,7 @@ export const reg = area('REG', {
     title: 'A stopping leader waits until the other brokers know the new leaders',
     text: `To a heartbeat with want_shut_down=true of a broker whose partitions got new leaders, the controller MUST answer
       should_shut_down=false until every other active broker has applied the metadata up to the start of this shutdown.`,
-    why: 'Clients that ask another broker for the leader would be sent to the process that has ended.',
+    why: 'Clients that ask another broker for the leader would be sent to the process that has exited.',
     profile: 'internal',
     harm: 'other',
     applies: kraft,
@@ -265,7 +266,7 @@ export const reg = area('REG', {
     source: [`${HEARTBEATS}#calculateNextBrokerState`, 'KIP-631'],
   }),
   'REG-035': must({
-    title: 'A broker may know more of the metadata log than the controller',
+    title: 'A heartbeat may report an offset beyond the end of the metadata log',
     text: `The controller MUST treat a heartbeat whose current_metadata_offset is beyond the end of the metadata log like one at
       its end.`,
     why: 'A controller that has just become active learns the high watermark later than brokers did from its predecessor.',
@@ -286,7 +287,7 @@ export const reg = area('REG', {
     source: [`${CLUSTER}#registerController`, 'KIP-919'],
   }),
   'REG-037': must({
-    title: 'A feature gets no level that a registered controller does not support',
+    title: 'A feature cannot be set to a level that a registered controller does not support',
     text: `After ControllerRegistration was answered without an error, UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) for a
       feature that the controller has not named, and for a level outside the range that it has named. A later registration with the
       same controller id MUST replace the earlier one.`,
@@ -299,8 +300,8 @@ export const reg = area('REG', {
   }),
   'REG-038': must({
     title: 'Every controller registers',
-    text: `Each controller MUST register at the active controller when it starts. As long as a voter of controller.quorum.voters has
-      never registered, UpdateFeatures MUST return INVALID_UPDATE_VERSION (95).`,
+    text: `Each controller MUST register with the active controller when it starts. As long as a voter of
+      controller.quorum.voters has never registered, UpdateFeatures MUST return INVALID_UPDATE_VERSION (95).`,
     why: 'Which levels a controller supports is known only from its registration.',
     profile: 'internal',
     harm: 'other',
@@ -326,7 +327,7 @@ export const reg = area('REG', {
     title: 'UnregisterBroker removes the registration and keeps the replicas',
     text: `After UnregisterBroker for a broker that is down, DescribeCluster MUST NOT list it, not even as fenced.
       Its replicas MUST stay assigned to its id, and a broker with this id MUST be able to join again.`,
-    why: 'A broker that is gone for good would otherwise hold back upgrades of features.',
+    why: 'A broker that is gone permanently would otherwise hold back upgrades of features.',
     profile: 'protocol',
     harm: 'other',
     applies: kraft,
@@ -347,9 +348,9 @@ export const reg = area('REG', {
   }),
   'REG-042': must({
     title: 'A registered broker gets blocks of producer ids',
-    text: `AllocateProducerIds MUST return STALE_BROKER_EPOCH (77) unless the broker is registered with this epoch. Otherwise it MUST
-      return a block of at least one id that begins behind all earlier blocks.`,
-    why: 'Two producers with one id would have their batches taken for duplicates.',
+    text: `AllocateProducerIds MUST return STALE_BROKER_EPOCH (77) unless the broker is registered with this epoch.
+      Otherwise it MUST return a block of at least one id that begins after all earlier blocks.`,
+    why: 'Two producers with one id would have their batches treated as duplicates.',
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -357,7 +358,7 @@ export const reg = area('REG', {
     source: ['KIP-730'],
   }),
   'REG-019': must({
-    title: 'A broker says in regular heartbeats how far it has applied the metadata',
+    title: 'A broker reports its metadata offset in regular heartbeats',
     text: `A running broker MUST send a BrokerHeartbeat every broker.heartbeat.interval.ms, with its id, its broker epoch, the offset of
       the last committed metadata record that it has applied, and without want_fence and want_shut_down.`,
     why: 'The controller lets another broker stop when all have applied the change of its leaders.',
@@ -371,7 +372,7 @@ export const reg = area('REG', {
     ],
   }),
   'REG-020': must({
-    title: 'A broker creates a missing topic in the name of the client',
+    title: 'A broker creates a missing topic on behalf of the client',
     text: `A broker MUST send the CreateTopics for a missing topic of a Metadata request in an Envelope, and that for the topic of a
       coordinator without one.`,
     why: 'The controller applies the permissions and quotas of the client to the first, and no client needs any for the second.',
@@ -385,9 +386,9 @@ export const reg = area('REG', {
     ],
   }),
   'REG-021': must({
-    title: 'A broker gives out only the producer ids of its blocks',
-    text: `A broker MUST send AllocateProducerIds with its id and broker epoch, and again after an error or a closed connection. It MUST
-      give out the ids of the blocks that it has got without an error, in their order, and no others.`,
+    title: 'A broker issues producer ids only from its own blocks',
+    text: `A broker MUST send AllocateProducerIds with its id and broker epoch, and again after an error or a closed
+      connection. It MUST issue the ids of the blocks that it has received without an error, in their order, and no others.`,
     why: 'Other ids belong to other brokers.',
     profile: 'internal',
     harm: 'data',
@@ -402,7 +403,7 @@ export const reg = area('REG', {
     title: 'A broker applies the records with which earlier releases fence brokers',
     text: `After an UnfenceBrokerRecord a broker MUST list the broker that it names in Metadata, and after a FenceBrokerRecord it MUST
       NOT.`,
-    why: 'Controllers before release 3.3 have written them, and they stay in the metadata log of an upgraded cluster.',
+    why: 'Controllers before release 3.3 wrote them, and they stay in the metadata log of an upgraded cluster.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -411,9 +412,9 @@ export const reg = area('REG', {
   }),
   'REG-043': must({
     title: 'Metadata shows the replicas of a lost broker as offline',
-    text: `After a broker was killed or stopped, Metadata MUST come to lack it among the brokers, and from version 5 on to name it in
-      offline_replicas of its partitions. When it has returned, offline_replicas MUST come to lack it.`,
-    why: 'Operators tell a lost broker from a slow one by this list.',
+    text: `After a broker was killed or stopped, Metadata MUST eventually omit it from the brokers, and from version
+      5 on list it in offline_replicas of its partitions. When it has returned, offline_replicas MUST eventually omit it.`,
+    why: 'Operators use this list to distinguish a lost broker from a slow one.',
     profile: 'isr',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

@@ -14,10 +14,10 @@ const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala
 /** Append only: a number is never given twice. */
 export const rep = area('REP', {
   'REP-001': must({
-    title: 'A follower removes the records that its leader does not have',
+    title: 'A follower truncates the records that its leader does not have',
     text: `If the log of a follower and that of its leader have different records from an offset on, the follower MUST
       remove its records from that offset on, and MUST NOT remove a record below it.`,
-    why: 'A leader that died may have records that nobody else had. Two replicas would return different records for one offset.',
+    why: 'A leader that died may have records that no other replica had. Two replicas would return different records for one offset.',
     profile: 'isr',
     harm: 'data',
     applies: both,
@@ -26,7 +26,7 @@ export const rep = area('REP', {
     observed: ['4.3.1: a killed leader with records 2 to 4 of epoch 0 returned and truncated to offset 2'],
   }),
   'REP-002': must({
-    title: 'A follower that ends below the start of the leader begins there',
+    title: "A follower that is behind the leader's log start offset restarts at that offset",
     text: `If the log end offset of a follower is below the log start offset of its leader, the follower MUST remove all
       its records and continue at the log start offset of the leader.`,
     why: 'The records between the two were deleted on the leader, so no replica can deliver them.',
@@ -37,7 +37,7 @@ export const rep = area('REP', {
     source: [`${fetcher}#fetchOffsetAndTruncate`],
   }),
   'REP-003': must({
-    title: 'No checkpoint names an offset that a follower has removed',
+    title: 'No checkpoint contains an offset that a follower has truncated',
     text: `After a follower removed records, recovery-point-offset-checkpoint and replication-offset-checkpoint MUST NOT
       contain an offset above its log end offset when it appends the next record.`,
     why: 'After a crash new records would count as committed because removed ones at the same offsets were.',
@@ -48,11 +48,11 @@ export const rep = area('REP', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#truncateTo', 'KAFKA-14704'],
   }),
   'REP-004': must({
-    title: 'A follower does not append damaged batches',
+    title: 'A follower does not append corrupt batches',
     text: `If a Fetch response contains a batch that is incomplete, has a wrong checksum, an unknown format or an impossible length,
       or has offsets that do not follow the log of the
       follower, the follower MUST NOT append it, and MUST fetch from its log end offset again.`,
-    why: 'Damage on one disk or in the network must not reach the other replicas.',
+    why: 'Corruption on one disk or in the network must not reach the other replicas.',
     profile: 'internal',
     harm: 'data',
     applies: both,
@@ -85,10 +85,10 @@ export const rep = area('REP', {
     ],
   }),
   'REP-007': must({
-    title: 'A broker deletes a replica that it no longer has',
+    title: 'A broker deletes a replica that is no longer assigned to it',
     text: `When the assignment of a partition changes and a broker is no longer one of its replicas, the broker MUST remove
       the directory of the partition.`,
-    why: 'Its records would take disk space, and become wrong.',
+    why: 'Its records would take disk space, and become stale.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.3' },
@@ -97,8 +97,8 @@ export const rep = area('REP', {
   }),
   'REP-008': must({
     title: 'A follower reads up to the log end offset',
-    text: `To a Fetch of a replica of the partition the leader MUST return the records up to its log end offset, also those
-      at or above the high watermark.`,
+    text: `To a Fetch of a replica of the partition the leader MUST return the records up to its log end offset, including
+      those at or above the high watermark.`,
     why: 'The high watermark can only rise when the followers have these records.',
     profile: 'internal',
     harm: 'client',
@@ -109,7 +109,7 @@ export const rep = area('REP', {
     ],
   }),
   'REP-009': must({
-    title: 'The offset of a Fetch says what a follower has',
+    title: 'The fetch offset of a follower counts as its log end offset',
     text: `The leader MUST regard the fetch offset of a follower as its log end offset. The Fetch response contains the high
       watermark from before this Fetch.`,
     why: 'A follower that only received records may not have stored them.',
@@ -121,12 +121,12 @@ export const rep = area('REP', {
     observed: ['4.3.1: followers learn a new high watermark with their next Fetch, up to 500 ms later'],
   }),
   'REP-010': must({
-    title: 'A follower whose log diverges gets the end of the common part and no records',
+    title: 'A follower whose log diverges gets the diverging epoch and no records',
     text: `If the last fetched epoch in a Fetch of version 12 or later ended in the log of the leader below the fetch
       offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without
       records, and MUST NOT regard the fetch offset as the log end offset of the follower. For an epoch above its own
       it MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
-    why: 'The follower has other records at these offsets. They would count as copies.',
+    why: 'The follower has different records at these offsets. They would count as replicated.',
     profile: 'internal',
     harm: 'data',
     applies: both,
@@ -135,10 +135,10 @@ export const rep = area('REP', {
     observed: ['4.3.1: a killed leader returned, asked from 5 with epoch 0, and got "epoch 0 ends at 2"'],
   }),
   'REP-011': must({
-    title: 'A follower says how far its log reaches and of which epoch it is',
-    text: `In its Fetch requests a follower MUST send its log end offset as fetch offset, with the leader epoch that its log
-      has last and the leader epoch of the partition.`,
-    why: 'The leader recognises by both whether the logs are equal up to there.',
+    title: 'A follower sends its log end offset and its last fetched epoch',
+    text: `In its Fetch requests a follower MUST send its log end offset as fetch offset, with the last leader epoch
+      of its log and the leader epoch of the partition.`,
+    why: 'The leader uses both to check that the logs match up to that offset.',
     profile: 'internal',
     harm: 'data',
     applies: both,
@@ -147,10 +147,10 @@ export const rep = area('REP', {
     observed: ['4.3.1: never sends OffsetForLeaderEpoch to other brokers'],
   }),
   'REP-012': must({
-    title: 'A follower takes over high watermark and log start offset',
-    text: `A follower MUST take over the high watermark of its leader, but not above its own log end offset, and the log start offset if
-      it is higher than its own.`,
-    why: 'It may be the next leader, and must neither return uncommitted nor deleted records.',
+    title: "A follower adopts the leader's high watermark and log start offset",
+    text: `A follower MUST adopt the high watermark of its leader, but not above its own log end offset, and the log start
+      offset if it is higher than its own.`,
+    why: 'It may be the next leader, and must return neither uncommitted nor deleted records.',
     profile: 'isr',
     harm: 'client',
     applies: both,
@@ -160,7 +160,7 @@ export const rep = area('REP', {
     ],
   }),
   'REP-013': must({
-    title: 'A follower ignores answers from before a change of the leader',
+    title: 'A follower ignores Fetch responses from an earlier leader epoch',
     text: `A follower MUST NOT append, truncate or move its high watermark by a Fetch response that it had asked for in an
       earlier leader epoch of the partition.`,
     why: 'The former leader may have had other records.',
@@ -171,10 +171,10 @@ export const rep = area('REP', {
     source: [`${fetcher}#processFetchRequest`, 'KAFKA-18991'],
   }),
   'REP-014': must({
-    title: 'A follower goes back epoch by epoch until its leader has the same',
+    title: "A follower truncates epoch by epoch until its log matches the leader's",
     text: `If the diverging epoch in a Fetch response is one of which the follower has no records, the follower MUST truncate
       its log to the end of its largest lower epoch, and no further, and fetch from there with this epoch.`,
-    why: 'After several quick elections neither log has all epochs. Only the next answer says where they part.',
+    why: 'After several quick elections neither log has all epochs. Only the next response shows where they diverge.',
     profile: 'internal',
     harm: 'data',
     applies: both,
@@ -182,7 +182,7 @@ export const rep = area('REP', {
     source: [`${fetcher}#getOffsetTruncationState`, 'KIP-279', 'KAFKA-6361', 'KAFKA-7164'],
   }),
   'REP-015': must({
-    title: 'A follower that begins anew has no high watermark below its log start offset',
+    title: 'A follower that restarts its log has no high watermark below its log start offset',
     text: `When a follower has removed all its records and continues at the log start offset of the leader, its high
       watermark MUST be at least this offset.`,
     why: 'It may be elected before the next Fetch response. With a lower high watermark it could not lead.',
@@ -224,10 +224,10 @@ export const rep = area('REP', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'REP-018': must({
-    title: 'A replica forgets the batches that it has removed',
+    title: 'Truncated batches no longer count for duplicate detection',
     text: `A replica that has removed batches of an idempotent producer and leads later MUST append a retry of such a batch, and MUST still
       recognise a retry of a batch that it has kept.`,
-    why: 'A retry that is taken for a duplicate is acknowledged, and its records are in no log.',
+    why: 'A retry that is treated as a duplicate is acknowledged, and its records are in no log.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -235,8 +235,8 @@ export const rep = area('REP', {
     source: [`${unifiedLog}#truncateTo`],
   }),
   'REP-019': must({
-    title: 'The state of a follower follows from the batches that it has',
-    text: `After a follower has appended batches, removed some, or begun its log anew, its last fetched epoch, its
+    title: 'The state of a follower is derived from the batches in its log',
+    text: `After a follower has appended batches, removed some, or restarted its log, its last fetched epoch, its
       producers, its last stable offset and its aborted transactions MUST be those that follow from the batches in its
       log.`,
     why: 'The follower may be elected at any moment, and consumers may read from it.',
@@ -247,10 +247,10 @@ export const rep = area('REP', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
   }),
   'REP-020': must({
-    title: 'A truncation leaves no file behind the end of the log',
+    title: 'A truncation leaves no file beyond the end of the log',
     text: `After a follower has removed batches, its segments MUST contain exactly the batches that it has kept, and it
       MUST NOT have a segment or a producer snapshot above its log end offset.`,
-    why: 'The next start would take them for a part of the log.',
+    why: 'The next start would load them as part of the log.',
     profile: 'disk',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -258,7 +258,7 @@ export const rep = area('REP', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
   }),
   'REP-021': must({
-    title: 'A follower repeats a Fetch that got a passing error',
+    title: 'A follower retries a Fetch after a transient error',
     text: `If its partition is answered with NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH
       (75), an Apache follower MUST ignore the records and offsets in the answer, and MUST fetch from the same offset
       again, but not before replica.fetch.backoff.ms has passed.`,
@@ -297,10 +297,10 @@ export const rep = area('REP', {
     ],
   }),
   'REP-024': must({
-    title: 'The session of a follower has all partitions that it follows',
+    title: 'The fetch session of a follower contains exactly the partitions that it follows',
     text: `A follower MUST bring its fetch session to exactly the partitions that it follows from this leader, each with
       its log start offset and log end offset. This MUST also hold after a topic was created or deleted, after a
-      passing error or OFFSET_OUT_OF_RANGE (1) for a partition, and after a closed connection.`,
+      transient error or OFFSET_OUT_OF_RANGE (1) for a partition, and after a closed connection.`,
     why: 'The leader commits records and answers DeleteRecords by the offsets in the session.',
     profile: 'internal',
     harm: 'data',
@@ -324,11 +324,11 @@ export const rep = area('REP', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala#buildFetch'],
   }),
   'REP-026': must({
-    title: 'After OFFSET_OUT_OF_RANGE a follower removes only what the leader lacks',
+    title: "After OFFSET_OUT_OF_RANGE a follower truncates only to the leader's log end offset",
     text: `If a follower gets OFFSET_OUT_OF_RANGE (1) and the log of its leader ends below its own, it MUST truncate its log to the
       log end offset of the leader. If its log end offset is within the log of the leader, both ends included, it MUST keep
       its records and fetch from the same offset again.`,
-    why: 'The log of the leader can change between the error and the question for its ends.',
+    why: 'The log of the leader can change between the error and the request for its start and end offsets.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -338,11 +338,11 @@ export const rep = area('REP', {
     ],
   }),
   'REP-027': must({
-    title: 'A replica that has removed records answers from those that it has kept',
+    title: 'A replica that has truncated its log answers from the remaining batches',
     text: `If a replica has removed records that its leader did not have, and leads later, its last stable offset, its aborted
       transactions, its producers, its offsets by time and the ends of its leader epochs MUST be those that follow from the batches
       in its log.`,
-    why: 'An index or a transaction that outlives its records sends consumers to wrong offsets, or stops them for good.',
+    why: 'An index or a transaction that outlives its records sends consumers to wrong offsets, or stops them permanently.',
     profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

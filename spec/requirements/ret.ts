@@ -76,7 +76,7 @@ export const ret = area('RET', {
     text: `When all segments including the active one are past retention, the broker MUST begin a new empty segment
       at the log end offset and delete all others. Earliest and latest offset are then equal, the log end
       offset is unchanged, and the next append gets it.`,
-    why: 'Otherwise a topic without new records would keep its last records for ever.',
+    why: 'Otherwise a topic without new records would keep its last records forever.',
     profile: 'protocol',
     harm: 'other',
     applies: both,

@@ -17,9 +17,9 @@ const withEndpoints = { modes: ['kraft'], since: '3.9' } as const;
 /** Append only: a number is never given twice. */
 export const rsp = area('RSP', {
   'RSP-001': must({
-    title: 'Each entry of a response names what it answers',
-    text: `The entry of a response for a topic, partition, group, member, transactional id or feature of the request MUST name it as the
-      request did, by the same name, id or number. This holds also for an entry with an error.`,
+    title: 'Each entry of a response identifies its entry of the request',
+    text: `The entry of a response for a topic, partition, group, member, transactional id or feature of the request MUST
+      name it as the request did, by the same name, id or number. This also holds for an entry with an error.`,
     why: 'Clients look up results by these fields. They wait until their timeout for a result that has another name.',
     profile: 'protocol',
     harm: 'client',
@@ -28,10 +28,10 @@ export const rsp = area('RSP', {
     source: [APIS],
   }),
   'RSP-002': must({
-    title: 'A request that is served has error code 0 at every level',
-    text: `Once a broker is ready to serve a valid request about things that exist, it MUST set the error code of the response to 0, and
-      that of each entry that it has served.`,
-    why: 'Some responses have an error code at the top, for each topic or group, and for each partition. Clients stop at the first that is not 0.',
+    title: 'A request that is served has the error code NONE at every level',
+    text: `Once a broker is ready to serve a valid request about things that exist, it MUST set the error code of the
+      response to NONE, and that of each entry that it has served.`,
+    why: 'Some responses have an error code at the top, for each topic or group, and for each partition. Clients stop at the first that is not NONE.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -43,7 +43,7 @@ export const rsp = area('RSP', {
     text: `JoinGroup for the leader of a new generation MUST list each member with its id, instance id and metadata, and MUST NOT set
       skip_assignment. The protocol type and name in JoinGroup and SyncGroup, and the member id in ConsumerGroupHeartbeat, MUST be those of
       the member, or null.`,
-    why: 'Assignors keep the partitions of a static member by its instance id, and the Java client ends on another protocol than its own.',
+    why: 'Assignors keep the partitions of a static member by its instance id, and the Java client fails on a protocol other than its own.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -51,7 +51,7 @@ export const rsp = area('RSP', {
     source: [GROUPS, 'KIP-345', 'KIP-559', 'KIP-814'],
   }),
   'RSP-004': must({
-    title: 'The topic of a client is not internal',
+    title: 'A topic that a client creates is not internal',
     text: 'Metadata and DescribeTopicPartitions MUST NOT set is_internal for a topic that a client has created under a name of its own.',
     why: 'A consumer that subscribes by a pattern leaves out internal topics.',
     profile: 'protocol',
@@ -83,9 +83,10 @@ export const rsp = area('RSP', {
   }),
   'RSP-007': should({
     title: 'A described member can be recognized',
-    text: `DescribeGroups and ConsumerGroupDescribe SHOULD return the client id and instance id of each member, and −2147483648 for
-      authorized operations that were not asked for. ConsumerGroupDescribe SHOULD also return its rack, type and regular expression, the ids
-      of its topics, and the assignor. In a group at rest the group epoch and the assignment epoch SHOULD be those of the members.`,
+    text: `DescribeGroups and ConsumerGroupDescribe SHOULD return the client id and instance id of each member, and
+      −2147483648 for authorized operations that were not asked for. ConsumerGroupDescribe SHOULD also return its rack, type
+      and regular expression, the ids of its topics, and the assignor. In a stable group the group epoch and the assignment
+      epoch SHOULD be those of the members.`,
     why: 'An operator has to find the process behind a member.',
     profile: 'protocol',
     harm: 'other',
@@ -115,10 +116,11 @@ export const rsp = area('RSP', {
     source: [`${APIS}#handleProduceRequest`, 'KIP-951'],
   }),
   'RSP-010': must({
-    title: 'Each entry of a response to another node names what it answers',
-    text: `In a response to a broker or controller, the entry for a topic, partition, transactional id or piece of a snapshot MUST
-      name it as the request did. ControlledShutdown MUST name the partitions that the broker still leads by topic and number.
-      A request that is served MUST have error code 0 at the top, and each entry the code of its own result.`,
+    title: 'Each entry of a response to another node identifies its entry of the request',
+    text: `In a response to a broker or controller, the entry for a topic, partition, transactional id or piece of a
+      snapshot MUST name it as the request did. ControlledShutdown MUST name the partitions that the broker still leads by
+      topic and number. A request that is served MUST have the error code NONE at the top, and each entry the code of its
+      own result.`,
     why: 'A node drops a result that it cannot match with its request.',
     profile: 'internal',
     harm: 'client',
@@ -127,11 +129,11 @@ export const rsp = area('RSP', {
     source: [APIS, `${RAFT}/RaftUtil.java`],
   }),
   'RSP-011': must({
-    title: 'The leader of the quorum says in its responses where it is',
+    title: 'The leader of the quorum returns its endpoint in its responses',
     text: `When the leader of the metadata quorum refuses a Vote, BeginQuorumEpoch, EndQuorumEpoch or UpdateRaftVoter of an earlier epoch, or
       serves a FetchSnapshot, it MUST return its id and epoch, and the host and port that it gives for itself in DescribeQuorum. The error
       code of this UpdateRaftVoter MUST be FENCED_LEADER_EPOCH (74).`,
-    why: 'A controller that has missed a change of voters knows no other way to the leader.',
+    why: 'A controller that has missed a change of voters has no other way to find the leader.',
     profile: 'internal',
     harm: 'client',
     applies: withEndpoints,
@@ -139,7 +141,7 @@ export const rsp = area('RSP', {
     source: [`${RAFT}/KafkaRaftClient.java`, 'KIP-853'],
   }),
   'RSP-012': should({
-    title: 'DescribeQuorum shows how far each node has come',
+    title: 'DescribeQuorum shows the progress of each node',
     text: `The leader of the quorum SHOULD list the voters in nodes. For each voter and observer it SHOULD return the offset of its last
       Fetch, and the times at which it last fetched and last had all records; for an observer also the directory id of its Fetch.`,
     why: 'An operator adds a voter by its directory id, once it has caught up.',
@@ -161,8 +163,8 @@ export const rsp = area('RSP', {
   }),
   'RSP-014': must({
     title: 'An unfenced broker is told that it has caught up',
-    text: `To a heartbeat of an unfenced broker that has applied the record of its registration, the controller MUST answer with error
-      code 0 and is_caught_up=true.`,
+    text: `To a heartbeat of an unfenced broker that has applied the record of its registration, the controller MUST
+      answer with the error code NONE and is_caught_up=true.`,
     why: 'A starting broker does not open its logs for clients before it gets this answer.',
     profile: 'internal',
     harm: 'client',

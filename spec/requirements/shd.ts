@@ -13,9 +13,9 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 export const shd = area('SHD', {
   'SHD-001': must({
     title: 'A broker asks the controller before it stops',
-    text: `A broker that stops in good order MUST send ControlledShutdown to the controller, and MUST serve its partitions
+    text: `A broker that stops cleanly MUST send ControlledShutdown to the controller, and MUST serve its partitions
       until the controller has answered.`,
-    why: 'Partitions move while their old leader still works, so that clients wait for milliseconds and not for a session.',
+    why: 'Partitions move while their old leader still works, so clients wait for milliseconds and not for a session timeout.',
     profile: 'internal',
     harm: 'client',
     applies: zk,
@@ -28,7 +28,7 @@ export const shd = area('SHD', {
     text: `For ControlledShutdown the controller MUST elect another live in-sync replica for each partition that the broker
       leads, remove the broker from the ISR of all its partitions that have another in-sync replica, and return the
       partitions with several replicas that the broker still leads.`,
-    why: 'The broker may ask again while partitions remain, and then stops in any case.',
+    why: 'The broker may retry while partitions remain, and then stops in any case.',
     profile: 'internal',
     harm: 'client',
     applies: zk,

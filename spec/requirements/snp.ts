@@ -13,9 +13,9 @@ const kraft = { modes: ['kraft'], since: '3.9' } as const;
 export const snp = area('SNP', {
   'SNP-001': must({
     title: 'A snapshot holds the state before its end offset',
-    text: `The records of a snapshot MUST make the same state as the records of the metadata log before the end offset in its
-      name: brokers, controllers, topics, partitions, configurations, features, quotas, ACLs, credentials, tokens and the next
-      producer id. Voters and a kraft.version that are in the log MUST be in the snapshot, too.`,
+    text: `The records of a snapshot MUST produce the same state as the records of the metadata log before the end offset
+      in its name: brokers, controllers, topics, partitions, configurations, features, quotas, ACLs, credentials, tokens and
+      the next producer id. Voters and a kraft.version that are in the log MUST be in the snapshot, too.`,
     why: 'The log before the snapshot is deleted, and nodes that load the snapshot must agree with those that read the log.',
     profile: 'disk',
     harm: 'data',
@@ -30,7 +30,7 @@ export const snp = area('SNP', {
     title: 'The name of a snapshot says where it ends',
     text: `A snapshot MUST be the file <end offset, 20 digits>-<epoch, 10 digits>.checkpoint in the directory of the metadata log.
       A batch of the log MUST end just before this offset, and have this epoch.`,
-    why: 'A node continues behind the snapshot, and compares its epoch with that of the leader.',
+    why: 'A node continues after the snapshot, and compares its epoch with that of the leader.',
     profile: 'disk',
     harm: 'data',
     applies: kraft,
@@ -40,7 +40,7 @@ export const snp = area('SNP', {
   'SNP-003': must({
     title: 'A snapshot gets its name when it is complete',
     text: `A snapshot MUST be written to a file whose name ends in .checkpoint.part. It MUST be durable before it gets its name.`,
-    why: 'The newest snapshot is loaded at the next start, also after a power failure.',
+    why: 'The newest snapshot is loaded at the next start, even after a power failure.',
     profile: 'apache',
     harm: 'data',
     applies: kraft,
@@ -73,7 +73,7 @@ export const snp = area('SNP', {
     text: `When metadata.log.max.record.bytes.between.snapshots bytes were committed since the last snapshot, or
       metadata.log.max.snapshot.interval.ms has passed and a further batch is committed, the node MUST write a snapshot that ends
       with a batch. It MUST NOT end within a metadata transaction.`,
-    why: 'A start reads the log behind the newest snapshot, so this limits how long a start takes.',
+    why: 'A start reads the log after the newest snapshot, so this limits how long a start takes.',
     profile: 'apache',
     harm: 'other',
     applies: kraft,
@@ -86,9 +86,9 @@ export const snp = area('SNP', {
   }),
   'SNP-007': must({
     title: 'Old snapshots are deleted with the log before them',
-    text: `While the metadata log and its snapshots are together larger than metadata.max.retention.bytes, or the last record in the
-      oldest snapshot is older than metadata.max.retention.ms, the node MUST delete the oldest snapshot and the segments that end
-      before the next one. It MUST keep the newest snapshot and the log behind it.`,
+    text: `While the metadata log and its snapshots are together larger than metadata.max.retention.bytes, or the last
+      record in the oldest snapshot is older than metadata.max.retention.ms, the node MUST delete the oldest snapshot and
+      the segments that end before the next one. It MUST keep the newest snapshot and the log after it.`,
     why: 'Otherwise the metadata of a small cluster with many changes would fill the disk.',
     profile: 'apache',
     harm: 'other',
@@ -98,7 +98,7 @@ export const snp = area('SNP', {
     observed: ['4.3.1: looks once a minute'],
   }),
   'SNP-008': must({
-    title: 'A snapshot can stand for the log before it',
+    title: 'A snapshot can replace the log before it',
     text: `A node whose metadata log is missing or ends before the end offset of its newest snapshot MUST start from the snapshot,
       serve everything that is in it, and continue the log at its end offset.`,
     why: 'A follower may stop after it has loaded a snapshot and before it has truncated its log.',
@@ -113,7 +113,7 @@ export const snp = area('SNP', {
     text: `When the leader answers a Fetch with the id of a snapshot, the node MUST load this snapshot by FetchSnapshot, replace its
       log and its state by it, and continue to fetch at its end offset. If the snapshot is no longer there, it MUST fetch the log
       again.`,
-    why: 'The leader has deleted the records that the node lacks.',
+    why: 'The leader has deleted the records that the node is missing.',
     profile: 'apache',
     harm: 'data',
     applies: kraft,
@@ -124,7 +124,7 @@ export const snp = area('SNP', {
     ],
   }),
   'SNP-010': must({
-    title: 'A controller that starts from a snapshot goes on as before',
+    title: 'A controller that starts from a snapshot has the same state as before',
     text: `A controller that starts from a snapshot MUST have the broker epochs, incarnation ids, partition epochs, recovery states and reassignments from
       before, and MUST NOT give out a producer id again.`,
     why: 'These fields are in no Metadata response, so a loss shows only in the next change.',
@@ -135,7 +135,7 @@ export const snp = area('SNP', {
     source: ['KIP-630'],
   }),
   'SNP-011': must({
-    title: 'Snapshots are neither written nor deleted before their time',
+    title: 'Snapshots are neither written nor deleted too early',
     text: `While the limits of size are not reached, a running node MUST NOT write snapshots more often than every
       metadata.log.max.snapshot.interval.ms, and MUST NOT delete one that is younger than metadata.max.retention.ms.`,
     why: 'Each snapshot holds all metadata, and a node whose log was deleted must load a whole one.',

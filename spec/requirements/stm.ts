@@ -16,10 +16,10 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 /** Append only: a number is never given twice. */
 export const stm = area('STM', {
   'STM-001': must({
-    title: 'A partition changes its state only along the table',
+    title: 'A partition makes only valid state transitions',
     text: `The controller MUST change the state of a partition only as the table of partition states permits. It MUST
       ignore any other change, and continue with the other partitions.`,
-    why: 'Events of a broker, a topic and an administrator can meet at one partition in any order.',
+    why: 'Events of a broker, a topic and an administrator can affect one partition in any order.',
     profile: 'apache',
     harm: 'other',
     applies: zk,
@@ -27,7 +27,7 @@ export const stm = area('STM', {
     source: [`${PARTITIONS}#PartitionState`],
   }),
   'STM-002': must({
-    title: 'A replica changes its state only along the table',
+    title: 'A replica makes only valid state transitions',
     text: `The controller MUST change the state of a replica only as the table of replica states permits. It MUST ignore
       any other change, and continue with the other replicas.`,
     why: 'A replica that is being deleted must not come back because its broker does.',
@@ -41,7 +41,7 @@ export const stm = area('STM', {
     title: 'A new partition is led by its first live replica',
     text: `The controller MUST create the state of a new partition with leader epoch 0, the first live replica of its list
       as leader, and all live replicas in the order of the list as the ISR.`,
-    why: 'The replicas are all empty, so that each of them is in sync.',
+    why: 'The replicas are all empty, so each of them is in sync.',
     profile: 'apache',
     harm: 'data',
     applies: zk,
@@ -53,7 +53,7 @@ export const stm = area('STM', {
     title: 'A new partition waits for a live replica',
     text: `While no replica of a new partition is live, the controller MUST NOT create its state. When one of its brokers
       registers, the partition MUST get a leader.`,
-    why: 'A topic can be created while its brokers are away.',
+    why: 'A topic can be created while its brokers are offline.',
     profile: 'apache',
     harm: 'client',
     applies: zk,
@@ -65,7 +65,7 @@ export const stm = area('STM', {
     text: `/brokers/topics/<topic>/partitions/<partition>/state MUST contain version 1, leader, leader_epoch, isr and
       controller_epoch, the epoch of the controller that elected the leader. The partition epoch in LeaderAndIsr MUST be
       the version of this znode.`,
-    why: 'Controllers, also those of other releases, and tools read it.',
+    why: 'Controllers, including those of other releases, and tools read it.',
     profile: 'apache',
     harm: 'other',
     applies: zk,
@@ -157,7 +157,7 @@ export const stm = area('STM', {
     observed: ['3.9.2: as stated'],
   }),
   'STM-016': must({
-    title: 'A topic has none of the configurations of a deleted topic of its name',
+    title: 'A recreated topic does not inherit the configuration of the deleted one',
     text: `After a topic was deleted and created again under its name, its partitions MUST follow the configurations of the
       new topic, and the defaults where it sets none.`,
     why: 'With the retention time of the old topic, acknowledged records of the new one would be deleted.',
@@ -182,11 +182,11 @@ export const stm = area('STM', {
     ],
   }),
   'STM-018': must({
-    title: 'AlterPartition returns the stored state, also when it is repeated',
-    text: `AlterPartition MUST return the leader, leader epoch, ISR and partition epoch of the state znode, also for a repeated request
-      whose change is stored already. It MUST return UNKNOWN_TOPIC_ID (100) and UNKNOWN_TOPIC_OR_PARTITION (3) for what does not
-      exist, INELIGIBLE_REPLICA (107) for a replica that is not live, and INVALID_REQUEST (42) for the recovery of a recovered
-      partition, and then MUST NOT write the znode.`,
+    title: 'AlterPartition returns the stored state, even when it is repeated',
+    text: `AlterPartition MUST return the leader, leader epoch, ISR and partition epoch of the state znode, even for
+      a repeated request whose change is stored already. It MUST return UNKNOWN_TOPIC_ID (100) and UNKNOWN_TOPIC_OR_PARTITION
+      (3) for a topic or partition that does not exist, INELIGIBLE_REPLICA (107) for a replica that is not live, and
+      INVALID_REQUEST (42) for the recovery of a recovered partition, and then MUST NOT write the znode.`,
     why: 'The leader makes its next proposal with this state.',
     profile: 'internal',
     harm: 'data',
@@ -198,10 +198,10 @@ export const stm = area('STM', {
   }),
   'STM-019': must({
     title: 'A live broker gets blocks of producer ids',
-    text: `AllocateProducerIds MUST return BROKER_ID_NOT_REGISTERED (102) for a broker without a znode and STALE_BROKER_EPOCH (77) for an
-      earlier registration, and then MUST NOT write /latest_producer_id_block. Otherwise it MUST return a block that begins behind all
-      earlier ones.`,
-    why: 'Two producers with one id would have their batches taken for duplicates.',
+    text: `AllocateProducerIds MUST return BROKER_ID_NOT_REGISTERED (102) for a broker without a znode and
+      STALE_BROKER_EPOCH (77) for an earlier registration, and then MUST NOT write /latest_producer_id_block. Otherwise it
+      MUST return a block that begins after all earlier ones.`,
+    why: 'Two producers with one id would have their batches treated as duplicates.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['zk'], since: '3.9' },
@@ -212,7 +212,7 @@ export const stm = area('STM', {
     ],
   }),
   'STM-020': must({
-    title: 'A topic takes no other change while it is deleted or reassigned',
+    title: 'A topic cannot be changed while it is being deleted or reassigned',
     text: `While a topic is being deleted, CreateTopics MUST return TOPIC_ALREADY_EXISTS (36), CreatePartitions and ElectLeaders
       INVALID_TOPIC_EXCEPTION (17), and AlterPartitionReassignments UNKNOWN_TOPIC_OR_PARTITION (3). During a reassignment
       CreatePartitions MUST return REASSIGNMENT_IN_PROGRESS (60). The znode of the topic MUST stay as it is.`,
@@ -224,9 +224,9 @@ export const stm = area('STM', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createPartitions'],
   }),
   'STM-021': must({
-    title: 'With delete.topic.enable=false orders to delete are dropped',
-    text: `With delete.topic.enable=false the controller MUST delete the znodes in /admin/delete_topics, also those that it finds after
-      its election, and MUST keep their topics.`,
+    title: 'With delete.topic.enable=false, delete requests in ZooKeeper are dropped',
+    text: `With delete.topic.enable=false the controller MUST delete the znodes in /admin/delete_topics, including those
+      that it finds after its election, and MUST keep their topics.`,
     why: 'The setting protects against tools that write to ZooKeeper directly, too.',
     profile: 'apache',
     harm: 'data',
@@ -235,9 +235,9 @@ export const stm = area('STM', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicDeletion'],
   }),
   'STM-022': must({
-    title: 'A deletion that a broker has refused goes on when it registers again',
-    text: `While a deletion waits for a broker that has refused StopReplica, the controller MUST remove partitions that are added to the
-      znode of the topic. When this broker registers again, the deletion MUST go on.`,
+    title: 'A deletion that a broker has rejected resumes when the broker registers again',
+    text: `While a deletion waits for a broker that has refused StopReplica, the controller MUST remove partitions that
+      are added to the znode of the topic. When this broker registers again, the deletion MUST resume.`,
     why: 'Otherwise the name of the topic would stay taken, or a new partition would outlive its topic.',
     profile: 'apache',
     harm: 'other',
@@ -278,7 +278,7 @@ export const stm = area('STM', {
     text: `If every broker has a rack, CreateTopics without assignments MUST place each partition on different brokers in as many
       racks as possible. The first replicas MUST follow, from any start, a list that takes one broker of each rack in turn,
       the racks by name and their brokers by id.`,
-    why: 'The loss of one rack then leaves a replica of each partition, also if the racks differ in size.',
+    why: 'The loss of one rack then leaves a replica of each partition, even if the racks differ in size.',
     profile: 'apache',
     harm: 'data',
     applies: zk,
@@ -292,7 +292,7 @@ export const stm = area('STM', {
     title: 'No replicas are chosen while only some brokers have a rack',
     text: `If only some live brokers have a rack, CreateTopics without assignments MUST return UNKNOWN_SERVER_ERROR (−1), and MUST
       NOT create the topic.`,
-    why: 'A broker without a rack could stand in any of them.',
+    why: 'A broker without a rack could be in any of them.',
     profile: 'apache',
     harm: 'other',
     applies: zk,
@@ -314,10 +314,10 @@ export const stm = area('STM', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedCreatePartitions.scala'],
   }),
   'STM-034': must({
-    title: 'A deletion leaves no configuration and no order behind',
+    title: 'Deleting a topic removes its config znode and its delete request',
     text: `The controller MUST delete the znode in /config/topics of a topic that it has deleted, and a znode in
       /admin/delete_topics that names no topic.`,
-    why: 'An order that stays would keep a topic of this name from being created.',
+    why: 'A leftover delete request would prevent the creation of a topic with this name.',
     profile: 'apache',
     harm: 'other',
     applies: zk,
@@ -360,7 +360,7 @@ export const stm = area('STM', {
     observed: ['3.9.2: the deletion begins at once'],
   }),
   'STM-029': must({
-    title: '/admin/reassign_partitions lists what is left of its orders',
+    title: '/admin/reassign_partitions lists only the pending reassignments',
     text: `The controller MUST remove a partition from /admin/reassign_partitions if it does not exist, when its reassignment has
       ended, and when AlterPartitionReassignments replaces or cancels it. The other partitions MUST stay there.`,
     why: 'The next controller carries out what this znode lists.',
@@ -371,7 +371,7 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#maybeRemoveFromZkReassignment`],
   }),
   'STM-031': must({
-    title: 'Leaders move back only above the permitted imbalance',
+    title: 'Leaders are rebalanced only above the permitted imbalance',
     text: `With auto.leader.rebalance.enable the controller MUST elect a broker for the partitions whose first replica it is only
       if others lead more than leader.imbalance.per.broker.percentage of them. It MUST then do so for those in whose ISR the
       broker is, and for no others.`,
@@ -383,12 +383,12 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#checkAndTriggerAutoLeaderRebalance`],
   }),
   'STM-032': must({
-    title: 'A stopping broker gets no new work',
+    title: 'A broker in controlled shutdown gets no new partitions',
     text: `After ControlledShutdown the controller MUST send the broker StopReplica without delete_partition for the partitions
       that it follows. Until the broker registers again, it MUST NOT be leader or in the ISR of a new partition,
       AlterPartition that adds it MUST return INELIGIBLE_REPLICA (107), and a reassignment that adds it
       INVALID_REPLICA_ASSIGNMENT (39).`,
-    why: 'Writes would wait for a broker that is about to end.',
+    why: 'Writes would wait for a broker that is about to stop.',
     profile: 'apache',
     harm: 'client',
     applies: { ...zk, since: '3.9' },
@@ -431,9 +431,9 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#tryProcessAlterPartition`, 'KIP-704'],
   }),
   'STM-038': must({
-    title: 'The znode of producer ids has the last block',
-    text: `AllocateProducerIds MUST return the 1000 ids after block_end of /latest_producer_id_block, whoever has written it, and
-      MUST store there version 1, the broker, and the first and last id as texts in block_start and block_end.`,
+    title: 'The producer id znode contains the latest block',
+    text: `AllocateProducerIds MUST return the 1000 ids after block_end of /latest_producer_id_block, whoever has written
+      it, and MUST store there version 1, the broker, and the first and last id as strings in block_start and block_end.`,
     why: 'Older brokers take their blocks from this znode themselves.',
     profile: 'apache',
     harm: 'data',
@@ -447,7 +447,7 @@ export const stm = area('STM', {
       null value, and INVALID_REPLICA_ASSIGNMENT (39) for partitions with different numbers of replicas. DeleteTopics MUST
       return INVALID_REQUEST (42) for a topic with both name and id. Such a request MUST NOT create or delete a znode of the
       topic.`,
-    why: 'The controller does not check again what it finds in ZooKeeper.',
+    why: 'The controller does not validate again what it reads from ZooKeeper.',
     profile: 'apache',
     harm: 'other',
     applies: { ...zk, since: '3.9' },

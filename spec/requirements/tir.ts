@@ -77,8 +77,8 @@ export const tir = area('TIR', {
   }),
   'TIR-006': must({
     title: 'The leader copies every closed segment, and not the active one',
-    text: `The leader of a tiered partition MUST copy each closed segment, oldest first and without waiting for a further Produce, also the segments
-      that were written before the topic became tiered. It MUST NOT copy the active segment.`,
+    text: `The leader of a tiered partition MUST copy each closed segment, oldest first and without waiting for a further
+      Produce, including the segments that were written before the topic became tiered. It MUST NOT copy the active segment.`,
     why: 'Only a closed segment no longer changes, and only a copied one can leave the disk.',
     profile: 'apache',
     harm: 'other',
@@ -110,9 +110,9 @@ export const tir = area('TIR', {
     source: [`${log}#deletableSegments`],
   }),
   'TIR-009': must({
-    title: 'A failed copy is repeated, and does not stop the partition',
-    text: `While the remote tier cannot be written, the broker MUST go on serving Produce and Fetch from its local log. When the remote tier works
-      again, it MUST copy the segments that are left.`,
+    title: 'A failed copy is retried, and does not stop the partition',
+    text: `While the remote tier cannot be written, the broker MUST continue serving Produce and Fetch from its local log.
+      When the remote tier works again, it MUST copy the segments that are left.`,
     why: 'An outage of the remote tier then only costs disk space.',
     profile: 'apache',
     harm: 'client',
@@ -204,9 +204,10 @@ export const tir = area('TIR', {
   }),
   'TIR-017': must({
     title: 'remote.log.copy.disable stops copying and keeps the remote records',
-    text: `While a tiered topic has remote.log.copy.disable=true, the leader MUST NOT copy further segments, and MUST go on serving the remote ones
-      and applying the total retention. When it is false again, copying MUST resume where it stopped.`,
-    why: 'A topic can leave the remote tier without a loss: its remote records expire in their time.',
+    text: `While a tiered topic has remote.log.copy.disable=true, the leader MUST NOT copy further segments, and MUST
+      continue serving the remote ones and applying the total retention. When it is false again, copying MUST resume where
+      it stopped.`,
+    why: 'A topic can leave the remote tier without a loss: its remote records expire as usual.',
     profile: 'apache',
     harm: 'other',
     applies: disabling,
@@ -226,8 +227,8 @@ export const tir = area('TIR', {
   }),
   'TIR-019': must({
     title: 'A topic that is tiered again keeps its records',
-    text: `If tiering is turned off for a topic and then on again, the broker MUST keep every record from the log start offset on for the total
-      retention, also one that had a copy in the remote tier before.`,
+    text: `If tiering is turned off for a topic and then on again, the broker MUST keep every record from the log start
+      offset on for the total retention, even one that had a copy in the remote tier before.`,
     why: 'The earlier copies were deleted. A broker that still counts them deletes the only local copy.',
     profile: 'protocol',
     harm: 'data',
@@ -317,9 +318,9 @@ export const tir = area('TIR', {
   }),
   'TIR-027': must({
     title: 'A Fetch in a gap of a remote segment gets the next record',
-    text: `If a topic was compacted before it became tiered, a Fetch at an offset that compaction removed MUST be served from the next batch that
-      remains, also if that is in the next segment or in the other tier.`,
-    why: 'An empty response at the end of a segment would stop the consumer for ever.',
+    text: `If a topic was compacted before it became tiered, a Fetch at an offset that compaction removed MUST be served
+      from the next batch that remains, even if that is in the next segment or in the other tier.`,
+    why: 'An empty response at the end of a segment would stop the consumer forever.',
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -328,8 +329,8 @@ export const tir = area('TIR', {
   }),
   'TIR-028': must({
     title: 'ListOffsets −2 and −1 span both tiers',
-    text: `ListOffsets MUST answer −2 with the first offset that either tier serves, and −1 with the end of the partition, also if no record is local.
-      The next record MUST get that offset.`,
+    text: `ListOffsets MUST answer −2 with the first offset that either tier serves, and −1 with the end of the partition,
+      even if no record is local. The next record MUST get that offset.`,
     why: 'A consumer that begins at the earliest offset expects all records.',
     profile: 'protocol',
     harm: 'data',
@@ -341,7 +342,7 @@ export const tir = area('TIR', {
     title: 'ListOffsets −4 and −5 name the boundaries of the tiers',
     text: `On a tiered topic ListOffsets MUST answer −4 with the local log start offset, which is not below the log start offset, and −5 with the
       highest offset that was copied, or with −1 if none was. Each has the leader epoch of its offset. −5 stays when its segment is deleted.`,
-    why: 'New followers begin there, and operators see how far copying is.',
+    why: 'New followers begin there, and operators see the progress of copying.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -353,7 +354,7 @@ export const tir = area('TIR', {
     title: 'ListOffsets −6 names the first offset that is still to be copied',
     text: `From version 11 on ListOffsets SHOULD answer −6 on a tiered topic with the offset after the highest copied one, or with the log start offset
       if that is higher.`,
-    why: 'A new follower can begin there, and fetch only what the remote tier lacks.',
+    why: 'A new follower can begin there, and fetch only what the remote tier does not have.',
     profile: 'apache',
     harm: 'other',
     applies: since('4.3'),
@@ -363,8 +364,8 @@ export const tir = area('TIR', {
   }),
   'TIR-031': must({
     title: 'A lookup by time searches both tiers',
-    text: `ListOffsets with a timestamp MUST return the first record at or above the log start offset whose timestamp is at least that, whichever tier
-      has it, also if the timestamps are out of order.`,
+    text: `ListOffsets with a timestamp MUST return the first record at or above the log start offset whose timestamp is
+      at least that, whichever tier has it, even if the timestamps are out of order.`,
     why: 'A consumer that seeks to a time must not miss the older records.',
     profile: 'protocol',
     harm: 'data',
@@ -408,10 +409,10 @@ export const tir = area('TIR', {
     observed: ['4.3.1: UNKNOWN_SERVER_ERROR (−1)'],
   }),
   'TIR-035': must({
-    title: 'A shortened remote object does not make a consumer skip records',
+    title: 'A truncated remote object does not make a consumer skip records',
     text: `If an object of the remote tier is shorter than it was written, a Fetch at an offset in its lost part MUST NOT be answered with later
       records or with OFFSET_OUT_OF_RANGE (1).`,
-    why: 'The consumer takes the lost offsets for a gap, and nobody learns of the loss.',
+    why: 'The consumer treats the lost offsets as a gap, and the loss goes unnoticed.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -421,8 +422,8 @@ export const tir = area('TIR', {
   }),
   'TIR-036': must({
     title: 'A failed remote read is an error of its partition only',
-    text: `If the remote tier cannot deliver the records for one partition of a Fetch, that partition MUST get an error, and the other partitions MUST
-      be served. Produce and local reads of the same partition MUST go on.`,
+    text: `If the remote tier cannot deliver the records for one partition of a Fetch, that partition MUST get an error,
+      and the other partitions MUST be served. Produce and local reads of the same partition MUST continue.`,
     why: 'One lost object must not stop the consumers of other records.',
     profile: 'apache',
     harm: 'client',
@@ -455,8 +456,8 @@ export const tir = area('TIR', {
   }),
   'TIR-039': must({
     title: 'A restart keeps the log start offset and the remote records',
-    text: `After a restart a tiered partition MUST have the same log start offset, also if that is below its first local record, and MUST serve all
-      records from there on.`,
+    text: `After a restart a tiered partition MUST have the same log start offset, even if that is below its first local
+      record, and MUST serve all records from there on.`,
     why: 'The local files alone suggest a later start, and retention would then delete the remote records.',
     profile: 'protocol',
     harm: 'data',
@@ -465,7 +466,7 @@ export const tir = area('TIR', {
     source: ['KAFKA-16146'],
   }),
   'TIR-040': must({
-    title: 'A broker does not answer from a part of the remote metadata',
+    title: 'A broker does not answer from incomplete remote metadata',
     text: `Until a broker knows all remote segments of a partition, it MUST answer a Fetch or a lookup by time that needs them with an error or with no
       records, unless it has the right answer. It MUST NOT answer with OFFSET_OUT_OF_RANGE (1) or with another offset.`,
     why: 'After a start or a change of the leader the metadata takes a while to load.',
@@ -479,7 +480,7 @@ export const tir = area('TIR', {
     ],
   }),
   'TIR-041': must({
-    title: 'A follower that fetches below the local log start offset gets error 109',
+    title: 'A follower that fetches below the local log start offset gets OFFSET_MOVED_TO_TIERED_STORAGE',
     text: `The leader MUST answer a Fetch of a follower from the log start offset to below the local log start offset with
       OFFSET_MOVED_TO_TIERED_STORAGE (109) and without records.`,
     why: 'The follower shares the remote tier, and need not copy what is there.',
@@ -491,8 +492,8 @@ export const tir = area('TIR', {
   }),
   'TIR-042': must({
     title: 'A new follower begins at the local log start offset of the leader',
-    text: `After error 109 a follower MUST begin its local log at the offset that the leader gives for ListOffsets −4. When it leads, it MUST give its
-      own local log start offset for −4.`,
+    text: `After OFFSET_MOVED_TO_TIERED_STORAGE (109) a follower MUST begin its local log at the offset that the leader
+      gives for ListOffsets −4. When it leads, it MUST give its own local log start offset for −4.`,
     why: 'A new replica is in sync after the local records, however many the remote tier has.',
     profile: 'apache',
     harm: 'other',
@@ -513,8 +514,9 @@ export const tir = area('TIR', {
   }),
   'TIR-044': must({
     title: 'A new replica knows the producers and transactions of the remote records',
-    text: `A replica that was added when a part of the partition was only in the remote tier MUST, as leader, list an aborted transaction from its
-      first offset on, also if that is remote. It MUST NOT append a repeated batch of an idempotent producer whose original is remote.`,
+    text: `A replica that was added when a part of the partition was only in the remote tier MUST, as leader, list an
+      aborted transaction from its first offset on, even if that is remote. It MUST NOT append a repeated batch of an
+      idempotent producer whose original is remote.`,
     why: 'Otherwise consumers with read_committed get aborted records, and retries become duplicates.',
     profile: 'protocol',
     harm: 'data',
@@ -525,8 +527,8 @@ export const tir = area('TIR', {
   }),
   'TIR-045': should({
     title: 'A new follower can begin after the last copied offset',
-    text: `With follower.fetch.last.tiered.offset.enable=true an empty follower that gets error 109 SHOULD begin its local log at the offset that the
-      leader gives for ListOffsets −6.`,
+    text: `With follower.fetch.last.tiered.offset.enable=true an empty follower that gets OFFSET_MOVED_TO_TIERED_STORAGE
+      (109) SHOULD begin its local log at the offset that the leader gives for ListOffsets −6.`,
     why: 'The follower then fetches nothing that the remote tier has.',
     profile: 'apache',
     harm: 'other',
@@ -536,8 +538,8 @@ export const tir = area('TIR', {
   }),
   'TIR-046': must({
     title: 'A new leader resumes copying',
-    text: `A new leader, and a leader after a restart, MUST go on copying after the highest offset of its log that is in the remote tier. It MUST NOT
-      copy a segment again that lies wholly below that offset.`,
+    text: `A new leader, and a leader after a restart, MUST continue copying after the highest offset of its log that is
+      in the remote tier. It MUST NOT copy a segment again that lies wholly below that offset.`,
     why: 'A gap would lose records, and a second copy costs space.',
     profile: 'apache',
     harm: 'data',
@@ -547,8 +549,8 @@ export const tir = area('TIR', {
   }),
   'TIR-047': must({
     title: 'After an unclean election the remote tier serves the log of the new leader',
-    text: `If an unclean election gives offsets to other records, consumers MUST get the records of the new leader there, also after these have left its
-      disk. The broker MUST NOT serve the remote records of the old leader at these offsets.`,
+    text: `If an unclean election gives offsets to other records, consumers MUST get the records of the new leader there,
+      even after these have left its disk. The broker MUST NOT serve the remote records of the old leader at these offsets.`,
     why: 'The remote tier then has two segments for the same offsets. Only their leader epochs tell them apart.',
     profile: 'protocol',
     harm: 'data',
@@ -595,9 +597,9 @@ export const tir = area('TIR', {
   }),
   'TIR-051': must({
     title: 'The checkpoints of a tiered partition cover its remote offsets',
-    text: `log-start-offset-checkpoint MUST have the log start offset of every tiered partition, also if it is 0, and leader-epoch-checkpoint MUST keep
-      the epochs of the remote offsets.`,
-    why: 'The names of the local segments no longer tell where the log begins.',
+    text: `log-start-offset-checkpoint MUST have the log start offset of every tiered partition, even if it is 0, and
+      leader-epoch-checkpoint MUST keep the epochs of the remote offsets.`,
+    why: 'The names of the local segments no longer show where the log begins.',
     profile: 'disk',
     harm: 'data',
     applies: both,
@@ -640,8 +642,9 @@ export const tir = area('TIR', {
   }),
   'TIR-055': must({
     title: 'Remote segments that an unclean election has cut off are removed',
-    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once the log start
-      offset has moved to a later leader epoch than all of the segment, also if its offsets are above the log start offset.`,
+    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once the
+      log start offset has moved to a later leader epoch than all of the segment, even if its offsets are above the log
+      start offset.`,
     why: 'No retention reaches these segments, because their records are not in the log.',
     profile: 'apache',
     harm: 'other',

@@ -31,7 +31,7 @@ export const txn = area('TXN', {
     title: 'InitProducerId raises the epoch of a transactional id',
     text: `The first InitProducerId for a transactional id MUST return a producer id with epoch 0. Each later one without a producer id
       MUST return the same producer id with the next epoch.`,
-    why: 'The epoch tells the current producer from one that was taken for dead and still writes.',
+    why: 'The epoch distinguishes the current producer from a zombie that still writes.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -39,7 +39,7 @@ export const txn = area('TXN', {
     source: [`${COORDINATOR}#prepareInitProducerIdTransit`, 'KIP-98'],
   }),
   'TXN-003': must({
-    title: 'A producer with an older epoch can do nothing',
+    title: 'A producer with an older epoch is fenced',
     text: `After a later InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn and EndTxn with an older epoch MUST be answered with
       PRODUCER_FENCED (90), and up to version 1 with INVALID_PRODUCER_EPOCH (47). A Produce with it MUST be answered with
       INVALID_PRODUCER_EPOCH (47), and its records MUST NOT be appended. From version 5 on, EndTxn with the epoch just before the
@@ -64,8 +64,9 @@ export const txn = area('TXN', {
   }),
   'TXN-005': must({
     title: 'EndTxn ends the transaction in all of its partitions',
-    text: `After an EndTxn that was answered with error 0, each partition of the transaction MUST get one marker: COMMIT if the request
-      says committed, else ABORT. READ_COMMITTED consumers MUST then get the records of all of its partitions, or none.`,
+    text: `After an EndTxn that was answered without an error, each partition of the transaction MUST get one marker:
+      COMMIT if the request says committed, else ABORT. READ_COMMITTED consumers MUST then get the records of all of its
+      partitions, or none.`,
     why: 'This is what a transaction is for.',
     profile: 'protocol',
     harm: 'data',
@@ -78,11 +79,11 @@ export const txn = area('TXN', {
   }),
   'TXN-006': must({
     title: 'EndTxn can be repeated, but not contradicted',
-    text: `Up to version 4 a repeated EndTxn with the same result MUST be answered with CONCURRENT_TRANSACTIONS (51) until the transaction
-      is completed, and then with error 0. EndTxn with the other result, and a commit when no partition was added since
-      InitProducerId, MUST be answered with INVALID_TXN_STATE (48); until the transaction is completed, the other result may get 51
-      instead.`,
-    why: 'A producer that lost the response repeats its request, and must learn what became of the transaction.',
+    text: `Up to version 4 a repeated EndTxn with the same result MUST be answered with CONCURRENT_TRANSACTIONS (51) until
+      the transaction is completed, and then with error code NONE. EndTxn with the other result, and a commit when no
+      partition was added since InitProducerId, MUST be answered with INVALID_TXN_STATE (48); until the transaction is
+      completed, the other result may get CONCURRENT_TRANSACTIONS (51) instead.`,
+    why: 'A producer that lost the response retries its request, and must learn the outcome of the transaction.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -94,7 +95,7 @@ export const txn = area('TXN', {
     text: `If a partition of an AddPartitionsToTxn request up to version 3 does not exist, it MUST be answered with
       UNKNOWN_TOPIC_OR_PARTITION (3) and all others with OPERATION_NOT_ATTEMPTED (55), and the request MUST NOT begin a
       transaction.`,
-    why: 'A producer repeats the whole request after an error.',
+    why: 'A producer retries the whole request after an error.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -103,8 +104,8 @@ export const txn = area('TXN', {
   }),
   'TXN-008': must({
     title: 'A transactional id belongs to one producer id',
-    text: `AddPartitionsToTxn, AddOffsetsToTxn and EndTxn MUST be answered with INVALID_PRODUCER_ID_MAPPING (49) for a transactional id
-      that was never initialized, and for another producer id than that of the transactional id.`,
+    text: `AddPartitionsToTxn, AddOffsetsToTxn and EndTxn MUST be answered with INVALID_PRODUCER_ID_MAPPING (49) for a
+      transactional id that was never initialized, and for a different producer id than that of the transactional id.`,
     why: 'The producer then asks for a new id, or reports the error to the application.',
     profile: 'protocol',
     harm: 'data',
@@ -113,10 +114,10 @@ export const txn = area('TXN', {
     source: [`${COORDINATOR}#handleAddPartitionsToTransaction`, `${COORDINATOR}#endTransaction`],
   }),
   'TXN-009': must({
-    title: 'A partition takes records only of transactions that it belongs to',
+    title: 'A partition accepts records only of transactions that it belongs to',
     text: `A transactional Produce up to version 11 for a partition that was not added to the open transaction MUST be refused with
       INVALID_TXN_STATE (48) or TRANSACTION_ABORTABLE (120), and its records MUST NOT be appended.`,
-    why: 'Nobody would write a marker there, and READ_COMMITTED consumers of the partition would wait forever.',
+    why: 'No marker would be written there, and READ_COMMITTED consumers of the partition would wait forever.',
     profile: 'apache',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
@@ -126,8 +127,9 @@ export const txn = area('TXN', {
   }),
   'TXN-010': must({
     title: 'A transaction that lasts longer than its timeout is aborted',
-    text: `A transaction that was not ended within the timeout of its InitProducerId MUST be aborted. Requests of its producer MUST then be
-      answered as in TXN-003, except for those with which it goes on under transaction version 2 (TXN-021).`,
+    text: `A transaction that was not ended within the timeout of its InitProducerId MUST be aborted. Requests of its
+      producer MUST then be answered as in TXN-003, except for those with which it continues under transaction version 2
+      (TXN-021).`,
     why: 'READ_COMMITTED consumers cannot pass an open transaction, and its producer may never come back.',
     profile: 'protocol',
     harm: 'client',
@@ -137,8 +139,9 @@ export const txn = area('TXN', {
   }),
   'TXN-011': must({
     title: 'A transaction survives a crash of its coordinator',
-    text: `After the coordinator was killed and started again, an open transaction MUST still be open, so that its producer can go on and
-      commit it. A transaction whose EndTxn was answered with error 0 MUST be ended with that result in all of its partitions.`,
+    text: `After the coordinator was killed and started again, an open transaction MUST still be open, so that its
+      producer can continue and commit it. A transaction whose EndTxn was answered without an error MUST be ended with that
+      result in all of its partitions.`,
     why: 'The application has acted on the answer. It will not repeat the transaction.',
     profile: 'protocol',
     harm: 'data',
@@ -147,7 +150,7 @@ export const txn = area('TXN', {
     source: [`${STATE}#loadTransactionMetadata`, 'KIP-98'],
   }),
   'TXN-012': must({
-    title: 'Offsets of a transaction count when it is committed',
+    title: 'Offsets of a transaction take effect when it is committed',
     text: `Offsets of TxnOffsetCommit MUST NOT be returned by OffsetFetch before the transaction is committed, and MUST be returned after
       that, unless a later OffsetCommit has replaced them. If it is aborted, the offsets from before MUST stay. Between
       TxnOffsetCommit and the end of the transaction an OffsetFetch with require_stable MUST return UNSTABLE_OFFSET_COMMIT (88) for
@@ -172,7 +175,7 @@ export const txn = area('TXN', {
     source: ['KIP-447'],
   }),
   'TXN-014': must({
-    title: 'A producer can go on with a new epoch',
+    title: 'A producer can continue with a new epoch',
     text: `From version 3 on, InitProducerId with the current producer id and epoch MUST return the same producer id with the next epoch, and
       the same epoch again if that request is repeated. With an older epoch it MUST return PRODUCER_FENCED (90), in version 3
       INVALID_PRODUCER_EPOCH (47), unless the end of the last transaction has raised that epoch (TXN-015, TXN-021).`,
@@ -185,10 +188,11 @@ export const txn = area('TXN', {
   }),
   'TXN-015': must({
     title: 'From version 5 on, EndTxn raises the epoch',
-    text: `From version 5 on, EndTxn with error 0 MUST return the producer id and the epoch for the next transaction: the same id with the next
-      epoch. A repeated request MUST return the same. Requests with the epoch of the ended transaction MUST then be answered as in
-      TXN-003, and EndTxn with committed = false MUST succeed without an open transaction.`,
-    why: 'A request that was delayed in the network can then not touch the next transaction.',
+    text: `From version 5 on, EndTxn with error code NONE MUST return the producer id and the epoch for the next
+      transaction: the same id with the next epoch. A repeated request MUST return the same. Requests with the epoch of the
+      ended transaction MUST then be answered as in TXN-003, and EndTxn with committed = false MUST succeed without an open
+      transaction.`,
+    why: 'A request that was delayed in the network then cannot affect the next transaction.',
     profile: 'apache',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -230,7 +234,7 @@ export const txn = area('TXN', {
     source: [`${KAFKA}/coordinator/transaction/TransactionLog.scala`],
   }),
   'TXN-019': must({
-    title: 'A transactional id that is not used is forgotten',
+    title: 'An unused transactional id expires',
     text: `A transactional id without an open transaction that was not used for transactional.id.expiration.ms MUST be deleted. The next
       InitProducerId MUST then return another producer id with epoch 0.`,
     why: 'Applications that choose a new id at each start would fill the memory of the coordinator.',
@@ -244,8 +248,8 @@ export const txn = area('TXN', {
     title: 'A marker waits until its partition has a leader',
     text: `If a partition of a transaction has no leader when EndTxn is answered, its marker SHOULD be written when it has one again, and the
       transaction SHOULD NOT be completed before.`,
-    why: `Without the marker the records are neither committed nor aborted. The marker of the next transaction of the producer then decides about
-      them: committed records are lost if that one is aborted.`,
+    why: `Without the marker the records are neither committed nor aborted. The marker of the next transaction of the
+      producer then applies to them: committed records are lost if that one is aborted.`,
     profile: 'protocol',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
@@ -255,11 +259,11 @@ export const txn = area('TXN', {
     ambiguity: 'AMB-TXN-1',
   }),
   'TXN-021': must({
-    title: 'With transaction version 2 a producer goes on after a timeout',
-    text: `While the feature transaction.version has level 2, a producer whose transaction was aborted after its timeout MUST be able to go
-      on. With the epoch of that transaction, EndTxn from version 5 on MUST return INVALID_TXN_STATE (48) for a commit; for an abort it
-      MUST return error 0 and the next epoch, and so MUST InitProducerId.`,
-    why: 'A Java producer whose next batch is refused aborts, and begins the next transaction. After PRODUCER_FENCED the application has to end.',
+    title: 'With transaction version 2 a producer continues after a timeout',
+    text: `While the feature transaction.version has level 2, a producer whose transaction was aborted after its timeout
+      MUST be able to continue. With the epoch of that transaction, EndTxn from version 5 on MUST return INVALID_TXN_STATE
+      (48) for a commit; for an abort it MUST return error code NONE and the next epoch, and so MUST InitProducerId.`,
+    why: 'A Java producer whose next batch is refused aborts, and begins the next transaction. After PRODUCER_FENCED the application has to stop.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -267,10 +271,10 @@ export const txn = area('TXN', {
     source: [`${COORDINATOR}#abortTimedOutTransactions`, 'KIP-890'],
   }),
   'TXN-022': must({
-    title: 'A batch is not stored before an earlier one that came too early',
+    title: 'A batch does not overtake an earlier one that failed verification',
     text: `If the first batch of a producer for a partition was refused as in TXN-009, a batch with a higher sequence MUST be refused with
       OUT_OF_ORDER_SEQUENCE_NUMBER (45) after the partition was added, and the first batch MUST then be accepted.`,
-    why: 'A partition accepts any sequence from a new producer. After the second batch it would refuse the first for ever.',
+    why: 'A partition accepts any sequence from a new producer. After the second batch it would refuse the first forever.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
@@ -279,10 +283,10 @@ export const txn = area('TXN', {
   }),
   'TXN-023': must({
     title: 'The next transaction begins after the markers of the last one',
-    text: `After EndTxn was answered with error 0, AddPartitionsToTxn, AddOffsetsToTxn and InitProducerId MUST either be answered with
-      CONCURRENT_TRANSACTIONS (51) or take effect after the transaction is completed. They MUST NOT change its result or its
-      partitions.`,
-    why: 'Otherwise two transactions become one, and the result of the second decides about the records of the first.',
+    text: `After EndTxn was answered without an error, AddPartitionsToTxn, AddOffsetsToTxn and InitProducerId MUST either
+      be answered with CONCURRENT_TRANSACTIONS (51) or take effect after the transaction is completed. They MUST NOT change
+      its result or its partitions.`,
+    why: 'Otherwise two transactions become one, and the result of the second applies to the records of the first.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -301,10 +305,10 @@ export const txn = area('TXN', {
     source: [`${STATE}#validateTransactionTimeoutMs`],
   }),
   'TXN-025': must({
-    title: 'A transaction ends although one of its topics was deleted',
+    title: 'A transaction ends even if one of its topics was deleted',
     text: `If a topic of an open transaction was deleted, EndTxn MUST end the transaction in its other partitions, and the producer MUST be
       able to begin the next one.`,
-    why: 'No marker can be written to the deleted partitions, and the producer would wait for ever.',
+    why: 'No marker can be written to the deleted partitions, and the producer would wait forever.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -339,7 +343,7 @@ export const txn = area('TXN', {
     text: `AddPartitionsToTxn, AddOffsetsToTxn and EndTxn up to version 4 with an older or a later epoch MUST be refused as in TXN-003, and
       so MUST InitProducerId with another producer id. These requests, and those that TXN-008 refuses, MUST NOT change the open
       transaction.`,
-    why: 'A producer that was taken for dead could commit half of the transaction of its successor.',
+    why: 'A producer that was presumed dead could commit half of the transaction of its successor.',
     profile: 'protocol',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
@@ -384,8 +388,9 @@ export const txn = area('TXN', {
   }),
   'TXN-032': must({
     title: 'A running broker gives up a transactional id when its partition moves',
-    text: `When another broker becomes the coordinator of a transactional id, the former one MUST come to answer with NOT_COORDINATOR (16)
-      or COORDINATOR_NOT_AVAILABLE (15), and the producer MUST be able to end its open transaction at the new one.`,
+    text: `When another broker becomes the coordinator of a transactional id, the former one MUST eventually answer with
+      NOT_COORDINATOR (16) or COORDINATOR_NOT_AVAILABLE (15), and the producer MUST be able to end its open transaction at
+      the new one.`,
     why: 'Two coordinators could commit and abort the same transaction.',
     profile: 'protocol',
     harm: 'data',
@@ -395,8 +400,8 @@ export const txn = area('TXN', {
   }),
   'TXN-033': must({
     title: 'A transaction is completed when its markers are replicated',
-    text: `While an in-sync replica of a partition lacks the marker, the transaction MUST NOT be completed, and the last stable offset MUST
-      NOT pass its first record.`,
+    text: `While an in-sync replica of a partition does not have the marker, the transaction MUST NOT be completed, and
+      the last stable offset MUST NOT pass its first record.`,
     why: 'An election can remove the marker, and the coordinator then has to write it again.',
     profile: 'isr',
     harm: 'data',
@@ -407,7 +412,7 @@ export const txn = area('TXN', {
     ],
   }),
   'TXN-034': must({
-    title: 'A decision counts when it is replicated',
+    title: 'A decision takes effect when it is replicated',
     text: `Until the in-sync replicas of \`__transaction_state\` have its decision, EndTxn MUST NOT succeed and the coordinator MUST NOT
       write markers. Other requests for the transactional id MUST get CONCURRENT_TRANSACTIONS (51) meanwhile.`,
     why: 'The next coordinator would not know the decision, and could take the other one.',
@@ -441,8 +446,9 @@ export const txn = area('TXN', {
   }),
   'TXN-037': must({
     title: 'Brokers ask the coordinator about several transactions at once',
-    text: `From version 4 on, AddPartitionsToTxn MUST answer each transaction of the request by itself. With verify_only it MUST return
-      error 0 for the partitions that are in the transaction and an error as in TXN-009 for the others, and MUST NOT add any.`,
+    text: `From version 4 on, AddPartitionsToTxn MUST answer each transaction of the request independently. With
+      verify_only it MUST return error code NONE for the partitions that are in the transaction and an error as in TXN-009
+      for the others, and MUST NOT add any.`,
     why: 'The leader of a partition checks the first batch of each transaction in this way.',
     profile: 'internal',
     harm: 'data',
@@ -479,7 +485,7 @@ export const txn = area('TXN', {
   'TXN-040': must({
     title: 'A TxnOffsetCommit need not name a member',
     text: `TxnOffsetCommit with generation −1, an empty member id and a null instance id MUST
-      be accepted also for a group that has members.`,
+      be accepted even for a group that has members.`,
     why: 'Producers that know only the group id commit the offsets of their consumer like this.',
     profile: 'protocol',
     harm: 'client',
@@ -494,7 +500,7 @@ export const txn = area('TXN', {
     title: 'A marker that is refused for a while is written later',
     text: `If a partition of a transaction has fewer in-sync replicas than min.insync.replicas when the producer commits, it MUST
       get its marker once the replicas are back, and a repeated EndTxn MUST then succeed.`,
-    why: 'Without the marker READ_COMMITTED consumers wait for ever, and the next transaction decides about the records.',
+    why: 'Without the marker READ_COMMITTED consumers wait forever, and the result of the next transaction applies to the records.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -502,11 +508,11 @@ export const txn = area('TXN', {
     source: [`${KAFKA}/coordinator/transaction/TransactionMarkerRequestCompletionHandler.scala`],
   }),
   'TXN-042': must({
-    title: 'A transaction goes on when its coordinator is back',
-    text: `While the coordinator of a transaction is down, a Produce or TxnOffsetCommit for a partition or group that was added to
-      it MUST NOT be answered with an error that is not retriable. When the coordinator is back, the producer MUST be able to
-      repeat these requests and to commit.`,
-    why: 'Other brokers ask the coordinator about the first batch. After any other error the producer aborts, or the application ends.',
+    title: 'A transaction continues when its coordinator is back',
+    text: `While the coordinator of a transaction is down, a Produce or TxnOffsetCommit for a partition or group that was
+      added to it MUST NOT be answered with an error that is not retriable. When the coordinator is back, the producer MUST
+      be able to retry these requests and to commit.`,
+    why: 'Other brokers ask the coordinator about the first batch. After any other error the producer aborts, or the application fails.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
@@ -514,7 +520,7 @@ export const txn = area('TXN', {
     source: [`${KAFKA}/server/ReplicaManager.scala#handleProduceAppend`, 'KIP-890'],
   }),
   'TXN-043': must({
-    title: 'A coordinator with too few replicas refuses changes, and goes on later',
+    title: 'A coordinator with too few replicas rejects changes, and resumes later',
     text: `While the partition of \`__transaction_state\` has fewer in-sync replicas than transaction.state.log.min.isr, requests
       that would change a transactional id MUST get COORDINATOR_NOT_AVAILABLE (15), and AddPartitionsToTxn, AddOffsetsToTxn
       and EndTxn MUST NOT change it. When the replicas are back, the requests MUST succeed, and a transaction that has got its
@@ -533,7 +539,7 @@ export const txn = area('TXN', {
     title: 'No partition begins a transaction while the last one is being completed',
     text: `While the markers of a transaction are being written, a batch of its producer for another partition MUST NOT be
       appended. Produce MUST return NOT_ENOUGH_REPLICAS (19), and from version 12 on CONCURRENT_TRANSACTIONS (51).`,
-    why: 'No marker would follow the batch. Producers repeat it after both errors, but older ones know only the first.',
+    why: 'No marker would follow the batch. Producers retry it after both errors, but older ones know only the first.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
@@ -541,7 +547,7 @@ export const txn = area('TXN', {
     source: [`${KAFKA}/server/ReplicaManager.scala#handleProduceAppend`, 'KIP-890'],
   }),
   'TXN-045': must({
-    title: 'A producer can go on after its transactional id was forgotten',
+    title: 'A producer can continue after its transactional id was forgotten',
     text: `From version 3 on, InitProducerId that names a producer id and an epoch MUST succeed for a transactional id that the
       coordinator does not know. The producer MUST be able to begin a transaction with the id and epoch of the response.`,
     why: 'A producer that was idle for long recovers from INVALID_PRODUCER_ID_MAPPING in this way.',
@@ -581,7 +587,7 @@ export const txn = area('TXN', {
       return the same producer id and an epoch of its own, and each partition for which AddPartitionsToTxn succeeds MUST be in
       the transaction. A commit and an abort up to version 4 MUST NOT both succeed, and the one that succeeds MUST decide the
       transaction.`,
-    why: 'Two instances of an application can start together, and a request on a lost connection can arrive beside its successor.',
+    why: 'Two instances of an application can start together, and a request on a lost connection can arrive together with its retry.',
     profile: 'protocol',
     harm: 'data',
     applies: always,

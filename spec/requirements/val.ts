@@ -32,7 +32,7 @@ export const val = area('VAL', {
       message.timestamp.before.max.ms before or more than message.timestamp.after.max.ms after the clock of
       the broker MUST get INVALID_TIMESTAMP (32) as a whole. The timestamp −1 (none) MUST be accepted.`,
     why: `Retention and segment rolling use these timestamps. One record from the year 3000 would keep a segment
-      for ever.`,
+      forever.`,
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
@@ -246,7 +246,7 @@ export const val = area('VAL', {
   }),
   'VAL-020': must({
     title: 'A change of codec rejects values that the broker cannot write',
-    text: `A batch that must be stored in another codec than it came in MUST be refused with UNKNOWN_SERVER_ERROR (−1)
+    text: `A batch that must be stored in a different codec than it came in MUST be refused with UNKNOWN_SERVER_ERROR (−1)
       and MUST NOT be appended when it has a record with a timestamp below −1, a producer id with producer epoch −1,
       or the transactional bit without a producer id.`,
     why: `The broker writes such a batch itself, and its writer rejects these values. A batch that is stored as it
@@ -263,7 +263,7 @@ export const val = area('VAL', {
     ambiguity: 'AMB-VAL-3',
   }),
   'VAL-021': must({
-    title: 'The timestamp 0 is a time like any other',
+    title: 'The timestamp 0 is valid',
     text: `On a topic with CreateTime and without a limit for old timestamps, a record with the timestamp 0 MUST be accepted, and MUST keep
       this timestamp.`,
     why: 'Some producers send 0 where the application has set no time.',

@@ -41,7 +41,7 @@ export const wire = area('WIRE', {
     text: `For a frame length below zero or above \`socket.request.max.bytes\` (104,857,600 by default) a broker
       MUST close the connection without a response and MUST NOT wait for those bytes. A frame of exactly the
       limit MUST be read.`,
-    why: `Four bytes that are no length, such as the "GET " of an HTTP client, must not reserve a gigabyte of
+    why: `Four bytes that are not a length, such as the "GET " of an HTTP client, must not reserve a gigabyte of
       memory.`,
     profile: 'apache',
     harm: 'crash',
@@ -283,10 +283,10 @@ export const wire = area('WIRE', {
     source: [`${CLIENTS}/Uuid.java#toString`],
   }),
   'WIRE-021': should({
-    title: 'Offsets and addresses beside an error are −1 or empty',
-    text: `Beside an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
+    title: 'With an error, offsets and addresses are −1 or empty',
+    text: `With an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
       FindCoordinator SHOULD be −1, and the host SHOULD be empty.`,
-    why: 'No known client reads these fields beside an error. One that forgets to check the error code cannot use −1 by mistake.',
+    why: 'No known client reads these fields after an error. One that forgets to check the error code cannot use −1 by mistake.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },

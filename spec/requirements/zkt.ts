@@ -22,13 +22,13 @@ export const zkt = area('ZKT', {
     text: `Each write that succeeds MUST get a zxid above those of all earlier writes. A znode MUST keep the zxid that
       created it (czxid), that of the last change of its data (mzxid), and that of the last change of the list of its
       children (pzxid).`,
-    why: 'The czxid of its znode is the broker epoch, which tells two lives of a broker apart.',
+    why: 'The czxid of its znode is the broker epoch, which distinguishes two registrations of a broker.',
     ...ofZooKeeper,
     harm: 'data',
     source: [`${SERVER}/DataTree.java#createNode`, 'KIP-380'],
   }),
   'ZKT-002': must({
-    title: 'A write can demand a version',
+    title: 'A write can be conditional on a version',
     text: `The version of a znode MUST begin at 0 and rise by one with every change of its data. A setData or delete
       with a version other than −1 MUST fail with BadVersion (−103) if the znode has another one.`,
     why: 'Controllers and brokers change the state of a partition only if nobody else has changed it since they read it.',
@@ -37,11 +37,11 @@ export const zkt = area('ZKT', {
     source: [`${SERVER}/PrepRequestProcessor.java#checkAndIncVersion`],
   }),
   'ZKT-003': must({
-    title: 'A write needs fitting znodes around it',
+    title: 'create and delete check the znode, its parent and its children',
     text: `A create MUST fail with NoNode (−101) if the parent does not exist, with NodeExists (−110) if the znode exists,
       and with NoChildrenForEphemerals (−108) if the parent is ephemeral. A delete MUST fail with NotEmpty (−111) while
       the znode has children.`,
-    why: 'Of several brokers that create /controller, one alone succeeds.',
+    why: 'Of several brokers that create /controller, only one succeeds.',
     ...ofZooKeeper,
     harm: 'data',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest2TxnCreate`],
@@ -59,7 +59,7 @@ export const zkt = area('ZKT', {
     title: 'A closed session loses its ephemeral znodes at once',
     text: `When a client closes its session, the server MUST delete the ephemeral znodes of the session before it answers,
       and no others.`,
-    why: 'A broker that stops in good order disappears from /brokers/ids without a delay.',
+    why: 'A broker that stops cleanly disappears from /brokers/ids without a delay.',
     ...ofZooKeeper,
     harm: 'client',
     source: [`${SERVER}/DataTree.java#killSession`],
@@ -68,16 +68,16 @@ export const zkt = area('ZKT', {
     title: 'A silent session expires',
     text: `If a server hears nothing from a client for the timeout of its session, it MUST end the session and delete its
       ephemeral znodes. It MUST answer the next connect request of this session with timeout 0.`,
-    why: 'Only so are lost brokers and controllers replaced. The server decides, because the client may be asleep.',
+    why: 'This is how lost brokers and controllers are detected. The server decides, because the client may be paused.',
     ...ofZooKeeper,
     harm: 'client',
     source: [`${SERVER}/SessionTrackerImpl.java`, `${SERVER}/ZooKeeperServer.java#finishSessionInit`],
   }),
   'ZKT-007': must({
     title: 'A session survives its connections',
-    text: `A client that connects again with the id and the password of its session, before the timeout is over, MUST get
+    text: `A client that reconnects with the id and the password of its session, before the timeout expires, MUST get
       the same session with its ephemeral znodes.`,
-    why: 'A short failure of the network must not cost a broker its leaders.',
+    why: 'A short failure of the network must not cost a broker its leaderships.',
     ...ofZooKeeper,
     harm: 'client',
     source: [`${SERVER}/ZooKeeperServer.java#reopenSession`],
@@ -101,15 +101,15 @@ export const zkt = area('ZKT', {
     source: [`${SERVER}/DataTree.java#createNode`, `${SERVER}/DataTree.java#deleteNode`],
   }),
   'ZKT-010': must({
-    title: 'An event comes before the answers that show its change',
+    title: 'A watch event arrives before any response that shows the change',
     text: `A client MUST get the event of a watch before any answer that shows the change.`,
-    why: 'A controller that reads a new state without its event would take the event for another change.',
+    why: 'A controller that reads a new state without its event would attribute the event to another change.',
     ...ofZooKeeper,
     harm: 'client',
     source: [`${SERVER}/FinalRequestProcessor.java#processRequest`],
   }),
   'ZKT-011': must({
-    title: 'A client that connects again learns what it has missed',
+    title: 'A client that reconnects gets the events that it has missed',
     text: `After a new connection of the same session, a client MUST send its watches with the last zxid that it has seen.
       The server MUST report at once each watched change since then, and set the other watches.`,
     why: 'Watches end with their connection. Without this a broker could miss that the controller has changed.',
@@ -118,9 +118,9 @@ export const zkt = area('ZKT', {
     source: [`${CLIENT}#primeConnection`, `${SERVER}/DataTree.java#setWatches`],
   }),
   'ZKT-012': must({
-    title: 'A multi happens as a whole or not at all',
+    title: 'A multi is atomic',
     text: `All operations of a multi MUST take effect with one zxid, or none of them if one fails. The answer to a failed
-      multi MUST have the error of the operation that failed, RuntimeInconsistency (−2) for those behind it, and 0 for
+      multi MUST have the error of the operation that failed, RuntimeInconsistency (−2) for those after it, and 0 for
       those before it.`,
     why: 'Every write of a controller checks /controller_epoch in the same multi, so a former controller cannot write.',
     ...ofZooKeeper,
@@ -139,8 +139,8 @@ export const zkt = area('ZKT', {
   'ZKT-014': must({
     title: 'A malformed request changes nothing',
     text: `A frame with a negative size, or one above jute.maxbuffer, MUST close its connection. A request whose body
-      cannot be read MUST get MarshallingError (−5), and the session MUST go on.`,
-    why: 'One wrong client must not stop the cluster.',
+      cannot be read MUST get MarshallingError (−5), and the session MUST continue.`,
+    why: 'One faulty client must not stop the cluster.',
     ...ofZooKeeper,
     harm: 'crash',
     source: [`${SERVER}/NIOServerCnxn.java#readLength`, `${SERVER}/PrepRequestProcessor.java#pRequest`],
