@@ -91,6 +91,8 @@ export interface CaseContext<Id = RequirementId> {
   random(bound: number): number;
   /** Whether the subject has a capability that the case can do without. */
   offers(capability: Capability): boolean;
+  /** Whether a violation of the requirement counts against the subject. */
+  enforces(requirement: RequirementId): boolean;
   /** The report gets the scenario as a file in its folder `scenarios`. */
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
   /** Ends the case as `untestable` with a reason. */

@@ -5,6 +5,8 @@
  * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
+
+import { requirements } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../case.ts';
 import { chanceOf, digest } from '../driver/chance.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
@@ -24,7 +26,7 @@ import { WireError } from '../wire/wire-error.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { AxisValues } from './plan.ts';
 import { isOwnCase } from './suite.ts';
-import type { Trace } from './verdicts.ts';
+import { type Claims, isEnforced, type Trace } from './verdicts.ts';
 
 /** The input of one execution. */
 export interface Execution {
@@ -37,6 +39,8 @@ export interface Execution {
   /** Whether to delete the topics of the case, because the cluster continues to run. */
   readonly tidy: boolean;
   readonly limitMs: number;
+  /** Without them every requirement counts. */
+  readonly claims?: Claims;
 }
 
 /** The observations and the transcript of one execution. */
@@ -86,6 +90,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     topicName: names.next,
     random: chanceOf(execution.seed, `${definition.id}${JSON.stringify(axis)}`),
     offers: (capability) => subject.capabilities.has(capability),
+    enforces: (id) => execution.claims === undefined || isEnforced(requirements[id], execution.claims),
     keepScenario: (scenario) => void scenarios.push(scenario),
     untestable: (reason) => untestable('declined', reason),
   };

@@ -289,6 +289,7 @@ export class CaseRunner {
       axis,
       session: recorder.session,
       seed,
+      claims,
       ...naming,
       limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
     });

@@ -72,13 +72,13 @@ const modelWith = (steps) => ({
   end: async () => undefined,
 });
 
-async function played(definition) {
+async function played(definition, options) {
   const scenarios = [];
   const keepEvidence = ({ executed }) => {
     scenarios.push(...executed.scenarios);
     return [];
   };
-  const { results } = await simRun(await openSimulated(allProfiles), [definition], { keepEvidence });
+  const { results } = await simRun(await openSimulated(allProfiles), [definition], { keepEvidence }, options);
   const { verdict, checks } = results[0];
   return {
     verdict,
@@ -140,6 +140,13 @@ test('a drawn scenario goes on past a failure, and reports and saves each failur
   expect(checks).toEqual(['PRD-007 fail', 'PRD-009 fail']);
   expect(saved).toHaveLength(2);
   expect(saved).toEqual(expect.arrayContaining([[{ do: 'one' }], [{ do: 'other' }]]));
+});
+
+test('a violation outside the claimed profiles is neither shrunk nor saved', async () => {
+  const stall = stepKind(3, {}, async (stage) => stage.advise('ISR-020', 'it', 1, 2));
+  const definition = drawnCase({ ...modelWith({ stall }), checks: ['PRD-007', 'ISR-020'] }, 1);
+  const claims = { ...allProfiles, profiles: ['protocol'] };
+  expect(await played(definition, { claims })).toMatchObject({ checks: ['ISR-020 inapplicable'], saved: [] });
 });
 
 test('the consumers of one group give no verdict where each wait is long', async () => {

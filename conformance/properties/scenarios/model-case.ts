@@ -68,9 +68,12 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
   const plays = { context, model, attempt: 0 };
   const played = await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
-  const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / played.failures.length);
-  const failures: Failure[] = [];
-  for (const first of played.failures) {
+  const counts = ({ error }: Failure): boolean =>
+    !(error instanceof Violation) || context.enforces(error.requirement);
+  const counted = played.failures.filter(counts);
+  const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
+  const failures = played.failures.filter((failure) => !counts(failure));
+  for (const first of counted) {
     const failure = await shrunk(plays, first, budget, isLaterThan(lastStepMs));
     context.keepScenario(scenarioOf(model, failure.steps));
     failures.push(failure);

@@ -87,7 +87,11 @@ async function replayed(
   if (knowsDefaults && defaults) rememberDefaults(session, defaults);
   const { seed } = header.invocation;
   const axis = inOrder(result.axes, definition);
-  return { replay, executed: await execute({ definition, axis, session, seed, prefix, tidy, limitMs }) };
+  const { claims } = header.subject;
+  return {
+    replay,
+    executed: await execute({ definition, axis, session, seed, claims, prefix, tidy, limitMs }),
+  };
 }
 
 function resultOf(

@@ -101,7 +101,8 @@ const stallFollower = stepKind(1, { ...preparation, follower: between(0, 1) }, a
   const leader = await prepare(state, step);
   const log = workload.logs[step.log]!;
   const { partition } = log;
-  const follower = (await partition.untilLed()).replicas.filter((node) => node !== leader)[step.follower]!;
+  const follower = (await partition.untilLed()).replicas.filter((node) => node !== leader)[step.follower];
+  if (follower === undefined) return;
   workload.rules = afterLoss();
   await lose(state, 'pause', follower);
   if ((await writeUnreplicated(workload, [log], leader)).length > 0) {
@@ -264,6 +265,7 @@ export const replaceReplicas = stepKind(1, { broker: between(0, 2) }, async (sta
   await workload.untilInSync();
   const before = new Map<KnownLog, readonly number[]>();
   for (const log of logs) before.set(log, (await log.partition.untilLed()).replicas);
+  if ([...before.values()].some(({ length }) => length !== 3)) return;
   const node = brokers.running[step.broker]!;
   const hasReplicas = async (count: number): Promise<true | undefined> => {
     for (const topic of workload.topics)
@@ -277,7 +279,11 @@ export const replaceReplicas = stepKind(1, { broker: between(0, 2) }, async (sta
   const without = [...before].map(
     ([log, all]) => [log, all.filter((id) => id !== node).slice(0, 2)] as const,
   );
-  if (!(await replicas.reassign(new Map(without)))) return;
+  if (!(await replicas.reassign(new Map(without)))) {
+    // It may have been accepted for some partitions.
+    await replicas.reassign(before);
+    return;
+  }
   if (workload.rules === undisturbed) workload.rules = afterMove;
   await brokers.waitFor(promised('RAS-003', 'the removal of a replica'), async () => await hasReplicas(2));
   await goOn(state, true);

@@ -107,7 +107,11 @@ export const mixedOnOneBroker: Model<State> = {
     steps: brokerFaults,
     optionalConfig,
   },
-  begin: async (stage) => await begin(stage, stage.client.replicationFactor),
+  async begin(stage) {
+    const state = await begin(stage, stage.client.replicationFactor);
+    state.replicas.movesLeaders = false;
+    return state;
+  },
   async end(state) {
     await end(state);
     await state.workload.deleteTopics();
