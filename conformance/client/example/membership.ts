@@ -32,7 +32,7 @@ export class Membership {
     const protocols = [{ name: 'round-robin', metadata: subscription(this.#topic) }];
     const joined = await this.#ask('JoinGroup', {
       sessionTimeoutMs: this.#sessionTimeoutMs,
-      rebalanceTimeoutMs: 30_000,
+      rebalanceTimeoutMs: 300_000,
       protocolType: 'consumer',
       protocols,
     });
