@@ -380,4 +380,32 @@ export const guaranteeMutants: readonly Mutant[] = [
     to: 'if (command.acks === -1 && !info.duplicate) {',
     killedBy: 'guarantees/lone-leader',
   },
+  {
+    // A controller with a shorter log gets votes.
+    id: 'GUA-080-a',
+    requirement: 'GUA-080',
+    file: 'reference/cluster/quorum/election.ts',
+    from: 'const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset);',
+    to: 'const isUpToDate = true;',
+    killedBy: 'guarantees/lost-controllers',
+  },
+  {
+    // A former leader keeps the records that only it has.
+    id: 'GUA-061-b',
+    requirement: 'GUA-061',
+    file: 'reference/cluster/quorum/log-fetcher.ts',
+    from: 'if (divergingEpoch.endOffset >= 0) this.#truncate(',
+    to: 'if (false) this.#truncate(',
+    killedBy: 'guarantees/lost-controllers',
+  },
+  {
+    // A broker whose session has expired does not register again, and so learns of no change.
+    id: 'GUA-080-b',
+    requirement: 'GUA-080',
+    file: 'reference/node/zookeeper/zk-lifecycle.ts',
+    from: 'this.#mustRegister = this.#broker !== undefined; // MEM-006',
+    to: '',
+    killedBy: 'guarantees/paused-controller',
+    mode: 'zk',
+  },
 ];

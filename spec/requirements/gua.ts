@@ -495,4 +495,16 @@ export const gua = area('GUA', {
     seenBy: withFault,
     source: [`${partition}#maybeExpandIsr`, redpanda('kafka/server/handlers/metadata.cc'), disklessLeaders],
   }),
+  'GUA-080': must({
+    title: 'Topics and their settings survive a change of the controller',
+    text: `A topic whose creation has succeeded MUST keep its id, its partitions and its settings when controllers are killed, paused or
+      cut off and return, and a topic whose deletion has succeeded MUST NOT return. Once a majority of the controllers runs, every
+      broker MUST eventually describe the topics in this way.`,
+    why: 'A former controller, or one that has missed changes, must not undo what the cluster has acknowledged.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-595', 'KIP-631', raft, inklessFeatures],
+  }),
 });

@@ -1,68 +1,10 @@
-import { isDeepStrictEqual } from 'node:util';
-import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import {
-  createDurableTopic,
-  deleteTopic,
-  isInSync,
-  isListed,
-  settingOf,
-  tryCreateTopic,
-  type View,
-  viewOf,
-} from '../../testkit/cluster/durable-topics.ts';
+import { isInSync, isListed, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
-
-const setting = 'retention.ms';
-const configs = { [setting]: '987654000' };
-
-/** The topics that the case has created and deleted, each as a broker has to describe it. */
-type Topics = Map<string, unknown>;
-
-async function described(brokers: Brokers, node: number, topic: string): Promise<unknown> {
-  const view = await viewOf(brokers, topic, node);
-  if (view === undefined) return undefined;
-  if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return 'unknown';
-  return { ...shapeOf(view), [setting]: await settingOf(brokers, node, topic, setting) };
-}
-
-const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: partitions.length });
-
-/** Creates one topic, and deletes the one of the round before. */
-async function changeTopics(
-  { expect }: CaseContext,
-  brokers: Brokers,
-  topics: Topics,
-  name: string,
-  former?: string,
-): Promise<void> {
-  const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
-  expect('GUA-061', errorCode, 'error code of CreateTopics while one broker is lost')
-    .isError('NONE')
-    .orStop();
-  const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
-    const found = await viewOf(brokers, name);
-    return found?.partitions.length === 2 ? found : undefined;
-  });
-  topics.set(name, { ...shapeOf(view), ...configs });
-  if (former === undefined) return;
-  await deleteTopic(brokers, former);
-  topics.set(former, 'unknown');
-}
-
-async function expectTopics({ expect }: CaseContext, brokers: Brokers, topics: Topics): Promise<void> {
-  for (const node of brokers.running) {
-    for (const [topic, wanted] of topics) {
-      const look = async (): Promise<unknown> => await described(brokers, node, topic);
-      const found = await brokers.eventually(look, (value) => isDeepStrictEqual(value, wanted));
-      expect('GUA-010', found, `${topic} at broker ${node}`).equals(wanted).orStop();
-    }
-  }
-}
+import { TopicChanges, topicChangeApis } from './topic-changes.ts';
 
 async function expectGone(
   { expect }: CaseContext,
@@ -110,7 +52,7 @@ export default defineCase({
   checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014', 'GUA-061', 'GUA-062'],
   nodes: 3,
   needs: ['crash'],
-  apis: { ...partitionApis, DeleteTopics: 0, DescribeConfigs: 0, InitProducerId: 0 },
+  apis: { ...partitionApis, ...topicChangeApis, InitProducerId: 0 },
   destructive: true,
   minEvidence: { returned: 3, lostFollowers: 1 },
 
@@ -118,8 +60,8 @@ export default defineCase({
     const { cluster, expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();
-    const topics: Topics = new Map();
-    topics.set(topic, { ...shapeOf(await createDurableTopic(brokers, topic, { configs })), ...configs });
+    const changes = new TopicChanges(context, brokers);
+    await changes.createDurable(topic);
     const traffic = await Traffic.begin(new Partition(brokers, topic));
     const producerIds = new Set<bigint>();
     const expectNewProducerIds = async (): Promise<void> => {
@@ -134,7 +76,6 @@ export default defineCase({
     };
 
     await expectNewProducerIds();
-    let former: string | undefined;
     // A follower comes first: otherwise the leadership could move ahead of the faults.
     const inTurn = cluster.nodes.slice(0, 3);
     if (inTurn[0] === traffic.leader) inTurn.reverse();
@@ -150,14 +91,12 @@ export default defineCase({
       await traffic.write();
       // A cluster that keeps lost brokers in its list takes the whole wait to show it; once is enough.
       if (node === inTurn[0]) await expectGone(context, brokers, topic, node);
-      const name = topicName(`without-${node}`);
-      await changeTopics(context, brokers, topics, name, former);
-      former = name;
+      await changes.next();
 
       await brokers.start(node);
       await expectBack(context, brokers, topic, node);
       evidence('returned');
-      await expectTopics(context, brokers, topics);
+      await changes.expectAtEveryBroker('GUA-010');
       await expectNewProducerIds();
     }
     const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);

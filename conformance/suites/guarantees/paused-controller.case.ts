@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { controllerOf } from '../../testkit/cluster/controllers.ts';
+import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { TopicChanges, topicChangeApis } from './topic-changes.ts';
+
+export default defineCase({
+  id: 'guarantees/paused-controller',
+  why: 'A controller that was paused still thinks that it is the controller, and its view of brokers and topics is old.',
+  checks: ['GUA-080', 'GUA-061', 'GUA-014'],
+  nodes: 3,
+  needs: ['pause', 'crash'],
+  apis: { ...partitionApis, ...topicChangeApis },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const brokers = new Brokers(context);
+    const changes = new TopicChanges(context, brokers);
+    const topic = topicName();
+    await changes.createDurable(topic);
+    const traffic = await Traffic.begin(new Partition(brokers, topic));
+    // Where the controllers are no brokers, the paused broker has only an old view.
+    const named = await controllerOf(client);
+    const paused = cluster.nodes.includes(named) ? named : traffic.leader;
+
+    await brokers.pause(paused);
+    await changes.next();
+    await changes.next();
+    await traffic.write();
+    await brokers.resume(paused);
+    await changes.expectAtEveryBroker('GUA-080');
+    await untilInSync(brokers, topic);
+
+    // It must also notice the loss of its successor.
+    const successor = await controllerOf(client);
+    await brokers.kill(
+      brokers.others(paused).find((node) => node === successor) ?? brokers.others(paused)[0]!,
+    );
+    await changes.next();
+    await changes.expectAtEveryBroker('GUA-080');
+    await traffic.write();
+    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
+    expect('GUA-014', missing, 'acknowledged records that are lost').equals([]);
+  },
+});

@@ -1,0 +1,81 @@
+/** Creates and deletes topics while a node is lost, and checks afterwards that every broker knows the result. */
+import { isDeepStrictEqual } from 'node:util';
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
+import type { Brokers } from '../../testkit/cluster/brokers.ts';
+import {
+  createDurableTopic,
+  deleteTopic,
+  settingOf,
+  tryCreateTopic,
+  type View,
+  viewOf,
+} from '../../testkit/cluster/durable-topics.ts';
+
+const setting = 'retention.ms';
+const configs = { [setting]: '987654000' };
+
+export const topicChangeApis = { DeleteTopics: 0, DescribeConfigs: 0 };
+
+const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: partitions.length });
+
+export class TopicChanges {
+  readonly #context: CaseContext;
+  readonly #brokers: Brokers;
+  /** The topics that were created and deleted, each as a broker has to describe it. */
+  readonly #topics = new Map<string, unknown>();
+  #last: string | undefined;
+
+  constructor(context: CaseContext, brokers: Brokers) {
+    this.#context = context;
+    this.#brokers = brokers;
+  }
+
+  /** A topic that stays. */
+  async createDurable(name: string): Promise<void> {
+    const view = await createDurableTopic(this.#brokers, name, { configs });
+    this.#topics.set(name, { ...shapeOf(view), ...configs });
+  }
+
+  /** Creates one topic, and deletes the one of the call before. */
+  async next(): Promise<void> {
+    const brokers = this.#brokers;
+    const name = this.#context.topicName(`change-${this.#topics.size}`);
+    const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
+    this.#context
+      .expect('GUA-061', errorCode, 'error code of CreateTopics while one node is lost')
+      .isError('NONE')
+      .orStop();
+    const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
+      const found = await viewOf(brokers, name);
+      return found?.partitions.length === 2 ? found : undefined;
+    });
+    this.#topics.set(name, { ...shapeOf(view), ...configs });
+    if (this.#last !== undefined) {
+      await deleteTopic(brokers, this.#last);
+      this.#topics.set(this.#last, 'unknown');
+    }
+    this.#last = name;
+  }
+
+  async expectAtEveryBroker(requirement: RequirementId): Promise<void> {
+    for (const node of this.#brokers.running) {
+      for (const [topic, wanted] of this.#topics) {
+        const found = await this.#brokers.eventually(
+          async () => await this.#described(node, topic),
+          (value) => isDeepStrictEqual(value, wanted),
+        );
+        this.#context.expect(requirement, found, `${topic} at broker ${node}`).equals(wanted).orStop();
+      }
+    }
+  }
+
+  async #described(node: number, topic: string): Promise<unknown> {
+    const view = await viewOf(this.#brokers, topic, node);
+    if (view === undefined) return undefined;
+    if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return 'unknown';
+    return { ...shapeOf(view), [setting]: await settingOf(this.#brokers, node, topic, setting) };
+  }
+}
