@@ -1,5 +1,5 @@
 /**
- * Which mutants have to run again: those whose file, case, shared helper or requirement changed since they were last seen killed, plus a
+ * Which mutants have to run again: those whose file, case, shared helper or level changed since they were last seen killed, plus a
  * sample of the others, drawn from the commit.
  *
  * Shape   `selectChanged(mutants, cases)`; the record `docs/generated/killed-mutants.json` maps the id of a mutant to the digest of
@@ -32,14 +32,14 @@ export interface Selection {
 
 /** Changes whenever the mutant might meet another verdict. */
 export function digestOf(mutant: Mutant): string {
-  const { level, text } = requirements[mutant.requirement as RequirementId];
+  const { level } = requirements[mutant.requirement as RequirementId];
   const killer = isKilledByVectors(mutant)
     ? mutant.killedBy
     : `conformance/suites/${mutant.killedBy}.case.ts`;
   const helpers = isOfClient(mutant)
     ? clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest)
     : [...caseTexts(killer)].sort();
-  const parts = [mutant, level, text, sourceText(mutant.file), helpers];
+  const parts = [mutant, level, sourceText(mutant.file), helpers];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
 
