@@ -16,7 +16,10 @@ interface Addition {
   readonly capabilities?: readonly Capability[];
   readonly waits?: Waits;
   /** What else it changes about the subject. */
-  readonly facts?: Pick<Subject, 'linksCarryMetadata' | 'controllerCounts' | 'mostBrokers' | 'configFault'>;
+  readonly facts?: Pick<
+    Subject,
+    'hasOwnControllers' | 'linksCarryMetadata' | 'controllerCounts' | 'mostBrokers' | 'configFault'
+  >;
   /** It is of no use without this capability. */
   readonly after?: Capability;
 }
@@ -102,7 +105,7 @@ const features: readonly Addition[] = [
   {
     text: 'topology: {controllers: [1, 3], kraft: true}: its controllers serve the APIs of KRaft',
     capabilities: ['controllers', 'listen'],
-    facts: { linksCarryMetadata: false, controllerCounts: [1, 3] },
+    facts: { linksCarryMetadata: false, controllerCounts: [1, 3], hasOwnControllers: false },
     after: 'lifecycle',
   },
 ];

@@ -67,6 +67,10 @@ export interface TopicOptions {
   /** The brokers that hold each partition; the first is the preferred leader. By default the first broker of the cluster alone. */
   readonly replicas?: readonly number[];
   readonly configs?: Readonly<Record<string, string>>;
+  /** Settings that the case can do without. They are left out if the broker refuses them. */
+  readonly optionalConfigs?: Readonly<Record<string, string>>;
+  /** The case also holds with more than `partitions`, so a broker without CreateTopics can create the topic automatically. */
+  readonly mayHaveMore?: boolean;
   /** Keeps the broker's own defaults for configurations that `configs` does not set. Otherwise Kafka's defaults are set. */
   readonly subjectDefaults?: boolean;
 }
@@ -153,6 +157,8 @@ export interface Client extends Waiter {
     offset: bigint,
     options?: {
       maxWaitMs?: number;
+      /** Otherwise a Fetch with `maxWaitMs: 0` is repeated with a short wait if the response lacks the partition. */
+      isOnce?: boolean;
       minBytes?: number;
       maxBytes?: number;
       partitionMaxBytes?: number;

@@ -56,6 +56,7 @@ type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 
 /** `fetchAll` ends the case after this many consecutive empty responses below the high watermark. */
 const maxEmptyResponses = 10;
+const shortWaitMs = 100;
 const leaderTimeoutMs = 60_000;
 /** Until a broker knows a new topic. One that a case has cut off never does. */
 const metadataTimeoutMs = 10_000;
@@ -258,7 +259,11 @@ export class KafkaClient implements Client {
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = fetchBody(version, { topic, id, partition, offset, ...options });
     const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
-    return readFetch(await (options.connection ?? this).call('Fetch', version, body, { timeoutMs }));
+    const response = await (options.connection ?? this).call('Fetch', version, body, { timeoutMs });
+    // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as a consumer would.
+    if (options.maxWaitMs === 0 && !options.isOnce && !response.errorCode && response.responses.length === 0)
+      return await this.fetch(topic, partition, offset, { ...options, maxWaitMs: shortWaitMs });
+    return readFetch(response);
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {

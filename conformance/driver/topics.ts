@@ -7,6 +7,7 @@
  * Errors  the case is inconclusive if the topic cannot be created, and untestable if the broker rejects its configuration.
  * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is repeated until it succeeds.
  */
+import { configDefinition } from '../../spec/protocol/configs.ts';
 import { errorName } from '../../spec/protocol/errors.ts';
 import { harmless } from '../wire/harmless.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -23,6 +24,7 @@ import type { Session } from './session.ts';
 export const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** How the reason of every case begins that has no topic to work with; a colon and the cause follow. */
 export const noTopic = 'the topic that the case needs could not be created';
+const refusesConfigs = 'the subject refuses the topic configuration';
 const notController = 41;
 /** Also the answer while a topic of this name is still being deleted. */
 const topicAlreadyExists = 36;
@@ -65,6 +67,9 @@ export async function createTopic(
 const isPolicyRefusal = (error: unknown): boolean =>
   error instanceof CaseEnded && error.message.startsWith(policyForbids);
 
+export const isConfigRefusal = (error: unknown): boolean =>
+  error instanceof CaseEnded && error.message.startsWith(refusesConfigs);
+
 const withName = (code: number): string => `${errorName(code) ?? 'an unknown error'} (${code})`;
 
 /** The error of a refusal, with the start of the broker's `error_message`. */
@@ -83,10 +88,26 @@ async function create(
 ): Promise<string> {
   const range = session.common('CreateTopics');
   const id = range
-    ? await createByRequest(session, connection, Math.min(range.max, 7), name, options)
+    ? await createWithOptionalConfigs(session, connection, Math.min(range.max, 7), name, options)
     : await createByMetadata(session, connection, name, options);
   if (isOnOneNode(session, options)) await waitUntilLed(session, connection, name, options.partitions ?? 1);
   return id ?? (await topicIdOf(session, connection, name));
+}
+
+async function createWithOptionalConfigs(
+  session: Session,
+  connection: Requester,
+  version: number,
+  name: string,
+  options: TopicOptions,
+): Promise<string | undefined> {
+  const configs = { ...options.optionalConfigs, ...options.configs };
+  try {
+    return await createByRequest(session, connection, version, name, { ...options, configs });
+  } catch (error) {
+    if (!options.optionalConfigs || !isConfigRefusal(error)) throw error;
+    return await createByRequest(session, connection, version, name, options);
+  }
 }
 
 async function createByRequest(
@@ -149,10 +170,7 @@ async function createByRequest(
         `${refusal}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
       );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
-      untestable(
-        'declined',
-        `the subject refuses the topic configuration ${JSON.stringify(said)}: ${refusal}`,
-      );
+      untestable('declined', `${refusesConfigs} ${JSON.stringify(said)}: ${refusal}`);
     }
     unexpected('not-created', refusal);
   }
@@ -164,9 +182,12 @@ async function createByMetadata(
   name: string,
   options: TopicOptions,
 ): Promise<string | undefined> {
-  if ((options.partitions ?? 1) !== 1 || options.configs || options.replicas) {
-    untestable('declined', 'without CreateTopics a topic cannot be given partitions or a configuration');
-  }
+  const { partitions = 1, mayHaveMore, configs = {}, replicas } = options;
+  const cannot = 'without CreateTopics a topic cannot be given partitions or a configuration';
+  const hasDefaults = Object.entries(configs).every(
+    ([key, value]) => configDefinition('4.3.1', 'topic', key)?.default === value,
+  );
+  if ((partitions !== 1 && !mayHaveMore) || !hasDefaults || replicas) untestable('declined', cannot);
   const range = session.common('Metadata');
   if (!range || range.max < 1)
     untestable('declined', 'the subject offers neither CreateTopics nor a Metadata that creates topics');
@@ -178,6 +199,7 @@ async function createByMetadata(
     });
     const topic = body.topics[0];
     if (topic?.errorCode === 0 && topic.partitions.length > 0) {
+      if (topic.partitions.length < partitions) untestable('declined', cannot);
       return typeof topic.topicId === 'string' ? topic.topicId : undefined;
     }
     await perform(session.subject, 'time.advance', { ms: 50 });

@@ -40,8 +40,11 @@ const brokers: Lack = (definition, subject) => {
   return `the case needs a majority while ${down} brokers are down; add ${needed} to topology.nodes, or ${outsideMetadata}`;
 };
 
-const controllers: Lack = ({ controllers: count, needs = [] }, { capabilities, controllerCounts }) => {
+const controllers: Lack = ({ controllers: count, needs = [] }, subject) => {
+  const { capabilities, controllerCounts, hasOwnControllers } = subject;
   if (count === undefined) return undefined;
+  if (hasOwnControllers && !needs.includes('controllers'))
+    return 'the case sends requests to a controller; if the controllers serve the APIs of KRaft, add topology.kraft: true to the subject file';
   const isOffered = capabilities.has(needs.includes('migration') ? 'migration' : 'controllers');
   if (isOffered && (controllerCounts?.includes(count) ?? true)) return undefined;
   const nodes = count === 1 ? 'a node that is only a controller' : `${count} controllers`;

@@ -6,6 +6,29 @@
  */
 import type { TranscriptFrame } from '../driver/transcript.ts';
 
+const lastShown = 6;
+
+/** The last kinds of requests that each cluster has answered, in the order in which their cases ended. */
+export class LastRequests {
+  readonly #byCluster = new WeakMap<object, readonly string[]>();
+
+  /** Records the frames of one case. Returns the list up to its first missing response. */
+  note(cluster: object, caseId: string, frames: readonly TranscriptFrame[]): readonly string[] {
+    const silence = frames.findIndex(({ what }) => what === 'timeout');
+    const answered = frames
+      .slice(0, silence < 0 ? undefined : silence)
+      .filter(
+        ({ direction, what, api }) =>
+          direction === 'received' && what === 'frame' && api && api !== 'ApiVersions',
+      )
+      .map(({ api, version }) => `${api} v${version} (${caseId})`);
+    const newestFirst = [...(this.#byCluster.get(cluster) ?? []), ...answered].reverse();
+    const last = [...new Set(newestFirst)].slice(0, lastShown).reverse();
+    this.#byCluster.set(cluster, last);
+    return last;
+  }
+}
+
 /** Remembers answered kinds over all cases of a run. */
 export class RequestKinds {
   readonly #answered = new Set<string>();

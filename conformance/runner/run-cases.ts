@@ -20,7 +20,7 @@ import { Recorder } from './history/recorder.ts';
 import { Job, type Jobs } from './jobs.ts';
 import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
 import { type AxisValues, isSecured } from './plan.ts';
-import { RequestKinds } from './request-kinds.ts';
+import { LastRequests, RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
@@ -69,6 +69,7 @@ export interface RunParts {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
+  readonly #lastRequests = new LastRequests();
   readonly #deadlines: DeadlineFailures;
   /** How often each case has run with its axis values. */
   readonly #attempts = new Map<string, number>();
@@ -312,7 +313,10 @@ export class CaseRunner {
       run: options,
     });
     const askedNewKind = this.#kinds.note(executed.frames);
-    return { definition, axis, result, askedNewKind, hasWaited: place instanceof Job && place.wasPassedOn };
+    const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
+    const listed = isOutage(result) && { reason: `${result.reason}; the last requests that it answered: ${before}` };
+    const hasWaited = place instanceof Job && place.wasPassedOn;
+    return { definition, axis, result: { ...result, ...listed }, askedNewKind, hasWaited };
   }
 
   /** One of the user's topics, if the case ended because the subject did not create one. */

@@ -59,7 +59,9 @@ describe('a cluster that answers only ApiVersions after ListGroups', () => {
       {
         verdict: 'timeout',
         checks: [],
-        reason: expect.stringMatching(/stopped serving.*an earlier request/),
+        reason: expect.stringMatching(
+          /stopped serving.*answered: DescribeCluster v0 \(own\/a\), ListGroups v0 \(own\/b\);.*an earlier request/,
+        ),
       },
     ]);
   });

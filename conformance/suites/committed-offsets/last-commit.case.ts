@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
-import { commit, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { commitOrJoin, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/last-commit',
@@ -24,7 +24,7 @@ export default defineCase({
       [0n, 'back to the beginning', 0],
     ] as const;
     for (const [offset, metadata, leaderEpoch] of values) {
-      const codes = await commit(client, id, [{ topic, offset, metadata, leaderEpoch }], version);
+      const codes = await commitOrJoin(client, id, [{ topic, offset, metadata, leaderEpoch }], version);
       expect('GOF-004', codes, `OffsetCommit of ${offset}`).equals([0]);
       const found = await fetchOffset(client, id, topic);
       const wanted = [offset, metadata];

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
-import { commit, fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import {
+  commit,
+  commitOrJoin,
+  fetchOffset,
+  offsetApis,
+  storeOffsets,
+} from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/refused-commits',
@@ -38,7 +44,7 @@ export default defineCase({
       { topic, partition: 7, offset: 2n },
       { topic, offset: 2n },
     ];
-    expect('GOF-007', await commit(client, group.id, missing), 'codes with unknown partitions').equals([
+    expect('GOF-007', await commitOrJoin(client, group.id, missing), 'codes with unknown partitions').equals([
       3, 3, 0,
     ]);
     await kept('GOF-007', 2n);
@@ -46,20 +52,20 @@ export default defineCase({
       { topic, offset: 3n, metadata: 'x'.repeat(32_000) },
       { topic: other, offset: 3n },
     ];
-    expect('GOF-008', await commit(client, group.id, long), 'codes with long metadata').equals([12, 0]);
+    expect('GOF-008', await commitOrJoin(client, group.id, long), 'codes with long metadata').equals([12, 0]);
     await kept('GOF-008', 2n);
     const beside = await fetchOffset(client, group.id, other);
     expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
 
     expect(
       'GOF-008',
-      await commit(client, group.id, long.slice(0, 1)),
+      await commitOrJoin(client, group.id, long.slice(0, 1)),
       'code with long metadata alone',
     ).equals([12]);
     await kept('GOF-008', 2n);
     expect(
       'GOF-007',
-      await commit(client, group.id, missing.slice(0, 2)),
+      await commitOrJoin(client, group.id, missing.slice(0, 2)),
       'codes with unknown partitions alone',
     ).equals([3, 3]);
 

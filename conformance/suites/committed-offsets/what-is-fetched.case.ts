@@ -29,7 +29,7 @@ export default defineCase({
     const { client, expect, evidence, axis, topicName } = context;
     const version = Number(axis.version);
     const [topic, other] = [topicName('a'), topicName('b')];
-    await client.createTopic(topic, { partitions: 2 });
+    await client.createTopic(topic, { partitions: 2, mayHaveMore: true });
     await client.createTopic(other);
     const { id } = await findGroup(context);
     const unused = await findGroup(context, 'unused');

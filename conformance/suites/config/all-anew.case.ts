@@ -1,6 +1,13 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, valuesOf, waitForConfig } from '../../testkit/admin/configs.ts';
+import {
+  createWithSomeSetting,
+  errorsOf,
+  SET,
+  TOPIC,
+  valuesOf,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/all-anew',
@@ -12,20 +19,24 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const options = { api: 'AlterConfigs', version: Number(axis.version) };
     const topic = topicName();
-    const keys = ['retention.ms', 'segment.ms', 'flush.messages'];
-    await client.createTopic(topic, { configs: { 'retention.ms': '5000', 'segment.ms': '7000' } });
+    const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
+    const keys = ['retention.ms', other];
     const fresh = topicName('fresh');
     await client.createTopic(fresh, { subjectDefaults: true });
     const byDefault = await valuesOf(client, fresh, keys);
 
-    const anew = [['retention.ms', SET, '6000'] as const, ['flush.messages', SET, '9'] as const];
+    const anew = [['retention.ms', SET, '6000'] as const];
     expect('CFG-009', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes').equals([NONE]);
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '6000');
     expect('CFG-009', await valuesOf(client, topic, keys), 'the settings of the request').equals({
       'retention.ms': '6000',
-      'segment.ms': byDefault['segment.ms'],
-      'flush.messages': '9',
+      [other]: byDefault[other],
     });
+
+    const both = [['retention.ms', SET, '8000'] as const, [other, SET, '9000'] as const];
+    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, both]], options), 'two settings').equals([NONE]);
+    await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '8000');
+    await waitForConfig(client, 'CFG-009', [TOPIC, topic, other], '9000');
 
     expect('CFG-009', await errorsOf(client, [[TOPIC, topic, []]], options), 'no settings').equals([NONE]);
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);

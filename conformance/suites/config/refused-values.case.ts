@@ -24,15 +24,15 @@ export default defineCase({
 
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();
-    await client.createTopic(topic, { configs: { 'segment.ms': '7000' } });
+    await client.createTopic(topic, { configs: { 'retention.ms': '7000' } });
     const changes = faults[String(axis.fault)] ?? [];
     const [code] = await errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) });
     expect('CFG-011', code, String(axis.fault)).isOneOfErrors(
       ['INVALID_CONFIG', 'INVALID_REQUEST'],
       'AMB-CFG-5',
     );
-    expect('CFG-011', await valuesOf(client, topic, ['segment.ms']), 'what was set before').equals({
-      'segment.ms': '7000',
+    expect('CFG-011', await valuesOf(client, topic, ['retention.ms']), 'what was set before').equals({
+      'retention.ms': '7000',
     });
     await client.expectAlive();
   },

@@ -1,6 +1,15 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { DELETE, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
+import {
+  createWithSomeSetting,
+  DELETE,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+  untilValue,
+  valuesOf,
+} from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/set-and-delete',
@@ -12,7 +21,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const version = Number(axis.version);
     const topic = topicName();
-    await client.createTopic(topic, { configs: { 'retention.ms': '5000', 'segment.ms': '7000' } });
+    const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
     const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
     expect('CFG-007', await errorsOf(client, set, { version }), 'SET').equals([NONE]);
@@ -39,9 +48,9 @@ export default defineCase({
       await errorsOf(client, remove, { version }),
       'DELETE of a configuration that is not set',
     ).equals([NONE]);
-    const others = await valuesOf(client, topic, ['segment.ms', 'cleanup.policy']);
+    const others = await valuesOf(client, topic, [other, 'cleanup.policy']);
     expect('CFG-007', others, 'configurations that were not requested').equals({
-      'segment.ms': '7000',
+      [other]: '7000',
       'cleanup.policy': policy,
     });
   },

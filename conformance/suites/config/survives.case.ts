@@ -1,6 +1,15 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { BROKER, described, errorsOf, SET, TOPIC, until, untilValue } from '../../testkit/admin/configs.ts';
+import {
+  BROKER,
+  createWithSomeSetting,
+  described,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+  untilValue,
+} from '../../testkit/admin/configs.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -15,9 +24,9 @@ export default defineCase({
   async run({ client, cluster, expect, axis, topicName }) {
     const topic = topicName();
     const node = cluster.nodes[0]!;
-    await client.createTopic(topic, { subjectDefaults: true });
+    const setting = await createWithSomeSetting(client, topic, { subjectDefaults: true });
     const codes = await errorsOf(client, [
-      [TOPIC, topic, [['segment.ms', SET, '7000']]],
+      [TOPIC, topic, [[setting, SET, '8000']]],
       [BROKER, String(node), [['log.cleaner.backoff.ms', SET, '12345']]],
       [BROKER, '', [['log.retention.ms', SET, '7654321']]],
     ]);
@@ -34,8 +43,8 @@ export default defineCase({
       const shown = [retention?.value, retention?.configSource];
       expect('CFG-015', shown, 'default of all brokers').equals(['7654321', 3]);
     }
-    const own = await described(client, TOPIC, topic, ['segment.ms']);
-    expect('CFG-015', own.get('segment.ms')?.value, 'the setting of the topic').equals('7000');
+    const own = await described(client, TOPIC, topic, [setting]);
+    expect('CFG-015', own.get(setting)?.value, 'the setting of the topic').equals('8000');
     const broker = (await described(client, BROKER, String(node), ['log.cleaner.backoff.ms'])).get(
       'log.cleaner.backoff.ms',
     );

@@ -17,14 +17,16 @@ export default defineCase({
       'a b': 'INVALID_TOPIC_EXCEPTION',
       '': 'INVALID_REQUEST',
     };
-    const resources = Object.keys(names).map((name) => [TOPIC, name, [['segment.ms', SET, '7000']]] as const);
+    const resources = Object.keys(names).map(
+      (name) => [TOPIC, name, [['retention.ms', SET, '7000']]] as const,
+    );
     for (const row of await change(client, resources, { api: String(axis.api) })) {
       const name = String(row.resourceName);
       expect('CFG-004', row.errorCode, `topic "${name}"`).isError(names[name] ?? 'NONE');
       evidence('refused');
     }
     await client.createTopic(none);
-    const results = await change(client, [[TOPIC, none, [['flush.messages', SET, '9']]]], {
+    const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], {
       api: String(axis.api),
     });
     expect('CFG-004', results[0]?.errorCode, 'once the topic exists').equals(NONE);

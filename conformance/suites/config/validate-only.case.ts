@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { change, changingApis, SET, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
+import {
+  change,
+  changingApis,
+  createWithSomeSetting,
+  SET,
+  TOPIC,
+  valuesOf,
+} from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/validate-only',
@@ -11,7 +18,7 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis, topicName }) {
     const [sound, bad, none] = [topicName('sound'), topicName('bad'), topicName('none')];
-    await client.createTopic(sound, { configs: { 'retention.ms': '5000', 'segment.ms': '7000' } });
+    const other = await createWithSomeSetting(client, sound, { configs: { 'retention.ms': '5000' } });
     await client.createTopic(bad);
     const changes = [
       [TOPIC, sound, [['retention.ms', SET, '6000'] as const]],
@@ -25,9 +32,9 @@ export default defineCase({
     const dryRun = await codes(true);
     expect('CFG-010', dryRun[sound], 'a valid change').equals(0);
     await client.sleep(200);
-    expect('CFG-010', await valuesOf(client, sound, ['retention.ms', 'segment.ms']), 'settings').equals({
+    expect('CFG-010', await valuesOf(client, sound, ['retention.ms', other]), 'settings').equals({
       'retention.ms': '5000',
-      'segment.ms': '7000',
+      [other]: '7000',
     });
     expect('CFG-010', dryRun, 'error codes with validate_only').equals(await codes(false));
     evidence('dryRuns', Object.keys(dryRun).length);

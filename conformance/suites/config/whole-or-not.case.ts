@@ -18,8 +18,8 @@ export default defineCase({
       client,
       [
         [TOPIC, bad, [['retention.ms', SET, '6000'] as const, ['segment.ms', SET, 'soon'] as const]],
-        [TOPIC, none, [['segment.ms', SET, '8000'] as const]],
-        [TOPIC, good, [['segment.ms', SET, '8000'] as const]],
+        [TOPIC, none, [['retention.ms', SET, '8000'] as const]],
+        [TOPIC, good, [['retention.ms', SET, '8000'] as const]],
       ],
       { api: String(axis.api) },
     );
@@ -30,8 +30,8 @@ export default defineCase({
     expect('CFG-013', byName.get(none)?.[2], 'the topic that does not exist').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
-    const now = await untilValue(client, [TOPIC, good, 'segment.ms'], '8000');
-    expect('CFG-013', now, 'segment.ms of the valid change').equals('8000');
+    const now = await untilValue(client, [TOPIC, good, 'retention.ms'], '8000');
+    expect('CFG-013', now, 'retention.ms of the valid change').equals('8000');
     const kept = await valuesOf(client, bad, ['retention.ms', 'segment.ms']);
     if (kept['segment.ms'] === 'soon') untestable('the broker accepts a value that is no number (CFG-011)');
     expect('CFG-003', kept['retention.ms'], 'the setting beside the bad value').equals('5000');

@@ -14,6 +14,8 @@ export default defineCase({
     const key = `${topic}-0`;
     await client.createTopic(topic);
     await fill(client, topic, { batches: 3, recordsEach: 1 });
+    if ((await client.fetch(topic, 0, 0n)).batches.length < 3)
+      untestable('the broker returns fewer batches than its limit allows, so a new limit would not show');
     const first = { topic, offset: 1n, partitionMaxBytes: 1 };
     const session = await openSession(client, untestable, { read: [first] });
     const offsets = async (read: Parameters<typeof session.fetch>[0]) => {

@@ -17,6 +17,7 @@ export default defineCase({
       version: Number(axis.version),
       isolationLevel: Number(axis.isolationLevel),
       maxWaitMs: 0,
+      isOnce: true,
     };
     let highest = 0n;
     for (let round = 1; round <= 5; round++) {

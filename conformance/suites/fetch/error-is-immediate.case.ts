@@ -14,7 +14,7 @@ export default defineCase({
 
   async run({ client, expect, axis, topicName }) {
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 2 });
+    const { topicId } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
     const [sent] = await fill(client, name, { batches: 1, recordsEach: 2 });
     const version = versionAt(client, 'Fetch', axis.version);
     // The partition with the error comes first. It must not use up the byte limit.

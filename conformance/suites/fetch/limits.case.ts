@@ -11,7 +11,7 @@ export default defineCase({
 
   async run({ client, expect, axis, evidence, topicName }) {
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 2 });
+    const { topicId } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
     const sent = await fill(client, name, { batches: 12, recordsEach: 2, valueBytes: 300 });
     for (const bytes of sent) await client.store(name, 1, bytes);
     const version = versionAt(client, 'Fetch', axis.version);

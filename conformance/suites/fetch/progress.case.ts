@@ -12,7 +12,7 @@ export default defineCase({
 
   async run({ client, expect, axis, evidence, topicName }) {
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 3 });
+    const { topicId } = await client.createTopic(name, { partitions: 3, mayHaveMore: true });
     const [sent] = await fill(client, name, { batches: 1, recordsEach: 4, valueBytes: 2_000 });
     await client.store(name, 1, sent!);
     await client.store(name, 2, sent!);

@@ -12,7 +12,7 @@ export default defineCase({
   async run(context) {
     const { client, topicName } = context;
     const topic = topicName();
-    await client.createTopic(topic, { partitions: 2 });
+    await client.createTopic(topic, { partitions: 2, mayHaveMore: true });
     const [one, other] = [
       await IdempotentProducer.openManual(client, topic),
       await IdempotentProducer.openManual(client, topic),

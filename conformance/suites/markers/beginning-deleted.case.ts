@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { endsOf, readCommitted } from '../../testkit/producers/markers.ts';
+import { endsOf, offsetsRead, readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -32,7 +32,8 @@ export default defineCase({
     const marker = (await txn.end(false)).baseOffset;
     const ended = await endsOnceStable(context, topic, marker + 1n);
     expect('MARK-006', ended.lastStableOffset, 'last stable offset after the marker').equals(marker + 1n);
-    const { aborted, offsets } = await readCommitted(context, topic, starts[1]);
+    const { aborted } = await readCommitted(context, topic, starts[1]);
+    const offsets = await offsetsRead(context, topic, starts[1], { isolationLevel: 1 });
     expect('MARK-007', [aborted, offsets], 'aborted transactions and offsets').equals([
       [`${txn.id}@${first}`],
       [starts[1], plain, marker],

@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { readCommitted } from '../../testkit/producers/markers.ts';
+import { offsetsRead } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -24,10 +24,9 @@ async function expectStable(
     `high watermark and latest offset at level 0, ${when}`,
   ).equals([end, end]);
   const range = (to: bigint): bigint[] => Array.from({ length: Number(to) }, (_, at) => BigInt(at));
-  const committed = await readCommitted(context, topic, 0n, { version });
-  expect('MARK-003', committed.offsets, `offsets read at level 1, ${when}`).equals(range(stable));
-  const all = await client.fetch(topic, 0, 0n, { version, maxWaitMs: 0 });
-  const offsets = all.batches.flatMap((one) => one.records.map((record) => record.offset));
+  const committed = await offsetsRead(context, topic, 0n, { version, isolationLevel: 1 });
+  expect('MARK-003', committed, `offsets read at level 1, ${when}`).equals(range(stable));
+  const offsets = await offsetsRead(context, topic, 0n, { version, isolationLevel: 0 });
   expect('MARK-004', offsets, `offsets read at level 0, ${when}`).equals(range(end));
   evidence('looks');
 }

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
 import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 
@@ -14,8 +14,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
-    if ((await brokerSetting(context, 'auto.create.topics.enable')) !== 'true')
-      untestable('DescribeConfigs does not say that auto.create.topics.enable is true');
+    await requireAutoCreation(context);
     const [there, first, second] = [topicName('there'), topicName('first'), topicName('second')];
     await client.createTopic(there);
     const names = [first, there, second];

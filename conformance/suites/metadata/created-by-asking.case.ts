@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
-import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { brokerSetting, requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
@@ -15,9 +15,8 @@ export default defineCase({
   optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
 
   async run(context) {
-    const { client, expect, axis, topicName, untestable } = context;
-    if ((await brokerSetting(context, 'auto.create.topics.enable')) !== 'true')
-      untestable('DescribeConfigs does not say that auto.create.topics.enable is true');
+    const { client, expect, axis, topicName } = context;
+    await requireAutoCreation(context);
     const version = Number(axis.version);
     const name = topicName();
     const topics = [{ name }];

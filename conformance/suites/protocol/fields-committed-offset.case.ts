@@ -22,7 +22,7 @@ export default defineCase({
   async run(context) {
     const { client, topicName } = context;
     const topic = topicName();
-    const { topicId } = await client.createTopic(topic, { partitions: 2 });
+    const { topicId } = await client.createTopic(topic, { partitions: 2, mayHaveMore: true });
     const { id: groupId } = await findGroup(context);
     await storeOffsets(client, groupId, [
       { topic, partition: 1, offset: 7n, metadata: 'note', leaderEpoch: 0 },

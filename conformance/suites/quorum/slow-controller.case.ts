@@ -11,7 +11,7 @@ export default defineCase({
   checks: ['QUO-071'],
   controllers: 1,
   apis: { CreateTopics: 2 },
-  needs: ['pause'],
+  needs: ['controllers', 'pause'],
   destructive: true,
 
   async run({ client, cluster, expect, topicName }) {

@@ -28,7 +28,7 @@ export default defineCase({
 
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();
-    await client.createTopic(topic, { configs: { 'retention.ms': '-1' } });
+    await client.createTopic(topic, { optionalConfigs: { 'retention.ms': '-1' } });
     const { hex, seen } = golden[axis.batch as keyof typeof golden];
     const bytes = fromHex(hex.replaceAll(/\s/g, ''))!;
     const result = await client.produce(topic, 0, bytes);

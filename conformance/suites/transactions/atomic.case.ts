@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    await client.createTopic(topic, { partitions: partitions.length });
+    await client.createTopic(topic, { partitions: partitions.length, mayHaveMore: true });
     const producer = await openProducer(context);
     const empty = await producer.tryEnd(true);
     expect('TXN-006', empty.errorCode, 'error code of a commit without a transaction').isError(

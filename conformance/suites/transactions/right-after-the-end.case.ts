@@ -36,7 +36,7 @@ export default defineCase({
     const { client, expect, axis, topicName } = context;
     const api = String(axis.next);
     const topic = topicName();
-    await client.createTopic(topic, { partitions: 2 });
+    await client.createTopic(topic, { partitions: 2, mayHaveMore: true });
     const producer = await openProducer(context);
     const { connection, transactionalId } = producer;
     const receive = async (): Promise<Tree> => {

@@ -41,7 +41,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    await client.createTopic(topic, { partitions: partitions.length });
+    await client.createTopic(topic, { partitions: partitions.length, mayHaveMore: true });
     // The first transactional id of a cluster waits until the coordinator is ready.
     await openProducer(context, { name: 'first' });
     const producer = await newProducer(context);

@@ -9,7 +9,7 @@ export default defineCase({
 
   async run({ client, expect, topicName }) {
     const topic = topicName();
-    await client.createTopic(topic, { configs: { 'retention.ms': '-1' } });
+    await client.createTopic(topic, { optionalConfigs: { 'retention.ms': '-1' } });
     const { errorCode } = await client.produce(topic, 0, batch([{ key: 'k', value: 'v', timestamp: 0n }]));
     expect('VAL-021', errorCode, 'error code for the timestamp 0').equals(NONE).orStop();
     const timestamps = contents(await client.fetchAll(topic, 0)).map(({ timestamp }) => timestamp);

@@ -12,7 +12,8 @@ import type {
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client, TopicOptions } from '../../driver/client.ts';
+import { isConfigRefusal } from '../../driver/topics.ts';
 import { promised } from '../../driver/waits.ts';
 
 /** Resource types. */
@@ -182,4 +183,25 @@ export async function waitForConfig(
     isDone,
     limits,
   );
+}
+
+/** Creates the topic with the first of these settings that the broker accepts, with the value 7000. Returns its name. */
+export async function createWithSomeSetting(
+  client: Client,
+  topic: string,
+  options: TopicOptions = {},
+  [name, ...others]: readonly string[] = [
+    'segment.ms',
+    'retention.bytes',
+    'delete.retention.ms',
+    'max.message.bytes',
+  ],
+): Promise<string> {
+  try {
+    await client.createTopic(topic, { ...options, configs: { ...options.configs, [name!]: '7000' } });
+    return name!;
+  } catch (error) {
+    if (others.length === 0 || !isConfigRefusal(error)) throw error;
+    return await createWithSomeSetting(client, topic, options, others);
+  }
 }

@@ -4,9 +4,10 @@
  * Units   offsets are bigint.
  */
 
+import { UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
-import { untilCommitted } from './classic-member.ts';
+import { Group, untilCommitted } from './classic-member.ts';
 
 export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };
 
@@ -47,9 +48,22 @@ export async function commit(
   );
 }
 
+/** Like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member joins, commits and leaves. */
+export async function commitOrJoin(
+  ...[client, groupId, offsets, version, changes]: Parameters<typeof commit>
+): Promise<(number | undefined)[]> {
+  const codes = await commit(client, groupId, offsets, version, changes);
+  if (!codes.includes(UNKNOWN_MEMBER_ID) || !client.versions('JoinGroup')) return codes;
+  const [member] = await new Group(client, groupId, await client.coordinatorOf('group', groupId)).stable({});
+  const membership = { memberId: member!.id, generationIdOrMemberEpoch: member!.generation };
+  const asMember = await commit(client, groupId, offsets, version, { ...changes, ...membership });
+  await member!.leave();
+  return asMember;
+}
+
 /** The same for offsets that the case needs. */
 export const storeOffsets = async (...asked: Parameters<typeof commit>): Promise<void> =>
-  await untilCommitted(asked[0], async () => await commit(...asked));
+  await untilCommitted(asked[0], async () => await commitOrJoin(...asked));
 
 function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offset, version: number) {
   const epoch = version >= 6 ? { committedLeaderEpoch: leaderEpoch } : {};

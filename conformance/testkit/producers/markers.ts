@@ -153,6 +153,23 @@ export async function endsOf({ client }: CaseContext, topic: string, version?: n
   return { latest: latest.offset, latestCommitted: latestCommitted.offset, highWatermark, lastStableOffset };
 }
 
+/** The offsets that a consumer gets from `from` on. The broker decides how many batches a response has, so it fetches until one has none. */
+export async function offsetsRead(
+  { client }: CaseContext,
+  topic: string,
+  from: bigint,
+  options: { version?: number; isolationLevel: number },
+): Promise<bigint[]> {
+  const offsets: bigint[] = [];
+  for (let next = from; ; ) {
+    const { batches } = await client.fetch(topic, 0, next, { ...options, maxWaitMs: 0 });
+    offsets.push(...batches.flatMap(({ records }) => records.map(({ offset }) => offset)));
+    const last = offsets.at(-1) ?? -1n;
+    if (last < next) return offsets;
+    next = last + 1n;
+  }
+}
+
 /** The result of a Fetch with read_committed from an offset on. */
 export async function readCommitted(
   { client }: CaseContext,

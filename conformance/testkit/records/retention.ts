@@ -41,7 +41,8 @@ export async function createSegmented(
 ): Promise<void> {
   const size = (await smallSegments(context)) ?? { 'segment.bytes': String(regularSegmentBytes) };
   await context.client.createTopic(topic, {
-    configs: { 'segment.ms': '315360000000', ...configs, ...size },
+    configs: { ...configs, ...size },
+    optionalConfigs: { 'segment.ms': '315360000000' },
     ...place,
   });
 }

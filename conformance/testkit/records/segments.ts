@@ -50,12 +50,13 @@ async function errorOfValidation(
 
 /** Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. */
 export async function createInSeveralSegments(
-  { client }: Pick<CaseContext, 'client'>,
+  { client, topicName }: Pick<CaseContext, 'client' | 'topicName'>,
   name: string,
   wantedBytes: number,
   options: TopicOptions = {},
 ): Promise<number> {
-  const small = await segmentSetting(client, name, wantedBytes);
+  // Under another name, because a broker that ignores validate_only creates the topic.
+  const small = await segmentSetting(client, topicName(`probe-${name.slice(-12)}`), wantedBytes);
   const setting = small ?? { 'segment.bytes': String(regularSegmentBytes) };
   await client.createTopic(name, { ...options, configs: { ...options.configs, ...setting } });
   return small === undefined ? regularSegmentBytes : wantedBytes;

@@ -27,7 +27,7 @@ async function emptyTopics({ client, topicName }: Context): Promise<Place[][]> {
   let count = 1;
   for (const name of ['one', 'other']) {
     const topic = topicName(name);
-    const { topicId } = await client.createTopic(topic, { partitions: 2 });
+    const { topicId } = await client.createTopic(topic, { partitions: 2, mayHaveMore: true });
     for (const partition of [1, 0]) {
       count += 1;
       const label = `${name}-${partition}`;
