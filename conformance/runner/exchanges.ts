@@ -102,7 +102,8 @@ function exchangeFor(check: CheckResult, { transcript }: Executed, position: num
     .filter(({ ordinal, direction }) => ordinal < position && direction === 'received')
     .slice(-searched);
   const named = responses.filter(({ api }) => api !== undefined && check.message.includes(api));
-  const candidates = named.length > 0 ? named : responses;
+  const inVersion = named.filter(({ api, version }) => check.message.includes(`${api} v${version} `));
+  const candidates = [inVersion, named].find(({ length }) => length > 0) ?? responses;
   const code = Number(/^(-?\d+) [A-Z_]+$/.exec(check.actual ?? '')?.[1]);
   const showing = code
     ? candidates.findLast((frame) => errorsIn(bodyOf(frame) ?? {}).includes(code))

@@ -22,7 +22,7 @@ export default defineCase({
     if (reply.kind === 'timeout') untestable('the next request on the connection was not answered');
     expect('PRD-001', reply, 'the first bytes after three requests with acks=0').isAnswer().orStop();
     const end = await endOffset(client, topic);
-    expect('PRD-001', end, 'log end offset, which shows that the requests were handled in order').equals(3n);
+    expect('PRD-001', end, 'log end offset after three Produce requests with acks=0').equals(3n);
     evidence('appended', Number(end));
   },
 });
