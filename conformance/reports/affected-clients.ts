@@ -64,7 +64,13 @@ export function sendersIn(
   return (result, check) => {
     if (check === undefined) return everyClient;
     if (result.surface === 'client' || isAboutFiles(check) || triggerOf(check.req) === 'invalid') return [];
-    const [, named, number] = /(?:reply to|answer to|answering) (\w+) v(\d+)/.exec(check.message) ?? [];
+    // Only a client that is newer than the broker gets the response to an unsupported ApiVersions.
+    if (check.req === 'META-001' && apiVersions)
+      return everyClient.filter((name) =>
+        clients[name]!.ApiVersions!.some((each) => each > (offered('ApiVersions')?.max ?? -1)),
+      );
+    const [, named, number] =
+      /(?:reply to|answer to|answering|error code of) (\w+) v(\d+)/.exec(check.message) ?? [];
     if (named !== undefined) return sending([named], Number(number));
     const { api, version } = (check.diag === 'wrong-correlation' ? undefined : check.exchange) ?? {};
     const ofMechanism = requestsOf[mechanismOfRequirement(check.req)];

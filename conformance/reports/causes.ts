@@ -87,6 +87,9 @@ function ruleFor(
 /** Whether the case could not begin, because the subject did not create its topic. */
 export const lacksTopic = (reason = ''): boolean => reason.startsWith(noTopic);
 
+/** Whether the case ran into its time limit. Cases that do have no cause in common. */
+export const tookTooLong = (reason: string): boolean => reason.startsWith('the case did not end within');
+
 /** What to do about a case that ended in another way. */
 export function remedy({ verdict, caseId, reason = 'no reason was given' }: CaseResult): string {
   switch (verdict) {
@@ -101,6 +104,8 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
     case 'kit-fault':
       return `Report this bug in ktck: ${reason}`;
     default:
+      if (tookTooLong(reason))
+        return 'Run these cases again with fewer --jobs, or with a larger --timeout-scale';
       return lacksTopic(reason)
         ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Make CreateTopics accept it, or create empty topics yourself and name each with --topic`
         : `Make the preparation of the case work: ${reason}`;

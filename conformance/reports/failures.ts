@@ -4,19 +4,29 @@
  * Shape   one for each requirement that a result violates, with the worst of its checks. Failures with the same `key` have one cause.
  */
 import { playedClients } from '../played-clients/clients.ts';
+import { caseName } from '../runner/case-result.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
 import type { Senders } from './affected-clients.ts';
-import { commonReason, correction, lacksTopic, lastWords, remedy, remedyOfCell } from './causes.ts';
+import {
+  commonReason,
+  correction,
+  lacksTopic,
+  lastWords,
+  remedy,
+  remedyOfCell,
+  tookTooLong,
+} from './causes.ts';
 import {
   type Consequence,
   consequences,
   isCutShort,
+  isHarmless,
   isOverdue,
+  isSteering,
   type Symptom,
-  steeringErrors,
   symptomOf,
 } from './symptoms.ts';
-import { rareRequests, type Trigger, triggerOf, triggers } from './triggers.ts';
+import { invalidRequests, rareRequests, type Trigger, triggerOf, triggers } from './triggers.ts';
 
 export interface Failure {
   /** The requirement, or what the broker does in place of a response. */
@@ -49,11 +59,14 @@ function endingKey(message: string): string {
   return commonReason(message).replace(/(?<=cannot be read):.*|(?<=waited for correlation id) .*/s, '');
 }
 
-/** A response to acks=0 is taken for the response to the next request. */
-const keyOf = (check: CheckResult): string =>
-  isCutShort(check) && !isOverdue(check) && !(check.req === 'PRD-001' && check.diag === 'wrong-correlation')
-    ? endingKey(check.message)
-    : check.req;
+function keyOf(check: CheckResult): string {
+  const { req, diag, message } = check;
+  const [, closed] = /^reply to (\w+) v\d+ of the advertised .* is \{kind: "closed"/.exec(message) ?? [];
+  if (closed !== undefined) return `the connection was closed instead of answering ${closed}`;
+  // A response to acks=0 is taken for the response to the next request.
+  if (req === 'PRD-001' && diag === 'wrong-correlation') return req;
+  return isCutShort(check) && !isOverdue(check) ? endingKey(message) : req;
+}
 
 export function failuresOfCell(cell: ClientCell): Failure[] {
   const { state, cause = '', requirement, lacks, exchange } = cell;
@@ -90,20 +103,20 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
       return failureOf(result, mine, senders);
     });
   }
-  const ended = { verdict, caseId, subject: '', found: reason, action: remedy(result), isCutShort: true };
+  const ended = {
+    verdict,
+    caseId,
+    subject: '',
+    found: reason,
+    action: remedy(result),
+    isCutShort: !tookTooLong(reason),
+  };
   if (verdict === 'crash' || verdict === 'timeout') {
-    const isOrdinary = result.reqs?.every((id) => triggerOf(id) === 'ordinary') && !hasFaults(caseId);
+    const own = hasFaults(caseId) ? [] : (result.reqs ?? []).map(triggerOf);
+    const trigger = triggers.findLast((each) => own.includes(each)) ?? 'fault';
     const key = `${verdict} ${lastWords(reason) ?? caseId}`;
     // Whoever sends the request, all clients lose their broker.
-    return [
-      {
-        ...ended,
-        key,
-        trigger: isOrdinary ? 'ordinary' : 'fault',
-        consequence: 'crash',
-        clients: senders(result),
-      },
-    ];
+    return [{ ...ended, key, trigger, consequence: 'crash', clients: senders(result) }];
   }
   if (!undecided.includes(verdict)) return [];
   const isRefused = exchange?.error !== undefined && reason.includes(exchange.error);
@@ -123,7 +136,7 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
   const until = symptoms.findIndex(({ consequence }) => consequence === 'accepted');
   const triggered = symptoms.map((symptom, at) => ({
     ...symptom,
-    trigger: triggerFor(symptom, result.caseId, until >= 0 && at >= until),
+    trigger: triggerFor(symptom, caseName(result.caseId, result.axes ?? {}), until >= 0 && at >= until),
   }));
   const [worst] = triggered.sort((a, b) => severityOf(a) - severityOf(b));
   const shown =
@@ -149,24 +162,28 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
 
 function triggerFor(
   { check, error }: Symptom & { readonly check: CheckResult },
-  caseId: string,
+  name: string,
   isAccepted: boolean,
 ): Trigger {
-  const own = triggerOf(check.req);
+  const request = `${name} ${check.path}`;
+  const own = invalidRequests.test(request) ? 'invalid' : triggerOf(check.req);
   if (own !== 'ordinary') return own;
-  if (isAccepted && !steeringErrors.test(error?.expected ?? '')) {
+  if (isAccepted && !isSteering(error?.expected ?? '', check)) {
     // A correct client sends an old generation or epoch after a race.
     return /UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|FENCED|EPOCH/.test(check.expected ?? '')
       ? 'fault'
       : 'invalid';
   }
-  return hasFaults(caseId) || rareRequests.test(check.path ?? '') ? 'fault' : 'ordinary';
+  return hasFaults(name) || rareRequests.test(request) ? 'fault' : 'ordinary';
 }
 
 /** Lower is worse: by trigger and then by consequence, and what harms no application behind all triggers. */
 export function severityOf({ trigger, consequence }: Pick<Failure, 'trigger' | 'consequence'>): number {
-  const harmless = consequence === 'detail' || consequence === 'code';
   const rank =
-    consequence === undefined ? triggers.length : harmless ? triggers.length + 1 : triggers.indexOf(trigger);
+    consequence === undefined
+      ? triggers.length
+      : isHarmless(consequence)
+        ? triggers.length + 1
+        : triggers.indexOf(trigger);
   return rank * consequences.length + (consequence === undefined ? 0 : consequences.indexOf(consequence));
 }

@@ -11,6 +11,7 @@ import { affectedText, sendersIn } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
 import { type Failure, failuresOf, failuresOfCell, severityOf } from './failures.ts';
 import { followUpsIn } from './follow-ups.ts';
+import { isHarmless } from './symptoms.ts';
 
 /** Failures with one cause, and the worst of them as the example. */
 export interface Finding
@@ -42,6 +43,7 @@ export interface Findable {
 
 /** A cause blocks from this number of cases on. */
 const manyCases = 10;
+const fewClients = 2;
 
 /** The findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
@@ -71,25 +73,29 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
     );
 }
 
-/** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. */
+/** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. An unreadable response is not. */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
   for (const { key, requirement } of failures) rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
   return failures.map((each) =>
-    rules.get(each.key)!.size === 1 ? { ...each, key: each.requirement ?? each.key } : each,
+    rules.get(each.key)!.size === 1 && !/^the answer to .* cannot be read$/.test(each.key)
+      ? { ...each, key: each.requirement ?? each.key }
+      : each,
   );
 }
 
 const blockedBy = ({ isBlocking, cases, clients, consequence }: Finding): number =>
-  isBlocking && (clients > 0 || consequence === undefined) ? cases.length : 0;
+  isBlocking && (consequence === undefined || (clients > 0 && !isHarmless(consequence))) ? cases.length : 0;
 
-/** A request that no known client sends to this broker is no ordinary traffic. */
-const rankOf = (finding: Finding): number =>
-  severityOf(
-    (finding.exchange || finding.trigger === 'ordinary') && finding.clients === 0
-      ? { ...finding, trigger: 'invalid' }
-      : finding,
+/** A request is rare if few of the known clients send it to this broker, and counts as invalid if none does. */
+function rankOf(finding: Finding): number {
+  const { exchange, trigger, clients } = finding;
+  if ((exchange || trigger === 'ordinary') && clients === 0)
+    return severityOf({ ...finding, trigger: 'invalid' });
+  return severityOf(
+    trigger === 'ordinary' && clients <= fewClients ? { ...finding, trigger: 'fault' } : finding,
   );
+}
 
 function findingOf(key: string, group: readonly Failure[]): Finding {
   const own = group.filter((failure) => failure.key === key);

@@ -5,6 +5,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Failure } from './failures.ts';
+import { isHarmless } from './symptoms.ts';
 
 interface Rule {
   readonly cause: RequirementId;
@@ -34,21 +35,32 @@ const rules: readonly Rule[] = [
     shows: /less than min_bytes/,
     checks: /^Fetch (batches in the answer|partitions with records|reply)/,
   },
+  { cause: 'FET-021', shows: /silence/, requirements: ['PURG-004', 'PURG-007', 'PURG-008', 'MARK-023'] },
+  { cause: 'PURG-004', requirements: ['PURG-007', 'MARK-023'] },
   { cause: 'FET-004', requirements: ['FET-005', 'FET-006', 'FET-016'] },
   {
     cause: 'MARK-003',
     checks: /last stable offset|latest.* level 1/,
     requirements: ['MARK-006', 'MARK-023'],
   },
-  { cause: 'LOF-001', shows: /^(?!.*level 1)/, checks: /^ListOffsets .*\b(end|latest)\b/ },
+  {
+    cause: 'LOF-001',
+    shows: /^(?!.*level 1)/,
+    checks: /^ListOffsets .*\b(end|latest)\b|latest offset at level 0/,
+    requirements: ['LOF-019'],
+  },
   { cause: 'LOF-002', checks: /^ListOffsets .*\b(start|earliest)\b/ },
   {
     cause: 'LOF-003',
     requirements: ['BAT-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'MARK-005', 'IDX-008', 'VAL-021'],
   },
   { cause: 'MARK-007', checks: /aborted transactions|committed records/ },
+  { cause: 'TXN-002', shows: /producer ?id/i, requirements: ['TXN-003', 'TXN-004', 'TXN-014'] },
+  { cause: 'IDM-001', shows: /log end offset/, requirements: ['IDM-002', 'IDM-003', 'IDM-014'] },
+  { cause: 'GOF-005', shows: /stored offset/, requirements: ['GOF-021'] },
+  { cause: 'CMP-006', shows: /remaining offsets|read_committed/, requirements: ['CMP-001'] },
   { cause: 'GOF-004', shows: /^OffsetFetch answers/, checks: /^OffsetFetch .*offset/i },
-  { cause: 'GRP-004', checks: /the leader that JoinGroup names/ },
+  { cause: 'GRP-004', checks: /the leader that JoinGroup names/, requirements: ['GRP-015'] },
   { cause: 'GRP-007', requirements: ['GRP-010', 'GRP-011', 'GRP-024', 'GRP-037', 'GRP-040'] },
 ];
 
@@ -57,11 +69,7 @@ export function followUpsIn(failures: readonly Failure[]): (failure: Failure) =>
   const applying = rules.filter(({ cause, shows }) =>
     failures.some(
       ({ key, trigger, consequence, found }) =>
-        key === cause &&
-        trigger !== 'invalid' &&
-        consequence !== 'detail' &&
-        consequence !== 'code' &&
-        (shows?.test(found) ?? true),
+        key === cause && trigger !== 'invalid' && !isHarmless(consequence) && (shows?.test(found) ?? true),
     ),
   );
   return ({ key, subject, exchange }) => {

@@ -14,12 +14,15 @@ export const consequences = [
   'stall',
   'error',
   'offset',
-  'accepted',
   'state',
+  'accepted',
   'detail',
   'code',
 ] as const;
 export type Consequence = (typeof consequences)[number];
+
+export const isHarmless = (consequence?: Consequence): boolean =>
+  consequence === 'detail' || consequence === 'code';
 
 export interface Symptom {
   readonly consequence: Consequence;
@@ -37,8 +40,9 @@ export const isCutShort = ({ checkId }: CheckResult): boolean => checkId.endsWit
 /** Whether a state has not come that the requirement of the check promises. */
 export const isOverdue = ({ diag }: CheckResult): boolean => diag === 'timed-out';
 
-/** Errors that tell a correct client what to do next; with another code it does something else. */
-export const steeringErrors = /OFFSET_OUT_OF_RANGE|REBALANCE_IN_PROGRESS/;
+/** Whether the error tells a correct client what to do next; with another code it does something else. */
+export const isSteering = (error: string, { path = '' }: CheckResult): boolean =>
+  /OFFSET_OUT_OF_RANGE|REBALANCE_IN_PROGRESS/.test(error) && !path.includes('OffsetCommit');
 
 export function symptomOf(check: CheckResult): Symptom {
   if (isCutShort(check)) {
@@ -48,11 +52,11 @@ export function symptomOf(check: CheckResult): Symptom {
   }
   const differing = differencesOf(check);
   const error = differing.map((each) => errorIn(each, check)).find((each) => each !== undefined);
-  const subject = differing.map(({ name }) => name).join(', ');
+  const subject = [...new Set(differing.map(({ name }) => name))].join(', ');
   if (error === undefined)
     return { consequence: consequenceOf(subject, check), subject, found: check.message };
   const found = `${differing.length === 1 && differing[0]!.actual === check.actual ? check.path : subject} is ${error.actual}, expected ${error.expected}`;
-  return { consequence: consequenceOfCodes(error), subject, found, error };
+  return { consequence: consequenceOfCodes(error, check), subject, found, error };
 }
 
 interface Difference {
@@ -113,17 +117,24 @@ function errorIn({ name, actual, expected }: Difference, { diag, exchange }: Che
   return /^-?\d+$/.test(expected) ? { actual: nameOf(code), expected: nameOf(expected) } : undefined;
 }
 
-function consequenceOfCodes({ actual, expected }: NonNullable<Symptom['error']>): Consequence {
+function consequenceOfCodes(
+  { actual, expected }: NonNullable<Symptom['error']>,
+  check: CheckResult,
+): Consequence {
   if (/\bNONE\b/.test(expected)) return 'error';
-  if (steeringErrors.test(expected)) return 'stall';
+  if (isSteering(expected, check)) return 'stall';
   if (expected === 'MEMBER_ID_REQUIRED') return 'code';
   return actual === 'NONE' ? 'accepted' : 'code';
 }
 
 /** Fields that applications do not act on. They count only under a requirement that is about them. */
-const sideFields = /timestamp|append time|leader epoch|metadata|throttle|error message|client id|rack/;
+const sideFields =
+  /timestamp|append time|leader epoch|metadata|throttle|error message|client id|rack|base sequence/;
 
-function consequenceOf(subject: string, { req, diag, expected = '', actual = '' }: CheckResult): Consequence {
+function consequenceOf(
+  subject: string,
+  { req, diag, exchange, expected = '', actual = '' }: CheckResult,
+): Consequence {
   const { harm = 'other', title = '' } = requirements[req as RequirementId] ?? {};
   if (/^a closed connection|^a rejection|^an? error|^one error/.test(expected) || /is refused/.test(subject))
     return 'accepted';
@@ -131,17 +142,23 @@ function consequenceOf(subject: string, { req, diag, expected = '', actual = '' 
   // A consumer fetches again after a part of the records, and takes a null list for an empty one.
   const isPart = subject.startsWith('offsets read') && expected.startsWith(`${actual.slice(0, -1)}, `);
   if (harm === 'other' || isPart || (actual === 'null' && expected.includes('[]'))) return 'detail';
+  const isMore = Number(actual) > Number(expected.replace('at most ', ''));
+  // More bytes than the limit, or an empty response that comes late.
+  if (isMore && /^bytes|^milliseconds with min_bytes 0/.test(subject)) return 'detail';
+  // The log has a batch that it should not have.
+  if (isMore && subject.startsWith('log end offset')) return harm === 'data' ? 'records' : 'accepted';
+  if (expected === '"timeout"' || (diag === 'at-least' && subject.startsWith('milliseconds'))) return 'state';
   const [head = ''] = subject.split(/ (?:of|for|at|in|with|that|when|while|before) /);
   const [sideField] = sideFields.exec(head) ?? [];
   if (sideField !== undefined && !/offset|record|value/.test(head))
     return title.toLowerCase().includes(`the ${sideField}`) ? 'state' : 'detail';
   if (
-    /^(the |a )?(\w+ ){0,2}(offset|watermark|stable offsets)\b/.test(subject) &&
+    /^(the |a )?(\w+ ){0,2}(offset|watermark|stable offsets|latest|earliest)\b/.test(subject) &&
     !/\b(values?|records?)\b/.test(head)
   )
     return 'offset';
   if (/\b(records?|values|batches|offsets|aborted)\b/.test(head) && !head.startsWith('bytes'))
-    return hasSameValues(actual, expected) ? 'offset' : 'records';
+    return exchange?.api === 'OffsetFetch' || hasSameValues(actual, expected) ? 'offset' : 'records';
   return harm === 'client' && /milliseconds|bytes|reply/.test(subject) ? 'stall' : 'state';
 }
 

@@ -21,7 +21,7 @@ const ordinary: Numbers = {
   META: [1, 2, 5, 6, 8, 13, 14, 15, 17, 26, 34],
   TOP: [7, 10, 19, 23, 24, 26, 30, 45, 59],
   PRD: [1, 7, 9],
-  VAL: [13],
+  VAL: [8, 13],
   IDM: [11, 17],
   FET: [1, 3, 4, 6, 7, 9, 15, 16, 21, 25, 29, 41, 42],
   FSN: [1, 5, 7, 8],
@@ -73,5 +73,8 @@ export const labelledTriggers: ReadonlyMap<string, Trigger> = new Map([
 
 export const triggerOf = (requirement: string): Trigger => labelledTriggers.get(requirement) ?? 'fault';
 
-/** Checks under an ordinary requirement whose request few applications send. */
-export const rareRequests = /min_bytes 0|exactly min_bytes|at offset -\d|number of entries for the topic/;
+/** Requests that few applications send, whatever the requirement. It is matched with the name of the case and the check. */
+export const rareRequests = /exactly min_bytes|limit=0\b|number of entries for the topic/;
+
+/** Requests that no correct client sends, in the same way. */
+export const invalidRequests = /at offset -\d|name-twice/;

@@ -45,7 +45,9 @@ export default defineCase({
       const { errorCode, generationId, protocolName, leader, members: told } = answer;
       const sent = `JoinGroup v${members[index]!.options.joinVersion}`;
       expect('GRP-004', errorCode, `error code of ${sent}`).isError('NONE').orStop();
-      expect('GRP-004', leader, 'the leader that JoinGroup names').oneOf(members.map(({ id }) => id)).orStop();
+      expect('GRP-004', leader, 'the leader that JoinGroup names')
+        .oneOf(members.map(({ id }) => id))
+        .orStop();
       const common = [generationId, protocolName, leader];
       expect('GRP-004', common, `generation, protocol and leader of member ${index}`).equals([
         first.generationId,

@@ -47,6 +47,8 @@ export const committedValues = async (
   await client.eventually(
     async () => (await committedIn(client, topic, partition)).map(({ value }) => value),
     ({ length }) => length >= least,
+    // Only the pauses count as waiting, so with many slow reads the case would end before its check.
+    { intervalMs: (_, pausedMs) => (pausedMs < 5_000 ? 100 : 1_000) },
   );
 
 /** Filters aborted records as clients do: from the first offset of the aborted transaction up to its marker. */
