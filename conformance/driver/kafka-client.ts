@@ -272,7 +272,10 @@ export class KafkaClient implements Client {
     for (let emptyResponses = 0; ; ) {
       const result = await this.fetch(topic, partition, next, { maxWaitMs: 500 });
       if (result.errorCode !== 0)
-        unexpected('fetch-error', `Fetch at offset ${next} answered error ${result.errorCode}`);
+        unexpected(
+          'fetch-error',
+          `Fetch at offset ${next} is answered with ${errorName(result.errorCode) ?? `error ${result.errorCode}`}`,
+        );
       batches.push(...result.batches);
       const last = result.batches.at(-1);
       if (!last) {

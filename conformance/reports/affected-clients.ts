@@ -95,7 +95,10 @@ function versionsSent(name: string, api: string, offered: VersionRange | undefin
 export function affectedText(broken: readonly string[]): string {
   if (broken.length === everyClient.length) return 'every client';
   if (broken.length === 0) return 'none of the known clients';
-  const known = everyClient.filter((name) => broken.includes(name)).map((name) => name.replace(/ \(.*/, ''));
+  // Those of the table of clients come first, under the same names.
+  const played = playedClients.filter(({ recordedAs }) => broken.includes(recordedAs));
+  const others = broken.filter((name) => !played.some(({ recordedAs }) => recordedAs === name));
+  const known = [...played.map(({ name }) => name), ...others.map((name) => name.replace(/ \(.*/, ''))];
   const names = known.slice(0, 2).join(' and ');
   return broken.length <= 2
     ? names

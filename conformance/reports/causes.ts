@@ -57,12 +57,12 @@ export function remedyOfCell({ cause = '', requirement, exchange }: ClientCell):
     : remedyOfEnding(cause);
 }
 
-/** For example `Fetch v4, Metadata v4 and v5`. */
+/** For example `Fetch v4, Metadata v4/v5`. */
 export function lacksText(lacks: readonly string[]): string {
   const parts = [...new Set(lacks)].sort().map((each) => each.split(' '));
   return parts
     .map(([api, version], at) =>
-      parts[at - 1]?.[0] === api ? ` and ${version}` : `${at > 0 ? ', ' : ''}${parts[at]!.join(' ')}`,
+      parts[at - 1]?.[0] === api ? `/${version}` : `${at > 0 ? ', ' : ''}${parts[at]!.join(' ')}`,
     )
     .join('');
 }

@@ -139,8 +139,8 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
     trigger: triggerFor(symptom, caseName(result.caseId, result.axes ?? {}), until >= 0 && at >= until),
   }));
   const [worst] = triggered.sort((a, b) => severityOf(a) - severityOf(b));
-  const shown =
-    worst!.trigger === 'invalid' && until >= 0 ? { ...symptoms[until]!, trigger: worst!.trigger } : worst!;
+  const isRefusalLacking = until >= 0 && (worst!.trigger === 'invalid' || worst!.consequence === 'state');
+  const shown = isRefusalLacking ? { ...symptoms[until]!, trigger: worst!.trigger } : worst!;
   const { check, consequence, error, found, trigger } = shown;
   const { exchange, req } = check;
   const isRefused = consequence === 'error' && exchange !== undefined && exchange.error === error?.actual;

@@ -1,5 +1,6 @@
 /** A finding in words, the same in every format: what was sent, what came back, what an application would see, and what to change. */
 import type { ClientCell } from '../runner/result.ts';
+import { commonReason } from './causes.ts';
 import type { Finding } from './findings.ts';
 import type { Consequence } from './symptoms.ts';
 import type { Trigger } from './triggers.ts';
@@ -22,12 +23,13 @@ const consequenceTexts: Readonly<Record<Consequence, string>> = {
   error: 'an application gets an error for a valid request',
   offset: 'an application gets a wrong offset',
   accepted: 'the client sees success where it should be refused',
-  state: 'the client gets a wrong answer and can act on it',
+  state: 'the client gets a wrong response',
   detail: 'A value differs on which applications hardly depend.',
   code: 'Only the error code differs; nothing is lost.',
 };
 
 const shownFollowers = 12;
+const topicPrefix = /ktck-[0-9a-f]{8}-(\d-)?([0-9a-f]{6}-)?/g;
 
 export function linesOf(finding: Finding): FindingLine[] {
   const { exchange, title, found, action, followers } = finding;
@@ -37,7 +39,12 @@ export function linesOf(finding: Finding): FindingLine[] {
     ['Sent', exchange && `${exchange.api} v${exchange.version} ${exchange.request ?? ''}`.trim()],
     ['Received', exchange?.response],
     ['Message', exchange?.errorMessage],
-    ['Found', !action.includes(found) && found !== title && found],
+    [
+      'Found',
+      !action.includes(found) &&
+        ![found, commonReason(found)].includes(title) &&
+        found.replace(topicPrefix, '…'),
+    ],
     ['Effect', effectText(finding)],
     ['Change', `${action}.`],
     ['Also', followers.length > 0 && `Check ${others} again after this change.`],
@@ -66,7 +73,7 @@ export function effectText({
   if (what.endsWith('.')) return `${what}${blocked}`;
   const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger === 'fault');
   const who = cells.length > 0 ? ` It breaks ${cellsText(cells)}.` : isTold ? '' : ` Affects ${affects}.`;
-  return `${triggerTexts[trigger]} ${what}.${who}${blocked}`;
+  return `${triggerTexts[trigger]}, ${what}.${who}${blocked}`;
 }
 
 /** For example `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */

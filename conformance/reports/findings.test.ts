@@ -89,7 +89,7 @@ test('takes the consequence from the check, and shows the worst check of a requi
       checks.flatMap((each) => each.checks),
     ),
   );
-  expect(both.found).toBe('committed records is ["x"], expected []');
+  expect(both.found).toBe('committed records: got ["x"], expected []');
 });
 
 test('says what was sent, what came back, what an application sees and what to change', () => {
@@ -110,9 +110,9 @@ test('says what was sent, what came back, what an application sees and what to c
     'Sent: JoinGroup v5 {groupId: "g"}',
     'Received: {errorCode: MEMBER_ID_REQUIRED}',
     'Message: no id',
-    'Found: error code is MEMBER_ID_REQUIRED, expected NONE',
+    'Found: error code: got MEMBER_ID_REQUIRED, expected NONE',
     expect.stringMatching(
-      /^Effect: In ordinary traffic an application gets an error for a valid request\. Affects 14 of 15/,
+      /^Effect: In ordinary traffic, an application gets an error for a valid request\. Affects 14 of 15/,
     ),
     expect.stringMatching(/^Change: Serve this request instead of returning MEMBER_ID_REQUIRED\. .*MUST/),
   ]);
@@ -163,10 +163,27 @@ test('a cause that blocks many cases comes first, once, with the message of the 
   }));
   const text = findingsText({ cases: [silentMember, ...blocked] }, screen);
   expect(text).toMatch(
-    /^What is wrong\n 1\. inconclusive CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It keeps 12 cases.*--topic.* 2\. fail GRP-007/s,
+    /^What is wrong\n 1\. inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It keeps 12 cases.*--topic.* 2\. fail GRP-007/s,
   );
   expect(text.split('\n').filter((line) => line.startsWith('    ') && line.length > 80)).toEqual([]);
   expect(findingsText({ cases: [silentMember] }, screen)).toBe('');
+});
+
+test('a harmless cause or a time limit does not come first for the cases that it keeps from a verdict', () => {
+  const lacking = ended('FET-009', 'the Fetch response lacks the requested partition', {
+    diag: 'missing-partition',
+  });
+  const late = result('a/b', 'inconclusive', [], 'the case did not end within 180 s');
+  const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId: `a/${at}` }));
+  expect(order(...many(lacking), ...many(late), silentMember)[0]).toBe('GRP-007');
+});
+
+test('what needs a rare or an invalid request comes after a duplicate that a retry causes', () => {
+  const rare = { ...failed('FET-004', 'bytes of the first partition', '0', '61'), axes: { limit: 0 } };
+  const crash = { ...result('produce/b', 'crash', [], 'gone'), reqs: ['PRD-007', 'PRD-013'] };
+  const negative = failed('FET-001', 'error code at offset -1', '0 NONE', 'OFFSET_OUT_OF_RANGE');
+  const appended = failed('IDM-001', 'log end offset after a retry', '4', '2');
+  expect(order(negative, crash, rare, appended)).toEqual(['IDM-001', 'FET-004', 'produce/b', 'FET-001']);
 });
 
 test('crashes with the same last words are one cause', () => {

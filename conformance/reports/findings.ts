@@ -120,7 +120,7 @@ function findingOf(key: string, group: readonly Failure[]): Finding {
     followers: violated.filter((id) => id !== requirement).sort(),
     trigger,
     ...(consequence && { consequence }),
-    found,
+    found: new Set(lacks).size > 1 ? 'APIs or versions that clients need are not advertised' : found,
     exchange,
     action: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}` : action,
     clients: clients.length,

@@ -35,7 +35,7 @@ const rules: readonly Rule[] = [
     shows: /less than min_bytes/,
     checks: /^Fetch (batches in the answer|partitions with records|reply)/,
   },
-  { cause: 'FET-021', shows: /silence/, requirements: ['PURG-004', 'PURG-007', 'PURG-008', 'MARK-023'] },
+  { cause: 'FET-021', shows: /no response/, requirements: ['PURG-004', 'PURG-007', 'PURG-008', 'MARK-023'] },
   { cause: 'PURG-004', requirements: ['PURG-007', 'MARK-023'] },
   { cause: 'FET-004', requirements: ['FET-005', 'FET-006', 'FET-016'] },
   {

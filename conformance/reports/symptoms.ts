@@ -54,9 +54,16 @@ export function symptomOf(check: CheckResult): Symptom {
   const error = differing.map((each) => errorIn(each, check)).find((each) => each !== undefined);
   const subject = [...new Set(differing.map(({ name }) => name))].join(', ');
   if (error === undefined)
-    return { consequence: consequenceOf(subject, check), subject, found: check.message };
-  const found = `${differing.length === 1 && differing[0]!.actual === check.actual ? check.path : subject} is ${error.actual}, expected ${error.expected}`;
+    return { consequence: consequenceOf(subject, check), subject, found: foundIn(check) };
+  const found = `${differing.length === 1 && differing[0]!.actual === check.actual ? check.path : subject}: got ${error.actual}, expected ${error.expected}`;
   return { consequence: consequenceOfCodes(error, check), subject, found, error };
+}
+
+/** The name of a check may be a plural or a whole phrase, so no verb follows it. */
+function foundIn({ message, path, actual, expected }: CheckResult): string {
+  if (message !== `${path} is ${actual}, expected ${expected}`) return message;
+  if (actual === 'silence until the deadline') return `${path}: no response before the deadline`;
+  return `${path}: got ${actual}, expected ${expected}`;
 }
 
 interface Difference {
@@ -147,6 +154,7 @@ function consequenceOf(
   if (isMore && /^bytes|^milliseconds with min_bytes 0/.test(subject)) return 'detail';
   // The log has a batch that it should not have.
   if (isMore && subject.startsWith('log end offset')) return harm === 'data' ? 'records' : 'accepted';
+  if (isMore && subject.startsWith('earliest offset') && harm === 'data') return 'records';
   if (expected === '"timeout"' || (diag === 'at-least' && subject.startsWith('milliseconds'))) return 'state';
   const [head = ''] = subject.split(/ (?:of|for|at|in|with|that|when|while|before) /);
   const [sideField] = sideFields.exec(head) ?? [];

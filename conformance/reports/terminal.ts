@@ -216,7 +216,7 @@ function findingText(finding: Finding, at: number, screen: Screen): string {
     paragraph(harmless(text), screen, `    ${label.padEnd(9)}`, ['Effect', 'Change'].includes(label) ? 5 : 2),
   );
   const word = paint(screen, verdict === 'breaks' ? 'red' : colourOf(verdict), verdict);
-  return `${String(at + 1).padStart(2)}. ${word} ${name}\n${lines.join('')}`;
+  return `${String(at + 1).padStart(2)}. ${word}${requirement ? '' : ':'} ${name}\n${lines.join('')}`;
 }
 
 /** The ranked list of what is wrong; nothing for a single failure, which was printed while the run went on. */

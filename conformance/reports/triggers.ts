@@ -74,7 +74,8 @@ export const labelledTriggers: ReadonlyMap<string, Trigger> = new Map([
 export const triggerOf = (requirement: string): Trigger => labelledTriggers.get(requirement) ?? 'fault';
 
 /** Requests that few applications send, whatever the requirement. It is matched with the name of the case and the check. */
-export const rareRequests = /exactly min_bytes|limit=0\b|number of entries for the topic/;
+export const rareRequests =
+  /exactly min_bytes|limit=0\b|number of entries for the topic|moved-start|beginning-deleted/;
 
 /** Requests that no correct client sends, in the same way. */
 export const invalidRequests = /at offset -\d|name-twice/;

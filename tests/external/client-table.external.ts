@@ -5,9 +5,6 @@
  *         each broker, 1 if not, 69 if a tool is missing. A cell agrees if it says "works" exactly when the real client works; "not tested"
  *         does not agree. `--only tansu` takes the brokers whose name contains the word, `--all` also prints the failures that agree.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';
 import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
@@ -19,11 +16,10 @@ import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { prepareTopic } from '../../conformance/played-clients/features.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import type { ClientCell } from '../../conformance/runner/result.ts';
-import { type ExternalSubject, externalSubjects } from '../../tools/products/external-subjects.ts';
 import { realClients, tryFeature } from '../real-clients/features/real-clients.ts';
+import { withSubject, youngBrokers } from '../real-clients/features/young-brokers.ts';
 import { conclude } from '../support/external-session.ts';
 
-const brokers = ['tansu', 'kfake', 'krafka-fake', 'librdkafka-mock', 'librdkafka-mock-2.16'];
 const least = 0.9;
 const atOnce = 4;
 
@@ -72,35 +68,12 @@ async function compare(subject: Subject, name: string): Promise<[number, number]
   return [results.filter(Boolean).length, cells.length];
 }
 
-async function on({ name, connect }: ExternalSubject): Promise<[number, number]> {
-  const { address, adapter } = await connect();
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
-  const { release } = claimsOf({ address });
-  const options = {
-    seed: 1,
-    release,
-    allowRemote: [],
-    timeoutScale: 1,
-    workDirectory,
-    progress: () => undefined,
-  };
-  const subject = await adapter.open(address, options);
-  try {
-    return await compare(subject, name);
-  } finally {
-    await subject.stop();
-    rmSync(workDirectory, { recursive: true, force: true });
-  }
-}
-
 await conclude(async () => {
-  const chosen = externalSubjects(join(import.meta.dirname, '../..')).filter(
-    ({ name }) => brokers.includes(name) && name.includes(values.only ?? ''),
-  );
+  const chosen = youngBrokers(values.only);
   const figures: string[] = [];
   let isEnough = chosen.length > 0;
   for (const broker of chosen) {
-    const [same, all] = await on(broker);
+    const [same, all] = await withSubject(broker, (subject) => compare(subject, broker.name));
     figures.push(`${broker.name} ${same} of ${all}`);
     isEnough &&= same >= least * all;
   }

@@ -33,11 +33,12 @@ export function renderMarkdown(report: Report): string {
     `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdict}.`,
     '',
     ...clientsOf(report),
+    ...causesOf(report),
+    ...(summary.clients === undefined ? [] : ['### By mechanism', '']),
     ...tableOf(entriesOf(claimed)),
     '',
     ...[unclaimedText(report, claimed)].flatMap((text) => (text === undefined ? [] : [text, ''])),
     ...knownFaultsOf(report),
-    ...causesOf(report),
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [`- … and ${failures.length - shownFailures} more`] : []),
     '',
@@ -61,8 +62,6 @@ function clientsOf({ summary }: Report): string[] {
     '',
     ...notes.map((note, at) => `${at + 1}. ${code(note)}`),
     ...(next === undefined ? [] : ['', next]),
-    '',
-    '### By mechanism',
     '',
   ];
 }
