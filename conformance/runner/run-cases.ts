@@ -314,7 +314,9 @@ export class CaseRunner {
     });
     const askedNewKind = this.#kinds.note(executed.frames);
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
-    const listed = isOutage(result) && { reason: `${result.reason}; the last requests that it answered: ${before}` };
+    const listed = isOutage(result) && {
+      reason: `${result.reason}; the last requests that it answered: ${before}`,
+    };
     const hasWaited = place instanceof Job && place.wasPassedOn;
     return { definition, axis, result: { ...result, ...listed }, askedNewKind, hasWaited };
   }

@@ -34,11 +34,13 @@ export function renderMarkdown(report: Report): string {
     '',
     ...clientsOf(report),
     ...causesOf(report),
-    ...(summary.clients === undefined ? [] : ['### By mechanism', '']),
+    '### By mechanism',
+    '',
     ...tableOf(entriesOf(claimed)),
     '',
     ...[unclaimedText(report, claimed)].flatMap((text) => (text === undefined ? [] : [text, ''])),
     ...knownFaultsOf(report),
+    ...(failures.length > 0 ? ['### Failures', ''] : []),
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [`- … and ${failures.length - shownFailures} more`] : []),
     '',
@@ -84,8 +86,6 @@ function causesOf(report: Report): string[] {
     '',
     ...findings.slice(0, shownFindings).map(findingOf),
     ...(rest > 0 ? [`1. … and ${rest} more causes`] : []),
-    '',
-    '### Failures',
     '',
   ];
 }
