@@ -314,7 +314,8 @@ def retention_bytes(name):
 
 def outcome(name):
     try:
-        got, wanted = globals()[name](f"{name.replace('_', '-')}-{os.getpid()}")
+        topic_name = f"{name.replace('_', '-')}-{os.getpid()}"
+        got, wanted = ThreadPoolExecutor().submit(globals()[name], topic_name).result(5 * patience)
     except Exception as error:
         return f"{error!r:.150}"
     return "works" if got == wanted else f"{got} in place of {wanted}"
