@@ -61,7 +61,7 @@ export async function faultsOfSteps(page: Page): Promise<string[]> {
   await page.getByRole('button', { name: '4. Write r3' }).press('Enter');
   await page.locator('.outcome').waitFor();
   const lost = await page.locator('.slot.bad b').allTextContents();
-  await page.getByRole('button', { name: 'Back' }).press('Enter');
+  await page.getByRole('button', { name: 'Back', exact: true }).press('Enter');
   await page.locator('.guide[data-steps="3"] [aria-current]:has-text("Kill the leader")').waitFor();
   await page.goto('index.html');
   await page.locator('.guide[data-steps="2"]').waitFor();

@@ -31,7 +31,7 @@ const expected: Readonly<Record<string, string>> = {
   'Docker Compose': '~guides/test-your-cluster',
   'known failures baseline': '~guides/run-in-ci',
   'mutant meaning glossary': '~glossary',
-  'delete horizon': '~chapters/17-compaction',
+  'delete horizon': 'glossary',
   murmur2: '~requirements/PRD-032',
 };
 
