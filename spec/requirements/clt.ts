@@ -29,18 +29,18 @@ export const clt = area('CLT', {
   'CLT-001': should({
     ...ofClients,
     title: 'A consumer recovers by itself',
-    text: `After a fault that passes, a consumer SHOULD go on to deliver the records of its partitions without a step of the
-      application.`,
-    why: 'Leaders move in every rolling restart. An application that has to make a new consumer each time will not do it right.',
+    text: `After a transient fault, a consumer SHOULD resume delivering the records of its partitions without any action by
+      the application.`,
+    why: 'Leaders move in every rolling restart. An application that has to create a new consumer each time will not do it right.',
     harm: 'client',
     source: [consumer],
   }),
   'CLT-002': should({
     ...ofClients,
     title: 'A producer recovers by itself',
-    text: `After a fault that passes within its delivery timeout, a producer SHOULD send its records again and not report them
+    text: `After a fault that ends within its delivery timeout, a producer SHOULD send its records again and not report them
       as failed.`,
-    why: 'An application that repeats a send itself loses order and idempotence.',
+    why: 'An application that retries a send itself loses order and idempotence.',
     harm: 'client',
     source: [sender, 'KIP-91'],
   }),
@@ -55,7 +55,7 @@ export const clt = area('CLT', {
   }),
   'CLT-004': must({
     ...ofClients,
-    title: 'A refused ApiVersions is asked again in a lower version',
+    title: 'A rejected ApiVersions is retried with a lower version',
     text: `When ApiVersions is answered with UNSUPPORTED_VERSION in the form of version 0, a consumer MUST continue with a
       lower version.`,
     why: 'A broker older than the client cannot answer in a form that it does not know.',
@@ -64,7 +64,7 @@ export const clt = area('CLT', {
   }),
   'CLT-005': must({
     ...ofClients,
-    title: 'Versions belong to one broker',
+    title: 'API versions are negotiated with each broker',
     text: `A client MUST NOT send a version to a broker because another broker of the cluster has advertised it.`,
     why: 'In a rolling upgrade the first broker that a client meets may be newer than the leader of its partition.',
     harm: 'client',
@@ -83,7 +83,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'Metadata without brokers does not replace the known ones',
     text: `After Metadata that names no broker, a consumer MUST continue with the brokers that it knows.`,
-    why: 'A broker that has just started answers so. A client that forgets all addresses has nobody to ask.',
+    why: 'A broker that has just started answers this way. A client that forgets all addresses has no broker to ask.',
     harm: 'client',
     source: [network, 'sarama #2672'],
   }),
@@ -92,7 +92,7 @@ export const clt = area('CLT', {
     title: 'A partition is read once it has a leader',
     text: `When Metadata names no leader for a partition and later names one, a consumer MUST continue with this partition
       too.`,
-    why: 'A consumer that drops the partition looks healthy, and its lag grows for ever.',
+    why: 'A consumer that drops the partition looks healthy, and its lag grows forever.',
     harm: 'client',
     source: [metadata, 'sarama #3101'],
   }),
@@ -108,7 +108,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'A record stays with its partition',
     text: `While the partition that the application has named has no leader, a producer MUST NOT write the record to another
-      partition, and MUST report truly.`,
+      partition, and MUST report results accurately.`,
     why: 'Keys rely on their partition for order and compaction.',
     harm: 'data',
     source: [sender],
@@ -125,7 +125,7 @@ export const clt = area('CLT', {
   'CLT-012': must({
     ...ofClients,
     title: 'Partitions of Metadata are in any order',
-    text: `A producer MUST take the leader of a partition from the entry with its index, wherever this entry stands in
+    text: `A producer MUST take the leader of a partition from the entry with its index, wherever this entry is in
       Metadata.`,
     why: 'A broker lists partitions in the order of a hash map.',
     harm: 'client',
@@ -142,7 +142,7 @@ export const clt = area('CLT', {
   }),
   'CLT-014': should({
     ...ofClients,
-    title: 'Metadata is renewed when it has grown old',
+    title: 'Stale metadata is refreshed',
     text: `A consumer SHOULD ask for Metadata again when the last answer is older than its configured maximum age.`,
     why: 'New partitions and brokers cause no error, so nothing else makes a client ask.',
     harm: 'client',
@@ -159,7 +159,7 @@ export const clt = area('CLT', {
   'CLT-016': must({
     ...ofClients,
     title: 'A producer follows the leader',
-    text: `After its partition has moved to another broker, a producer MUST report truly.`,
+    text: `After its partition has moved to another broker, a producer MUST report results accurately.`,
     why: 'NOT_LEADER_OR_FOLLOWER means that nothing was stored.',
     harm: 'data',
     source: [sender],
@@ -177,7 +177,7 @@ export const clt = area('CLT', {
     title: 'A new leader epoch is learnt',
     text: `When a Fetch is answered with FENCED_LEADER_EPOCH and the same broker still leads, a consumer MUST continue in the
       new epoch.`,
-    why: 'A client that compares only the leader sends the old epoch for ever.',
+    why: 'A client that compares only the leader sends the old epoch forever.',
     harm: 'client',
     source: [collector, 'KIP-320', '@platformatic/kafka #250'],
   }),
@@ -194,13 +194,13 @@ export const clt = area('CLT', {
     title: 'A failed ListOffsets gives no position',
     text: `When ListOffsets for its first position is answered with a retriable error a few times, a consumer MUST continue
       from the offset of a later answer.`,
-    why: 'The offset beside the error is −1, which many libraries use for "the end".',
+    why: 'The offset that comes with the error is −1, which many libraries use for "the end".',
     harm: 'data',
     source: [offsets],
   }),
   'CLT-021': must({
     ...ofClients,
-    title: 'A consumer connects again',
+    title: 'A consumer reconnects',
     text: `When the connection of a Fetch is closed without an answer, a consumer MUST continue.`,
     why: 'Brokers close idle connections, and all of them when they stop.',
     harm: 'client',
@@ -208,7 +208,7 @@ export const clt = area('CLT', {
   }),
   'CLT-022': must({
     ...ofClients,
-    title: 'A coordinator is asked for again',
+    title: 'FindCoordinator is retried',
     text: `When FindCoordinator is answered with COORDINATOR_NOT_AVAILABLE a few times, a consumer MUST continue with the
       coordinator of a later answer.`,
     why: 'The first group of a cluster gets this answer until the offsets topic exists.',
@@ -218,23 +218,23 @@ export const clt = area('CLT', {
   'CLT-023': must({
     ...ofClients,
     title: 'Commits follow the coordinator',
-    text: `After its coordinator has answered with NOT_COORDINATOR, a consumer MUST come to commit at the new coordinator, or
-      report an error.`,
-    why: 'A consumer that only fetches goes on for a while, and all that it reads is read again by the next member.',
+    text: `After its coordinator has answered with NOT_COORDINATOR, a consumer MUST eventually commit at the new
+      coordinator, or report an error.`,
+    why: 'A consumer that only fetches continues for a while, and all that it reads is read again by the next member.',
     harm: 'client',
     source: [group],
   }),
   'CLT-024': must({
     ...ofClients,
     title: 'A refused record is not reported as sent',
-    text: `After a few answers to Produce with a retriable error, a producer MUST report truly.`,
+    text: `After a few answers to Produce with a retriable error, a producer MUST report results accurately.`,
     why: 'NOT_ENOUGH_REPLICAS means that nothing was stored.',
     harm: 'data',
     source: [sender],
   }),
   'CLT-025': should({
     ...ofClients,
-    title: 'A producer pauses between attempts',
+    title: 'A producer backs off between retries',
     text: `Between attempts to send a batch to the same leader, a producer SHOULD pause for at least half of its configured
       backoff on average.`,
     why: 'Without a pause the attempts are used up within milliseconds, and load a cluster that is already in trouble.',
@@ -243,7 +243,7 @@ export const clt = area('CLT', {
   }),
   'CLT-026': should({
     ...ofClients,
-    title: 'Metadata is not asked for without a pause',
+    title: 'Metadata requests are retried with a backoff',
     text: `While its partition has no leader, a producer SHOULD NOT send more than five Metadata requests in the time of its
       configured backoff, on average.`,
     why: 'All clients of a cluster do this at the same moment.',
@@ -255,21 +255,21 @@ export const clt = area('CLT', {
     title: 'A record that cannot be stored is reported as failed',
     text: `When each Produce with a record is answered with an error that is not retriable, a producer MUST report the record
       as failed.`,
-    why: 'Another attempt gets the same answer, and the records behind it wait.',
+    why: 'Another attempt gets the same answer, and the records after it wait.',
     harm: 'data',
     source: [sender],
   }),
   'CLT-028': must({
     ...ofClients,
     title: 'Each partition of an answer has its own result',
-    text: `When a Produce succeeds for one partition and fails for another, a producer MUST report truly.`,
+    text: `When a Produce succeeds for one partition and fails for another, a producer MUST report results accurately.`,
     why: 'The answer has no error of its own that would say so.',
     harm: 'data',
     source: [sender],
   }),
   'CLT-029': must({
     ...ofClients,
-    title: 'Attempts end',
+    title: 'Retries are limited',
     text: `When each Produce is answered with a retriable error, a producer MUST report the record as failed after its
       configured time or number of attempts.`,
     why: 'Otherwise the application never learns that its records are not stored.',
@@ -279,7 +279,7 @@ export const clt = area('CLT', {
   'CLT-030': must({
     ...ofClients,
     title: 'A request without an answer times out',
-    text: `When a Produce gets no answer and its connection stays open, a producer MUST report truly.`,
+    text: `When a Produce gets no answer and its connection stays open, a producer MUST report results accurately.`,
     why: 'A machine that loses power closes no connection.',
     harm: 'client',
     source: [network],
@@ -295,7 +295,8 @@ export const clt = area('CLT', {
   'CLT-032': must({
     ...ofClients,
     title: 'A batch that is sent again is stored once',
-    text: `When a batch is stored and its answer is lost or is REQUEST_TIMED_OUT, an idempotent producer MUST report truly.`,
+    text: `When a batch is stored and its answer is lost or is REQUEST_TIMED_OUT, an idempotent producer MUST report
+      results accurately.`,
     why: 'Only the same producer id, epoch and sequence let the broker see that it has the batch.',
     harm: 'data',
     source: [txn, 'KIP-98', 'sarama #1661'],
@@ -303,7 +304,8 @@ export const clt = area('CLT', {
   'CLT-033': must({
     ...ofClients,
     title: 'Later batches do not overtake a refused one',
-    text: `When a batch is not stored and later batches are already on their way, an idempotent producer MUST report truly.`,
+    text: `When a batch is not stored and later batches are already in flight, an idempotent producer MUST report results
+      accurately.`,
     why: 'The broker refuses the later ones with OUT_OF_ORDER_SEQUENCE_NUMBER, and all have to be sent again in order.',
     harm: 'data',
     source: [txn, 'librdkafka #4438', 'kafkajs #1172'],
@@ -311,17 +313,18 @@ export const clt = area('CLT', {
   'CLT-034': must({
     ...ofClients,
     title: 'A sequence is not used for other records',
-    text: `After it has given up a batch that may have been stored, an idempotent producer MUST report truly for the next
-      records.`,
-    why: 'With the same epoch and sequence the broker takes them for a copy: it acknowledges them and stores nothing.',
+    text: `After it has given up a batch that may have been stored, an idempotent producer MUST report results accurately
+      for the next records.`,
+    why: 'With the same epoch and sequence the broker treats them as duplicates: it acknowledges them and stores nothing.',
     harm: 'data',
     source: [txn, 'KIP-360'],
   }),
   'CLT-035': must({
     ...ofClients,
-    title: 'Sequences outlive a topic that is unknown for a while',
-    text: `When brokers report its topic as unknown for a while and then as before, an idempotent producer MUST report truly.`,
-    why: 'A producer that forgets the partition begins at sequence 0 again, and the broker drops these records as copies.',
+    title: 'Sequence numbers survive a temporarily unknown topic',
+    text: `When brokers report its topic as unknown for a while and then as before, an idempotent producer MUST report
+      results accurately.`,
+    why: 'A producer that forgets the partition begins at sequence 0 again, and the broker drops these records as duplicates.',
     harm: 'data',
     source: [txn, 'librdkafka 1.9.0'],
   }),
@@ -329,7 +332,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'An idempotent producer waits for its id',
     text: `When InitProducerId is answered with COORDINATOR_LOAD_IN_PROGRESS a few times, an idempotent producer MUST NOT send
-      a batch without a producer id, and MUST report truly.`,
+      a batch without a producer id, and MUST report results accurately.`,
     why: 'Such a batch is stored twice when it is sent again.',
     harm: 'data',
     source: [txn],
@@ -339,7 +342,7 @@ export const clt = area('CLT', {
     title: 'A reported commit has happened',
     text: `When EndTxn is answered with a retriable error a few times, a producer MUST report an error or commit the
       transaction.`,
-    why: 'The application goes on as if the records were there, and the coordinator aborts them later.',
+    why: 'The application continues as if the records were there, and the coordinator aborts them later.',
     harm: 'data',
     source: [txn, 'librdkafka 1.6.0'],
   }),
@@ -364,7 +367,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'A transaction with a failed record is not committed',
     text: `After a record of a transaction has failed, a producer SHOULD NOT commit the transaction.`,
-    why: 'An application that looks only at the result of the commit takes all records for stored.',
+    why: 'An application that looks only at the result of the commit assumes that all records were stored.',
     harm: 'data',
     source: [txn, 'KIP-98'],
   }),
@@ -396,7 +399,7 @@ export const clt = area('CLT', {
   }),
   'CLT-044': must({
     ...ofClients,
-    title: 'A cut batch is fetched again',
+    title: 'A truncated batch is fetched again',
     text: `When the records of a Fetch end inside a batch, a consumer MUST continue with the whole batches, and then with the
       rest.`,
     why: 'A broker cuts the bytes at the limit of the request.',
@@ -405,7 +408,7 @@ export const clt = area('CLT', {
   }),
   'CLT-045': must({
     ...ofClients,
-    title: 'An empty batch is passed',
+    title: 'An empty batch is skipped',
     text: `When a Fetch returns only a batch without records, a consumer MUST continue after the last offset of this batch.`,
     why: 'Compaction keeps the last batch of a producer without its records. The same Fetch gets the same answer.',
     harm: 'client',
@@ -430,7 +433,7 @@ export const clt = area('CLT', {
   }),
   'CLT-048': must({
     ...ofClients,
-    title: 'Markers are passed and not delivered',
+    title: 'Markers are skipped and not delivered',
     text: `When a Fetch returns only a transaction marker, a consumer MUST NOT deliver it, and MUST continue after it.`,
     why: 'A marker has an offset, and no record for the application.',
     harm: 'data',
@@ -440,7 +443,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'Aborted records are left out',
     text: `With read_committed, a consumer MUST NOT deliver the records of an aborted transaction, and MUST continue after
-      them, also when a Fetch ends before their marker.`,
+      them, even when a Fetch ends before their marker.`,
     why: 'The broker sends them, with a list of the aborted transactions.',
     harm: 'data',
     source: [batches, 'librdkafka #2993'],
@@ -458,7 +461,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'No compressed batch is skipped',
     text: `A consumer MUST continue through batches that are compressed with gzip, snappy, lz4 and zstd.`,
-    why: 'The producer chooses the codec. A library that lacks one has to say so.',
+    why: 'The producer chooses the codec. A library that does not support one has to say so.',
     harm: 'data',
     source: [batches, 'KIP-110'],
   }),
@@ -481,17 +484,17 @@ export const clt = area('CLT', {
   'CLT-054': must({
     ...ofClients,
     title: 'A position below the log is reset as configured',
-    text: `When its committed offset is below the log start offset and it shall reset to the earliest offset, a consumer MUST
-      continue at the log start offset.`,
+    text: `When its committed offset is below the log start offset and it is configured to reset to the earliest offset, a
+      consumer MUST continue at the log start offset.`,
     why: 'A reset to the end skips all that the log still has.',
     harm: 'data',
     source: [collector],
   }),
   'CLT-055': must({
     ...ofClients,
-    title: 'Without a reset the application is told',
-    text: `When its committed offset is below the log start offset and it shall not reset, a consumer MUST report an error and
-      deliver no record.`,
+    title: 'Without a reset policy the consumer reports an error',
+    text: `When its committed offset is below the log start offset and it is configured not to reset, a consumer MUST
+      report an error and deliver no record.`,
     why: 'The application has asked to learn that records are gone.',
     harm: 'data',
     source: [collector],
@@ -499,8 +502,8 @@ export const clt = area('CLT', {
   'CLT-056': should({
     ...ofClients,
     title: 'A truncation is noticed',
-    text: `When a new leader has other records at offsets that a consumer has already read, the consumer SHOULD deliver these
-      records or report an error.`,
+    text: `When a new leader has different records at offsets that a consumer has already read, the consumer SHOULD
+      deliver these records or report an error.`,
     why: 'Only the leader epoch shows it: the position is valid in the new log too.',
     harm: 'data',
     source: [offsets, 'KIP-320'],
@@ -525,7 +528,7 @@ export const clt = area('CLT', {
   'CLT-059': must({
     ...ofClients,
     title: 'A partition that an answer leaves out is still read',
-    text: `When answers in a fetch session leave out a partition that has no news, a consumer MUST continue with this
+    text: `When answers in a fetch session leave out a partition that has no changes, a consumer MUST continue with this
       partition too.`,
     why: 'In a session, an answer has only what has changed.',
     harm: 'client',
@@ -544,23 +547,23 @@ export const clt = area('CLT', {
     title: 'A failed OffsetFetch is not "no offset"',
     text: `When OffsetFetch is answered with COORDINATOR_LOAD_IN_PROGRESS a few times, a consumer MUST continue at the
       committed offset of a later answer.`,
-    why: 'The error stands at the top of the answer, which lists no partitions. A consumer that resets reads everything again, or skips it.',
+    why: 'The error is at the top of the answer, which lists no partitions. A consumer that resets reads everything again, or skips it.',
     harm: 'data',
     source: [coordinator, 'librdkafka 1.8.0'],
   }),
   'CLT-062': must({
     ...ofClients,
-    title: 'An unstable offset is asked for again',
+    title: 'OffsetFetch is retried for an unstable offset',
     text: `When a consumer asks for stable offsets and gets UNSTABLE_OFFSET_COMMIT a few times, it MUST continue at the
       committed offset of a later answer.`,
-    why: 'The offset beside the error is −1, as for a partition without a commit.',
+    why: 'The offset that comes with the error is −1, as for a partition without a commit.',
     harm: 'data',
     source: [coordinator, 'KIP-447'],
   }),
   'CLT-063': must({
     ...ofClients,
     title: 'The committed offset is that of the next record',
-    text: `After it has delivered all records of a partition, a consumer MUST come to commit the offset after the last one,
+    text: `After it has delivered all records of a partition, a consumer MUST eventually commit the offset after the last one,
       and MUST NOT commit a higher one.`,
     why: 'The next member begins there.',
     harm: 'data',
@@ -578,7 +581,7 @@ export const clt = area('CLT', {
   'CLT-065': must({
     ...ofClients,
     title: 'A removed member joins again',
-    text: `After the coordinator has removed it from its group, a consumer MUST come to join again, or report an error.`,
+    text: `After the coordinator has removed it from its group, a consumer MUST eventually join again, or report an error.`,
     why: 'Its member id is refused from then on, and its partitions go to others.',
     harm: 'client',
     source: [group],
@@ -587,7 +590,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'A rebalance can begin again',
     text: `When SyncGroup is answered with REBALANCE_IN_PROGRESS, a consumer MUST continue after another JoinGroup.`,
-    why: 'The assignment in this answer is empty, and is no assignment.',
+    why: 'The assignment in this answer is empty, and must not be used.',
     harm: 'client',
     source: [group],
   }),
@@ -595,7 +598,7 @@ export const clt = area('CLT', {
     ...ofClients,
     title: 'A denied group or topic is reported',
     text: `When each JoinGroup or each Fetch is answered with an authorization error, a consumer MUST report an error.`,
-    why: 'A consumer that only asks again looks like one on an empty topic.',
+    why: 'A consumer that only retries looks like one on an empty topic.',
     harm: 'client',
     source: [group, 'sarama #2427'],
   }),
@@ -609,7 +612,7 @@ export const clt = area('CLT', {
   }),
   'CLT-069': should({
     ...ofClients,
-    title: 'A throttle time is waited for',
+    title: 'A producer waits for the throttle time',
     text: `After an answer to Produce v6 or later with a throttle time, a producer SHOULD NOT send on this connection for at
       least half of that time.`,
     why: 'A request that is sent earlier is not read, and may time out.',
@@ -726,8 +729,8 @@ export const clt = area('CLT', {
   'CLT-083': must({
     ...ofClients,
     title: 'A reset to the latest offset begins at the end',
-    text: `When its group has no committed offset inside the log and it shall reset to the latest offset, a consumer MUST
-      continue at the end of the log.`,
+    text: `When its group has no committed offset inside the log and it is configured to reset to the latest offset, a
+      consumer MUST continue at the end of the log.`,
     why: 'The application has asked for new records only.',
     harm: 'data',
     source: [offsets],
@@ -743,24 +746,24 @@ export const clt = area('CLT', {
   'CLT-085': must({
     ...ofClients,
     title: 'A consumer follows a recreated topic',
-    text: `When its topic is deleted and created again with a log that ends below its position, a consumer MUST come to deliver
-      records of the new topic, or report an error.`,
-    why: 'The new topic has another id, and its leader epochs begin at 0 again. A consumer may take the shorter log for a truncated one, and go on at its end.',
+    text: `When its topic is deleted and created again with a log that ends below its position, a consumer MUST eventually
+      deliver records of the new topic, or report an error.`,
+    why: 'The new topic has a different id, and its leader epochs begin at 0 again. A consumer may mistake the shorter log for a truncated one, and continue at its end.',
     harm: 'client',
     source: [metadata, 'KIP-516', 'confluent-kafka-python #1787'],
   }),
   'CLT-086': must({
     ...ofClients,
     title: 'A producer follows a recreated topic',
-    text: `After its topic was deleted and created again, a producer MUST report truly.`,
+    text: `After its topic was deleted and created again, a producer MUST report results accurately.`,
     why: 'Metadata of the new topic looks outdated to a client that compares only leader epochs.',
     harm: 'data',
     source: [metadata, 'KIP-516'],
   }),
   'CLT-087': must({
     ...ofClients,
-    title: 'Commits go on after a refused one',
-    text: `After an OffsetCommit is refused with a retriable error, a consumer MUST continue, and MUST come to commit later
+    title: 'Commits continue after a refused one',
+    text: `After an OffsetCommit is refused with a retriable error, a consumer MUST continue, and MUST eventually commit later
       records or report an error.`,
     why: 'Otherwise the next member reads everything since the last commit again.',
     harm: 'client',
@@ -769,45 +772,46 @@ export const clt = area('CLT', {
   'CLT-088': must({
     ...ofClients,
     title: 'A refused commit does not stop a rebalance',
-    text: `When its commits are refused with REBALANCE_IN_PROGRESS or UNKNOWN_MEMBER_ID, a consumer MUST come to join again,
-      continue and commit later records, or report an error.`,
+    text: `When its commits are refused with REBALANCE_IN_PROGRESS or UNKNOWN_MEMBER_ID, a consumer MUST eventually join
+      again, continue and commit later records, or report an error.`,
     why: 'No commit can succeed before the member has joined again.',
     harm: 'client',
     source: [coordinator, 'librdkafka #2933'],
   }),
   'CLT-089': must({
     ...ofClients,
-    title: 'A consumer outlasts an outage',
+    title: 'A consumer survives an outage',
     text: `After no broker could be reached for longer than its session timeout and its request timeout, a consumer MUST
-      continue, and MUST come to commit again or report an error.`,
+      continue, and MUST eventually commit again or report an error.`,
     why: 'All its connections and its membership are gone, and no answer has said so.',
     harm: 'client',
     source: [network, group],
   }),
   'CLT-090': must({
     ...ofClients,
-    title: 'A producer outlasts an outage',
-    text: `When no broker can be reached for longer than its delivery timeout, an idempotent producer MUST report truly, also
-      for the records that follow the outage.`,
+    title: 'A producer survives an outage',
+    text: `When no broker can be reached for longer than its delivery timeout, an idempotent producer MUST report results
+      accurately, also for the records that follow the outage.`,
     why: 'A record that has timed out leaves a gap in the sequences.',
     harm: 'data',
     source: [sender, 'KIP-91', 'KIP-360'],
   }),
   'CLT-091': must({
     ...ofClients,
-    title: 'Results stay true under any mix of faults',
-    text: `Under any sequence of retriable errors, throttling, legal answers, moves, rebalances and lost connections, a producer
-      MUST report truly, also for its transactions, and the members of a group MUST NOT skip a committed record or deliver another.`,
+    title: 'Results stay accurate under any mix of faults',
+    text: `Under any sequence of retriable errors, throttling, legal answers, moves, rebalances and lost connections, a
+      producer MUST report results accurately, also for its transactions, and the members of a group MUST NOT skip a
+      committed record or deliver another.`,
     why: 'A library that handles each fault alone may still fail when a second one comes during its recovery.',
     harm: 'data',
     source: [sender, txn, collector, coordinator],
   }),
   'CLT-092': must({
     ...ofClients,
-    title: 'Work goes on after any mix of faults',
-    text: `After any sequence of such faults, a producer MUST come to report a result for each record and each step of a
-      transaction, and a group MUST come to deliver all committed records or report an error.`,
-    why: 'A client that waits for ever looks like one that has nothing to do.',
+    title: 'Work continues after any mix of faults',
+    text: `After any sequence of such faults, a producer MUST eventually report a result for each record and each step of a
+      transaction, and a group MUST eventually deliver all committed records or report an error.`,
+    why: 'A client that waits forever looks like one that has nothing to do.',
     harm: 'client',
     source: [sender, txn, consumer, group],
   }),

@@ -35,7 +35,7 @@ export const cmp = area('CMP', {
     title: 'Compaction does not change the records it keeps',
     text: `Cleaning MUST NOT change the offset, timestamp, headers, key, value or order of a record that it keeps,
       nor the log start offset, the high watermark or the log end offset.`,
-    why: 'Consumers have committed offsets, and a record is identified by its offset for good.',
+    why: 'Consumers have committed offsets, and a record is identified by its offset permanently.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -43,7 +43,7 @@ export const cmp = area('CMP', {
     source: [`${records}/MemoryRecords.java#filterTo`],
   }),
   'CMP-003': must({
-    title: 'Compaction leaves recent records alone',
+    title: 'Compaction does not remove recent records',
     text: `Cleaning MUST NOT remove a record that is in the active segment, at or above the last stable offset, or
       in the first segment of the dirty part whose largest timestamp is less than min.compaction.lag.ms old,
       or in any segment after it. Such a record MUST NOT cause the removal of an older record with its key.`,
@@ -71,7 +71,7 @@ export const cmp = area('CMP', {
     text: `The first cleaning that reaches a tombstone MUST give its batch a delete horizon (attribute bit 6; the
       base timestamp becomes the time of the cleaning plus delete.retention.ms). Later cleanings MUST NOT
       change the horizon. A cleaning after the horizon MUST remove the tombstone.`,
-    why: 'A horizon that moves with every cleaning would keep deleted keys for ever.',
+    why: 'A horizon that moves with every cleaning would keep deleted keys forever.',
     profile: 'disk',
     harm: 'data',
     applies: sinceHorizons,
@@ -94,7 +94,7 @@ export const cmp = area('CMP', {
   'CMP-007': must({
     title: 'A producer can continue after all of its records were compacted away',
     text: `An idempotent producer whose records were all removed by cleaning MUST be able to continue with its next
-      sequence number, and a repeated last batch MUST be recognised as a duplicate, also after a restart.`,
+      sequence number, and a repeated last batch MUST be recognised as a duplicate, even after a restart.`,
     why: `The producer is still active. The broker therefore keeps the batch that holds its last sequence number.`,
     profile: 'protocol',
     harm: 'data',
@@ -126,7 +126,7 @@ export const cmp = area('CMP', {
     source: [`${cleaner}#cleanInto`, 'KAFKA-7385', 'KAFKA-8764'],
   }),
   'CMP-010': must({
-    title: 'A crash during cleaning loses and repeats no record',
+    title: 'A crash during cleaning loses and duplicates no record',
     text: `When the broker is killed at any moment of a cleaning, every record that cleaning has to keep MUST exist
       exactly once and in order after the restart.`,
     why: `Old and new segment files exist side by side for a moment. Recovery has to use exactly one of the two
@@ -167,7 +167,7 @@ export const cmp = area('CMP', {
     title: 'A dirty part with more keys than the offset map holds is cleaned in several rounds',
     text: `When the dirty part holds more keys than fit into log.cleaner.dedupe.buffer.size, cleaning MUST take
       several rounds, and CMP-001 and CMP-002 MUST hold after each of them.`,
-    why: `A round with a full offset map knows only some of the keys. It has to keep the records of all others.`,
+    why: 'A round with a full offset map covers only some of the keys. It has to keep the records of all others.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -224,7 +224,7 @@ export const cmp = area('CMP', {
     title: 'Each replica is cleaned independently',
     text: `Replicas of a partition MAY hold different batches below the last stable offset, because each broker
       cleans its own logs. They hold the same last record of every key.`,
-    why: 'A byte-by-byte comparison of two compacted replicas finds differences that are no fault.',
+    why: 'A byte-by-byte comparison of two compacted replicas finds differences that are not errors.',
     profile: 'disk',
     harm: 'other',
     applies: both,
@@ -261,7 +261,7 @@ export const cmp = area('CMP', {
     title: 'Compaction removes records without a key',
     text: `When a log that holds records with a null key becomes compacted, the first cleaning that reaches them
       MUST remove them.`,
-    why: 'No later record can replace a record without a key, so it would stay for ever.',
+    why: 'No later record can replace a record without a key, so it would stay forever.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -272,7 +272,7 @@ export const cmp = area('CMP', {
     title: 'A log that cannot be cleaned does not stop the cleaning of others',
     text: `When a log cannot be cleaned because its data is damaged, its files MUST be left unchanged and every
       other log MUST still be cleaned.`,
-    why: `In old releases one damaged batch ended the cleaner thread, which went unnoticed until the disks were
+    why: `In old releases one damaged batch killed the cleaner thread, which went unnoticed until the disks were
       full.`,
     profile: 'disk',
     harm: 'crash',
@@ -411,9 +411,9 @@ export const cmp = area('CMP', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto', 'KIP-534'],
   }),
   'CMP-033': must({
-    title: 'A tombstone does not stay for ever',
-    text: `On a topic that sets delete.retention.ms, a tombstone MUST come to be removed if this time has passed since the first
-      cleaning that reached it, and later records make the log due for cleaning.`,
+    title: 'A tombstone does not stay forever',
+    text: `On a topic that sets delete.retention.ms, a tombstone MUST eventually be removed if this time has passed since
+      the first cleaning that reached it, and later records make the log due for cleaning.`,
     why: 'Otherwise every key that ever existed stays in the log, and a consumer that loads the table reads them all.',
     profile: 'protocol',
     harm: 'other',

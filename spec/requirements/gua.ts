@@ -25,8 +25,8 @@ const withFault = ['wire', 'lifecycle'] as const;
 export const gua = area('GUA', {
   'GUA-001': must({
     title: 'All brokers describe the same cluster',
-    text: `While no broker is lost or returns, the Metadata responses of all brokers to one client MUST come to have the same
-      cluster id and the same brokers, each with the same host and port.`,
+    text: `While no broker is lost or returns, the Metadata responses of all brokers to one client MUST eventually have
+      the same cluster id and the same brokers, each with the same host and port.`,
     why: 'A client asks any broker, and replaces its list of brokers with the answer.',
     profile: 'protocol',
     harm: 'client',
@@ -36,9 +36,9 @@ export const gua = area('GUA', {
   }),
   'GUA-002': must({
     title: 'Every broker learns of a created or deleted topic',
-    text: `After CreateTopics has succeeded, the Metadata of every running broker MUST come to show the topic with the same id and
-      the same partitions. After DeleteTopics has succeeded, it MUST come to show that the topic is unknown.`,
-    why: 'A producer chooses the partition of a key from the number of partitions that any broker has told it.',
+    text: `After CreateTopics has succeeded, the Metadata of every running broker MUST eventually show the topic with the
+      same id and the same partitions. After DeleteTopics has succeeded, it MUST eventually show that the topic is unknown.`,
+    why: 'A producer chooses the partition of a key from the number of partitions that any broker has reported.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -47,9 +47,9 @@ export const gua = area('GUA', {
   }),
   'GUA-003': must({
     title: 'Every broker names a leader that accepts records',
-    text: `While no broker is lost or returns, the Metadata of every broker MUST come to name, for each partition, a leader that
-      acknowledges records for it.`,
-    why: 'A client that is sent to the wrong broker asks for Metadata again, and may get the same answer for ever.',
+    text: `While no broker is lost or returns, the Metadata of every broker MUST eventually name, for each partition, a
+      leader that acknowledges records for it.`,
+    why: 'A client that is sent to the wrong broker asks for Metadata again, and may get the same answer forever.',
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -101,7 +101,7 @@ export const gua = area('GUA', {
   }),
   'GUA-008': must({
     title: 'A broker that returns is listed again',
-    text: 'After a lost broker has been started again, the Metadata of every broker MUST come to list it with its former id.',
+    text: 'After a lost broker has been started again, the Metadata of every broker MUST eventually list it with its former id.',
     why: 'Clients connect only to listed brokers. A cluster that loses one with each restart soon has none.',
     profile: 'protocol',
     harm: 'client',
@@ -110,9 +110,9 @@ export const gua = area('GUA', {
     source: ['KIP-631'],
   }),
   'GUA-009': must({
-    title: 'A replica that returns gets in sync again',
-    text: `After a lost broker has been started again, isr_nodes in Metadata MUST come to contain it for each partition whose
-      replica_nodes contain it.`,
+    title: 'A returning replica rejoins the ISR',
+    text: `After a lost broker has been started again, isr_nodes in Metadata MUST eventually contain it for each partition
+      whose replica_nodes contain it.`,
     why: 'Operators and their tools wait for this before they stop the next broker.',
     profile: 'protocol',
     harm: 'client',
@@ -132,10 +132,10 @@ export const gua = area('GUA', {
     source: ['KIP-500', 'KIP-631'],
   }),
   'GUA-011': must({
-    title: 'A producer id is given out once in the whole cluster',
+    title: 'A producer id is issued once in the whole cluster',
     text: `InitProducerId without a transactional id MUST NOT return a producer id that any broker of the cluster has returned
-      before, also after a broker was lost.`,
-    why: 'A leader takes the batches of the second producer with an id for retries of the first, and drops them.',
+      before, even after a broker was lost.`,
+    why: 'A leader would treat the batches of a second producer with the same id as retries of the first, and drop them.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -145,7 +145,7 @@ export const gua = area('GUA', {
   'GUA-012': must({
     title: 'A broker with an empty disk causes no loss of records',
     text: `If a broker starts with an empty disk under the id of a lost one, a durable topic MUST keep the records that were
-      acknowledged before, also if the leader is lost right after this start.`,
+      acknowledged before, even if the leader is lost right after this start.`,
     why: 'The id says that the broker has a replica, and the disk has none. This is how a failed disk is replaced.',
     profile: 'protocol',
     harm: 'data',
@@ -155,8 +155,9 @@ export const gua = area('GUA', {
   }),
   'GUA-013': must({
     title: 'A partition gets a new leader when its leader is lost',
-    text: `If the leader of a partition of a durable topic is lost while all other brokers run and are in sync, Metadata MUST come to
-      name another broker as leader, and this broker MUST acknowledge records, without the return of the lost one.`,
+    text: `If the leader of a partition of a durable topic is lost while all other brokers run and are in sync, Metadata
+      MUST eventually name another broker as leader, and this broker MUST acknowledge records, without the return of the
+      lost one.`,
     why: 'Producers and consumers of the partition wait until then.',
     profile: 'protocol',
     harm: 'client',
@@ -188,8 +189,8 @@ export const gua = area('GUA', {
   }),
   'GUA-016': must({
     title: 'A leader without the other brokers acknowledges no record that is lost with it',
-    text: `If a leader acknowledges a record of a durable topic while all other brokers are lost, every later leader MUST return this
-      record at its offset, also if the first is lost before the others return.`,
+    text: `If a leader acknowledges a record of a durable topic while all other brokers are lost, every later leader MUST
+      return this record at its offset, even if the first is lost before the others return.`,
     why: 'A leader that acknowledges before it replicates looks correct as long as its followers are quick.',
     profile: 'protocol',
     harm: 'data',
@@ -199,8 +200,8 @@ export const gua = area('GUA', {
   }),
   'GUA-017': must({
     title: 'A replaced leader acknowledges no record that is lost',
-    text: `If a leader was paused and replaced, and acknowledges a record of a durable topic after it continues, the current leader
-      MUST return this record at the offset in the response.`,
+    text: `If a leader was paused and replaced, and acknowledges a record of a durable topic after it resumes, the current
+      leader MUST return this record at the offset in the response.`,
     why: 'After a long pause a broker finds requests in its sockets before it learns that it no longer leads.',
     profile: 'protocol',
     harm: 'data',
@@ -211,8 +212,8 @@ export const gua = area('GUA', {
   'GUA-018': must({
     title: 'A broker that has missed records does not lead without them',
     text: `A broker that was lost while records of a durable topic were acknowledged MUST NOT lead the partition without these
-      records, also if it is the only broker that runs.`,
-    why: 'The other replicas would remove the records that the new leader lacks.',
+      records, even if it is the only broker that runs.`,
+    why: 'The other replicas would truncate the records that the new leader does not have.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -221,8 +222,8 @@ export const gua = area('GUA', {
   }),
   'GUA-019': must({
     title: 'A former leader returns no record that the partition does not have',
-    text: `After a former leader has returned, it MUST NOT answer a Fetch of a consumer with another record than the current leader has
-      at this offset.`,
+    text: `After a former leader has returned, it MUST NOT answer a Fetch of a consumer with a different record than the
+      current leader has at this offset.`,
     why: 'Its log can end with records that it never replicated, at offsets that the next leader has used again.',
     profile: 'protocol',
     harm: 'data',
@@ -232,9 +233,10 @@ export const gua = area('GUA', {
   }),
   'GUA-020': must({
     title: 'A batch that is sent again after an election is stored once',
-    text: `If an idempotent producer sends one of its last five batches again to a new leader, the partition MUST contain the records of
-      this batch once, and the answer MUST come to be error 0 or DUPLICATE_SEQUENCE_NUMBER (46). A leader that was restarted after it had
-      stored a later batch of this producer may answer OUT_OF_ORDER_SEQUENCE_NUMBER (45), as in IDM-007.`,
+    text: `If an idempotent producer sends one of its last five batches again to a new leader, the partition MUST contain
+      the records of this batch once, and the answer MUST eventually be NONE or DUPLICATE_SEQUENCE_NUMBER (46). A leader
+      that was restarted after it had stored a later batch of this producer may answer OUT_OF_ORDER_SEQUENCE_NUMBER (45), as
+      in IDM-007.`,
     why: 'The producer cannot know whether a leader that was lost before it answered has stored the batch.',
     profile: 'protocol',
     harm: 'data',
@@ -247,9 +249,9 @@ export const gua = area('GUA', {
   }),
   'GUA-021': must({
     title: 'An idempotent producer continues its sequence at a new leader',
-    text: `A new leader MUST accept the batch of an idempotent producer that follows its last stored one, with the same producer id and
-      epoch, and MUST store it behind that one.`,
-    why: 'OUT_OF_ORDER_SEQUENCE_NUMBER tells a producer that acknowledged records are lost, and ends some clients.',
+    text: `A new leader MUST accept the batch of an idempotent producer that follows its last stored one, with the same
+      producer id and epoch, and MUST store it after that one.`,
+    why: 'OUT_OF_ORDER_SEQUENCE_NUMBER tells a producer that acknowledged records are lost, and is fatal for some clients.',
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -260,7 +262,7 @@ export const gua = area('GUA', {
     title: 'The latest offset does not go back in an election',
     text: `A new leader MUST NOT answer ListOffsets for timestamp −1 with an offset below one that a former leader has returned for it,
       if all records of the durable topic were written with acks=−1. It may answer with an error until it knows the offset.`,
-    why: 'A consumer that starts at the end would get old records, and a stream processor would take its state for restored too early.',
+    why: 'A consumer that starts at the end would get old records, and a stream processor would consider its state restored too early.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -293,7 +295,7 @@ export const gua = area('GUA', {
     title: 'A new leader knows where the former leader epoch ends',
     text: `If the leader epoch has risen in an election, the new leader MUST answer OffsetForLeaderEpoch for the former epoch with an end
       offset that is above every record that was acknowledged in it, and not above the first record of a later epoch.`,
-    why: 'With a lower offset a consumer goes back and reads records twice, or ends with a truncation error.',
+    why: 'With a lower offset a consumer goes back and reads records twice, or fails with a truncation error.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -302,8 +304,9 @@ export const gua = area('GUA', {
   }),
   'GUA-026': must({
     title: 'After an election a leader hint names the new leader',
-    text: `If a broker refuses Produce or Fetch after an election and fills current_leader, this MUST come to be the new leader with
-      its leader epoch, and an entry for it in node_endpoints MUST have the host and port that Metadata gives.`,
+    text: `If a broker refuses Produce or Fetch after an election and fills current_leader, this MUST eventually be the
+      new leader with its leader epoch, and an entry for it in node_endpoints MUST have the host and port that Metadata
+      gives.`,
     why: 'Clients follow the hint without asking for Metadata.',
     profile: 'protocol',
     harm: 'client',
@@ -313,8 +316,9 @@ export const gua = area('GUA', {
   }),
   'GUA-027': must({
     title: 'A group has one coordinator at a time',
-    text: `A broker that FindCoordinator does not name for a group MUST either answer JoinGroup, OffsetCommit and OffsetFetch with an
-      error that makes clients look for the coordinator (14, 15 or 16), or act on the same members and offsets as the coordinator.`,
+    text: `A broker that FindCoordinator does not name for a group MUST either answer JoinGroup, OffsetCommit and
+      OffsetFetch with an error that makes clients look for the coordinator (COORDINATOR_LOAD_IN_PROGRESS,
+      COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR), or act on the same members and offsets as the coordinator.`,
     why: 'Two coordinators would give each partition to two consumers.',
     profile: 'protocol',
     harm: 'data',
@@ -324,8 +328,9 @@ export const gua = area('GUA', {
   }),
   'GUA-028': must({
     title: 'A transactional id has one coordinator at a time',
-    text: `A broker that FindCoordinator does not name for a transactional id MUST either answer InitProducerId with an error that makes
-      clients look for the coordinator (14, 15 or 16), or fence the earlier producer with this id at the coordinator.`,
+    text: `A broker that FindCoordinator does not name for a transactional id MUST either answer InitProducerId with an
+      error that makes clients look for the coordinator (COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or
+      NOT_COORDINATOR), or fence the earlier producer with this id at the coordinator.`,
     why: 'With two coordinators, two instances of an application could both commit their output.',
     profile: 'protocol',
     harm: 'data',
@@ -335,8 +340,8 @@ export const gua = area('GUA', {
   }),
   'GUA-029': must({
     title: 'A group gets a new coordinator when its coordinator is lost',
-    text: `If the coordinator of a group is lost while all other brokers run and are in sync, FindCoordinator MUST come to name another
-      broker, and this broker MUST serve the group, without the return of the lost one.`,
+    text: `If the coordinator of a group is lost while all other brokers run and are in sync, FindCoordinator MUST
+      eventually name another broker, and this broker MUST serve the group, without the return of the lost one.`,
     why: 'Until then no consumer of the group can join or commit.',
     profile: 'protocol',
     harm: 'client',
@@ -360,7 +365,7 @@ export const gua = area('GUA', {
     title: 'A coordinator that is replaced or alone acknowledges no commit that is lost',
     text: `If a coordinator acknowledges OffsetCommit after it was paused and replaced, or while all other brokers are lost, every later
       coordinator MUST know this commit.`,
-    why: 'The consumer does not repeat a commit that was acknowledged.',
+    why: 'The consumer does not retry a commit that was acknowledged.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -369,9 +374,9 @@ export const gua = area('GUA', {
   }),
   'GUA-032': must({
     title: 'A stable group survives the loss of its coordinator',
-    text: `A new coordinator MUST know the members of a stable group of the classic protocol whose sessions have not ended, with their
-      generation and their assignments, and MUST refuse OffsetCommit with an earlier generation.`,
-    why: 'The members go on reading. A coordinator that has forgotten them gives their partitions to the next consumer that joins.',
+    text: `A new coordinator MUST know the members of a stable group of the classic protocol whose sessions have not
+      expired, with their generation and their assignments, and MUST refuse OffsetCommit with an earlier generation.`,
+    why: 'The members keep reading. A coordinator that has forgotten them gives their partitions to the next consumer that joins.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -380,9 +385,9 @@ export const gua = area('GUA', {
   }),
   'GUA-033': must({
     title: 'A group of the consumer protocol survives the loss of its coordinator',
-    text: `A new coordinator MUST accept the heartbeats of members whose sessions have not ended, with their member epochs, and MUST NOT
-      give one of their partitions to another member before they have given it up.`,
-    why: 'The members go on reading while they look for the coordinator.',
+    text: `A new coordinator MUST accept the heartbeats of members whose sessions have not expired, with their member
+      epochs, and MUST NOT give one of their partitions to another member before they have given it up.`,
+    why: 'The members keep reading while they look for the coordinator.',
     profile: 'protocol',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -391,8 +396,9 @@ export const gua = area('GUA', {
   }),
   'GUA-034': must({
     title: 'An ended transaction keeps its result when a coordinator or a leader is lost',
-    text: `If EndTxn was answered with error 0, and then the coordinator or the leader of a partition is lost, consumers with
-      read_committed MUST come to get all records of a committed transaction, and MUST NOT get a record of an aborted one.`,
+    text: `If EndTxn was answered without an error, and then the coordinator or the leader of a partition is lost,
+      consumers with read_committed MUST eventually get all records of a committed transaction, and MUST NOT get a record of
+      an aborted one.`,
     why: 'EndTxn is answered before the partitions know the result, so the next coordinator has to finish the work.',
     profile: 'protocol',
     harm: 'data',
@@ -402,9 +408,10 @@ export const gua = area('GUA', {
   }),
   'GUA-035': must({
     title: 'An open transaction stays atomic when a coordinator or a leader is lost',
-    text: `If the coordinator or the leader of a partition is lost while a transaction is open, consumers with read_committed MUST NOT get
-      its records before it is committed. It MUST be possible to end it, by EndTxn or InitProducerId. Consumers MUST then get all of
-      its records if EndTxn has committed it, and otherwise all or none, and the records behind it.`,
+    text: `If the coordinator or the leader of a partition is lost while a transaction is open, consumers with
+      read_committed MUST NOT get its records before it is committed. It MUST be possible to end it, by EndTxn or
+      InitProducerId. Consumers MUST then get all of its records if EndTxn has committed it, and otherwise all or none, and
+      the records after it.`,
     why: 'A transaction that no coordinator knows stops every consumer with read_committed at its first record.',
     profile: 'protocol',
     harm: 'data',
@@ -416,7 +423,7 @@ export const gua = area('GUA', {
     title: 'A fenced producer stays fenced at a new coordinator',
     text: `A new coordinator MUST refuse AddPartitionsToTxn and EndTxn of a producer that was fenced before, and InitProducerId MUST NOT
       return a producer id and epoch that the transactional id has had before.`,
-    why: 'The former instance of an application may still run, and must not commit beside its successor.',
+    why: 'The former instance of an application may still run, and must not commit alongside its successor.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -425,8 +432,8 @@ export const gua = area('GUA', {
   }),
   'GUA-037': must({
     title: 'The offsets of a transaction share its result at a new coordinator',
-    text: `After the coordinator of a group is lost, OffsetFetch MUST come to return the offsets of a committed transaction, and MUST NOT
-      return those of an open or aborted one.`,
+    text: `After the coordinator of a group is lost, OffsetFetch MUST eventually return the offsets of a committed
+      transaction, and MUST NOT return those of an open or aborted one.`,
     why: 'An offset without its output loses input. Output without its offset processes input twice.',
     profile: 'protocol',
     harm: 'data',
@@ -436,8 +443,9 @@ export const gua = area('GUA', {
   }),
   'GUA-060': must({
     title: 'A lost transaction coordinator is replaced',
-    text: `If the coordinator of a transactional id is lost while all other brokers run and are in sync, FindCoordinator MUST come to
-      name another broker, and this broker MUST answer InitProducerId with error 0, without the return of the lost one.`,
+    text: `If the coordinator of a transactional id is lost while all other brokers run and are in sync, FindCoordinator
+      MUST eventually name another broker, and this broker MUST answer InitProducerId with error code NONE, without the
+      return of the lost one.`,
     why: 'A transactional application cannot start without the coordinator of its id.',
     profile: 'protocol',
     harm: 'client',
@@ -447,9 +455,9 @@ export const gua = area('GUA', {
   }),
   'GUA-061': must({
     title: 'Topics can be created and deleted while one node is lost',
-    text: `If one of three or more brokers is lost, also the one that is the controller, or one of three or more nodes that are only
-      controllers, CreateTopics for a topic with one replica and DeleteTopics MUST come to succeed, without the return of the lost
-      node.`,
+    text: `If one of three or more brokers is lost, even the one that is the controller, or one of three or more nodes
+      that are only controllers, CreateTopics for a topic with one replica and DeleteTopics MUST eventually succeed, without
+      the return of the lost node.`,
     why: 'Applications create their topics when they start, and cannot know which broker controls the cluster.',
     profile: 'protocol',
     harm: 'client',
@@ -459,8 +467,8 @@ export const gua = area('GUA', {
   }),
   'GUA-062': must({
     title: 'Writes continue while one follower is lost',
-    text: `If a broker that does not lead a partition of a durable topic is lost while all other brokers run and are in sync, the
-      partition MUST come to acknowledge records again, without the return of the lost broker.`,
+    text: `If a broker that does not lead a partition of a durable topic is lost while all other brokers run and are in
+      sync, the partition MUST eventually acknowledge records again, without the return of the lost broker.`,
     why: 'A leader that waits for every replica is less available than a single broker.',
     profile: 'protocol',
     harm: 'client',
@@ -470,9 +478,9 @@ export const gua = area('GUA', {
   }),
   'GUA-063': must({
     title: 'A leader that is lost together with the controller is replaced',
-    text: `If the leader of a partition of a durable topic and the controller are two nodes that are lost at once while all brokers are
-      in sync, and the controller is started again, another broker MUST come to lead the partition and acknowledge records, without
-      the return of the lost leader.`,
+    text: `If the leader of a partition of a durable topic and the controller are two nodes that are lost at once while
+      all brokers are in sync, and the controller is started again, another broker MUST eventually lead the partition and
+      acknowledge records, without the return of the lost leader.`,
     why: 'A new controller that only watches the brokers that it hears from never notices this loss.',
     profile: 'protocol',
     harm: 'client',
@@ -485,9 +493,9 @@ export const gua = area('GUA', {
     ],
   }),
   'GUA-064': must({
-    title: 'A replica that runs comes to be in sync',
-    text: `While the broker of a replica runs and reaches the leader and the controller, isr_nodes in Metadata MUST come to contain it:
-      in a new topic, after a reassignment has added it, and after its broker was paused or cut off.`,
+    title: 'A running replica eventually joins the ISR',
+    text: `While the broker of a replica runs and reaches the leader and the controller, isr_nodes in Metadata MUST
+      eventually contain it: in a new topic, after a reassignment has added it, and after its broker was paused or cut off.`,
     why: 'Operators and their tools wait for a complete ISR before they stop the next broker.',
     profile: 'protocol',
     harm: 'client',

@@ -49,7 +49,7 @@ export const isr = area('ISR', {
   }),
   'ISR-004': must({
     title: 'The high watermark counts every replica that may be in the ISR',
-    text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR, also while its removal is
+    text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR, even while its removal is
       only proposed, or that the leader has proposed to add.`,
     why: 'The controller may have accepted the change already. The new member could be elected without the record.',
     profile: 'isr',
@@ -59,7 +59,7 @@ export const isr = area('ISR', {
     source: [`${partition}#maybeIncrementLeaderHW`, 'KIP-497'],
   }),
   'ISR-005': must({
-    title: 'The high watermark stands still below min.insync.replicas',
+    title: 'The high watermark does not advance below min.insync.replicas',
     text: `While the ISR has fewer replicas than min.insync.replicas, or than there are replicas if that is less, the high
       watermark MUST NOT rise, also for records written with acks=1.`,
     why: 'A record that consumers have read must not be lost with one replica.',
@@ -84,7 +84,7 @@ export const isr = area('ISR', {
   'ISR-007': must({
     title: 'A fenced or stopping broker does not join the ISR',
     text: `The leader MUST NOT ask to add a replica to the ISR while its broker is fenced, in a controlled shutdown, or
-      registered with another broker epoch than its Fetch contains, unless that is −1.`,
+      registered with a different broker epoch than its Fetch contains, unless that is −1.`,
     why: 'The broker would be elected although it is about to disappear, or has lost its records.',
     profile: 'internal',
     harm: 'data',
@@ -95,7 +95,7 @@ export const isr = area('ISR', {
   'ISR-020': must({
     title: 'acks=−1 waits for every in-sync replica',
     text: `A Produce with acks=−1 MUST NOT succeed before every replica in the ISR has the records.`,
-    why: 'Any of these replicas can be elected. If one lacked the records, an acknowledged record would be lost.',
+    why: 'Any of these replicas can be elected. If one did not have the records, an acknowledged record would be lost.',
     profile: 'isr',
     harm: 'data',
     applies: both,
@@ -153,9 +153,9 @@ export const isr = area('ISR', {
   }),
   'ISR-025': must({
     title: 'Each partition of a waiting Produce has its own result',
-    text: `If only some partitions of a Produce with acks=−1 are replicated within its timeout, these MUST get error 0 and the others
-      REQUEST_TIMED_OUT (7).`,
-    why: 'The producer repeats the batches that have failed, and only those.',
+    text: `If only some partitions of a Produce with acks=−1 are replicated within its timeout, these MUST get error code
+      NONE and the others REQUEST_TIMED_OUT (7).`,
+    why: 'The producer retries the batches that have failed, and only those.',
     profile: 'isr',
     harm: 'data',
     applies: both,
@@ -163,7 +163,7 @@ export const isr = area('ISR', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedProduce.scala#tryComplete'],
   }),
   'ISR-026': must({
-    title: 'A follower leaves offsets and deletions to the leader',
+    title: 'A follower rejects offset lookups and DeleteRecords',
     text: `A broker that has a replica of the partition but does not lead it MUST answer ListOffsets of a consumer, OffsetForLeaderEpoch
       and DeleteRecords with NOT_LEADER_OR_FOLLOWER (6), and MUST NOT delete records. If its followers use Fetch, the Fetch of
       another replica MUST get this error too.`,
@@ -179,8 +179,8 @@ export const isr = area('ISR', {
   }),
   'ISR-008': must({
     title: 'A broker that is lost or stopped leaves the ISR',
-    text: `If the broker of a follower is killed, paused or stopped while the leader and the controller run, isr_nodes in Metadata MUST
-      come to lack it, also if nothing is written to the partition.`,
+    text: `If the broker of a follower is killed, paused or stopped while the leader and the controller run, isr_nodes in
+      Metadata MUST eventually omit it, even if nothing is written to the partition.`,
     why: 'Operators see from the ISR how many more brokers a partition can lose.',
     profile: 'isr',
     harm: 'client',
@@ -192,8 +192,8 @@ export const isr = area('ISR', {
   }),
   'ISR-009': must({
     title: 'A follower that stops while it joins the ISR does not block the partition',
-    text: `If the broker of a follower stops after it has caught up and before the controller has added it to the ISR, the partition
-      MUST come to acknowledge records without it, and the follower MUST join the ISR after its return.`,
+    text: `If the broker of a follower stops after it has caught up and before the controller has added it to the ISR, the
+      partition MUST eventually acknowledge records without it, and the follower MUST join the ISR after its return.`,
     why: 'Until the leader gives up a refused change, every write with acks=all waits for the stopped broker.',
     profile: 'isr',
     harm: 'client',

@@ -150,7 +150,7 @@ export const meta = area('META', {
     title: 'Metadata returns INVALID_TOPIC_EXCEPTION for an invalid topic name',
     text: `For an invalid topic name (TOP-001) an Apache broker MUST return INVALID_TOPIC_EXCEPTION (17), whether
       or not creation is allowed, and MUST answer the other topics of the request.`,
-    why: `With UNKNOWN_TOPIC_OR_PARTITION a client would retry for ever, although the topic can never exist.`,
+    why: 'With UNKNOWN_TOPIC_OR_PARTITION a client would retry forever, although the topic can never exist.',
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
@@ -172,7 +172,7 @@ export const meta = area('META', {
   }),
   'META-014': must({
     title: 'The cluster id never changes',
-    text: `The cluster id in Metadata (from v2 on) MUST be the same in every response, also after a restart.`,
+    text: `The cluster id in Metadata (from v2 on) MUST be the same in every response, even after a restart.`,
     why: 'Clients use it to detect that they are connected to a different cluster.',
     profile: 'protocol',
     harm: 'client',
@@ -235,7 +235,7 @@ export const meta = area('META', {
   'META-019': must({
     title: 'A broker creates unknown topics with its own defaults',
     text: `If the configuration of the broker sets \`num.partitions\` or \`default.replication.factor\`, a topic that
-      Metadata creates MUST have these values, also if the controller has others.`,
+      Metadata creates MUST have these values, even if the controller has others.`,
     why: 'Brokers and controllers have separate configuration files, and applications see those of the brokers.',
     profile: 'protocol',
     harm: 'other',
@@ -354,9 +354,9 @@ export const meta = area('META', {
   }),
   'META-029': must({
     title: 'Replicas that a client cannot reach are offline',
-    text: `In Metadata from v5 on and in DescribeTopicPartitions, an Apache broker in KRaft mode MUST list a replica as offline if
-      its broker is fenced or lacks the listener of the request, and MUST NOT list one that serves. Offline followers MUST NOT
-      cause an error of the partition.`,
+    text: `In Metadata from v5 on and in DescribeTopicPartitions, an Apache broker in KRaft mode MUST list a replica as
+      offline if its broker is fenced or does not have the listener of the request, and MUST NOT list one that serves.
+      Offline followers MUST NOT cause an error of the partition.`,
     why: 'Consumers do not fetch from an offline replica.',
     profile: 'apache',
     harm: 'client',
@@ -366,9 +366,9 @@ export const meta = area('META', {
   }),
   'META-030': must({
     title: 'A leader without the listener of the request',
-    text: `If the leader of a partition lacks the listener of the request, an Apache broker in KRaft mode MUST return the leader −1
-      in Metadata, with LISTENER_NOT_FOUND (72) from v6 on and LEADER_NOT_AVAILABLE (5) before.`,
-    why: 'The error tells a wrong configuration from an election.',
+    text: `If the leader of a partition does not have the listener of the request, an Apache broker in KRaft mode MUST
+      return the leader −1 in Metadata, with LISTENER_NOT_FOUND (72) from v6 on and LEADER_NOT_AVAILABLE (5) before.`,
+    why: 'The error distinguishes a misconfiguration from an election.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '3.3' },
@@ -377,7 +377,7 @@ export const meta = area('META', {
   }),
   'META-031': must({
     title: 'A cursor may name any partition',
-    text: `An Apache broker MUST begin a response of DescribeTopicPartitions with the first existing partition at or behind the
+    text: `An Apache broker MUST begin a response of DescribeTopicPartitions with the first existing partition at or after the
       cursor, and MUST fill it up to the limit. The next cursor MUST name the following partition of the same topic, or else
       partition 0 of the following topic, even if the request names one that does not exist. It MUST be null if no topic
       follows.`,
@@ -391,7 +391,7 @@ export const meta = area('META', {
   'META-032': must({
     title: 'Invalid and repeated names in DescribeTopicPartitions',
     text: `In DescribeTopicPartitions an Apache broker MUST return INVALID_TOPIC_EXCEPTION (17) for an invalid topic name
-      (TOP-001), and MUST describe a topic once that the request names twice.`,
+      (TOP-001), and MUST describe a topic only once if the request names it twice.`,
     why: 'A client stops asking for a topic that can never exist.',
     profile: 'apache',
     harm: 'other',

@@ -20,7 +20,7 @@ const kraft = { modes: ['kraft'], since: '3.3' } as const;
 /** Append only: a number is never given twice. */
 export const ras = area('RAS', {
   'RAS-001': must({
-    title: 'An impossible list of replicas is refused',
+    title: 'An invalid list of replicas is rejected',
     text: `AlterPartitionReassignments MUST return INVALID_REPLICA_ASSIGNMENT (39) for a partition whose new replicas are
       an empty list, name a broker twice or name one that is not registered.`,
     why: 'The partition would wait for a replica that never comes.',
@@ -56,8 +56,8 @@ export const ras = area('RAS', {
   }),
   'RAS-004': must({
     title: 'The leader epoch rises when a replica is removed',
-    text: `When a reassignment removes a replica, the leader epoch MUST rise, also if the leader stays.`,
-    why: 'The removed replica can still send requests; their old epoch shows it.',
+    text: `When a reassignment removes a replica, the leader epoch MUST rise, even if the leader stays.`,
+    why: 'The removed replica can still send requests; the old epoch identifies them.',
     profile: 'apache',
     harm: 'other',
     applies: kraft,
@@ -69,7 +69,7 @@ export const ras = area('RAS', {
     title: 'A reassignment can be cancelled',
     text: `AlterPartitionReassignments without replicas MUST restore the replicas from before the reassignment, and MUST
       return NO_REASSIGNMENT_IN_PROGRESS (85) if there is none.`,
-    why: 'A copy that loads the brokers too much can be stopped.',
+    why: 'A copy that overloads the brokers can be stopped.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -78,7 +78,7 @@ export const ras = area('RAS', {
     observed: ['4.3.1: as stated'],
   }),
   'RAS-006': must({
-    title: 'ListPartitionReassignments lists what is in progress',
+    title: 'ListPartitionReassignments lists the reassignments in progress',
     text: `ListPartitionReassignments MUST list each partition whose reassignment is in progress, with all its replicas,
       and no other partition.`,
     why: 'Tools wait for the end of a reassignment by this list.',
@@ -91,11 +91,11 @@ export const ras = area('RAS', {
   }),
   'RAS-007': must({
     title: 'Throttled replicas are copied at a limited rate',
-    text: `A replica that is not in the ISR MUST NOT get more bytes per second on average than leader.replication.throttled.rate
-      of the leader's broker, if leader.replication.throttled.replicas of the topic names the leader, and than
-      follower.replication.throttled.rate of its own broker, if follower.replication.throttled.replicas names the replica.
-      The copy MUST end nevertheless.`,
-    why: 'A copy of many partitions would take the network from producers and consumers.',
+    text: `A replica that is not in the ISR MUST NOT get more bytes per second on average than
+      leader.replication.throttled.rate of the leader's broker, if leader.replication.throttled.replicas of the topic names
+      the leader, and than follower.replication.throttled.rate of its own broker, if follower.replication.throttled.replicas
+      names the replica. The copy MUST still complete.`,
+    why: 'A copy of many partitions would take bandwidth from producers and consumers.',
     profile: 'isr',
     harm: 'other',
     applies: bothModes,
@@ -108,7 +108,7 @@ export const ras = area('RAS', {
   }),
   'RAS-008': must({
     title: 'In-sync replicas are not throttled',
-    text: `A replica in the ISR MUST get new records at once, also if it is throttled and the rate is exceeded.`,
+    text: `A replica in the ISR MUST get new records at once, even if it is throttled and the rate is exceeded.`,
     why: 'It would leave the ISR, and every write with acks=all would wait for it.',
     profile: 'isr',
     harm: 'other',
@@ -135,7 +135,7 @@ export const ras = area('RAS', {
     text: `After an AlterPartitionReassignments with the replicas of the reassignment that is in progress,
       ListPartitionReassignments MUST still list the partition, and a cancellation MUST restore the replicas from before
       the first request.`,
-    why: 'Clients repeat a request whose response was lost, and operators run their plan again.',
+    why: 'Clients retry a request whose response was lost, and operators run their plan again.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -145,8 +145,8 @@ export const ras = area('RAS', {
   'RAS-011': must({
     title: 'A reassignment does not wait for a replica that stays and is down',
     text: `An Apache controller MUST end a reassignment that adds at least as many replicas as it removes when the added
-      replicas are in the ISR, also if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.`,
-    why: 'The end does not make the ISR smaller, and a broker that is down would block every move of its partitions.',
+      replicas are in the ISR, even if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.`,
+    why: 'Completing it does not shrink the ISR, and a broker that is down would block every move of its partitions.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '4.3' },
@@ -158,7 +158,7 @@ export const ras = area('RAS', {
   }),
   'RAS-012': must({
     title: 'A broker that joins gets no replica of an existing partition',
-    text: `When a broker joins an Apache cluster, the replicas of the existing partitions MUST stay as they are, also if this
+    text: `When a broker joins an Apache cluster, the replicas of the existing partitions MUST stay as they are, even if this
       broker has none of them.`,
     why: 'A move copies a whole log. Operators choose its time and its speed, and their tools rely on the assignment.',
     profile: 'apache',
@@ -168,10 +168,10 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#handleBrokerUnfenced`],
   }),
   'RAS-013': must({
-    title: 'AlterPartitionReassignments decides each partition by itself',
-    text: `AlterPartitionReassignments MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and without
-      allow_replication_factor_change INVALID_REPLICATION_FACTOR (38) for another number of replicas. It MUST reassign the other
-      partitions that it names, and no others.`,
+    title: 'AlterPartitionReassignments handles each partition independently',
+    text: `AlterPartitionReassignments MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and
+      without allow_replication_factor_change INVALID_REPLICATION_FACTOR (38) for a different number of replicas. It MUST
+      reassign the other partitions that it names, and no others.`,
     why: 'One mistake in a plan must neither stop the rest nor go unnoticed.',
     profile: 'protocol',
     harm: 'other',
@@ -180,7 +180,7 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#alterPartitionReassignments`, 'KIP-860'],
   }),
   'RAS-014': must({
-    title: 'ListPartitionReassignments names the replicas that come and go',
+    title: 'ListPartitionReassignments returns the adding and removing replicas',
     text: `For each partition, ListPartitionReassignments MUST return the replicas that are being added and those that are being removed.
       With a list of partitions it MUST NOT return others.`,
     why: 'Tools derive the replicas before and after the reassignment from them.',
@@ -192,9 +192,9 @@ export const ras = area('RAS', {
   }),
   'RAS-015': must({
     title: 'A cancellation keeps the only replicas that are in sync',
-    text: `If only added replicas are in the ISR and unclean elections are not allowed, a cancellation MUST get INVALID_REPLICA_ASSIGNMENT
-      (39), and the reassignment MUST go on.`,
-    why: 'The former replicas may lack acknowledged records.',
+    text: `If only added replicas are in the ISR and unclean elections are not allowed, a cancellation MUST get
+      INVALID_REPLICA_ASSIGNMENT (39), and the reassignment MUST continue.`,
+    why: 'The former replicas may be missing acknowledged records.',
     profile: 'isr',
     harm: 'data',
     applies: kraft,
@@ -215,9 +215,9 @@ export const ras = area('RAS', {
   'RAS-017': must({
     title: 'A cancellation may be an unclean election',
     text: `If only added replicas are in the ISR and unclean elections are allowed, an Apache controller MUST accept a
-      cancellation. If the broker of the first replica that remains is there, this replica MUST become the leader and the
+      cancellation. If the broker of the first replica that remains is available, this replica MUST become the leader and the
       whole ISR.`,
-    why: 'The topic prefers a partition that works to its last records.',
+    why: 'The topic is configured to prefer availability to its latest records.',
     profile: 'apache',
     harm: 'client',
     applies: kraft,
@@ -228,7 +228,7 @@ export const ras = area('RAS', {
     title: 'A reassignment does not remove the whole ISR',
     text: `While no replica that stays is in the ISR, an Apache controller MUST keep a reassignment that only removes replicas in
       progress, and MUST accept its cancellation.`,
-    why: 'The replicas that stay may lack acknowledged records.',
+    why: 'The replicas that stay may be missing acknowledged records.',
     profile: 'apache',
     harm: 'data',
     applies: kraft,
@@ -239,7 +239,7 @@ export const ras = area('RAS', {
     title: 'Replicas that are being added do not count for the replication factor',
     text: `Without allow_replication_factor_change, an Apache controller MUST compare the number of new replicas with that of the
       replicas that are not being added, and MUST accept a cancellation.`,
-    why: 'During a reassignment Metadata shows more replicas than the partition shall have.',
+    why: 'During a reassignment Metadata shows more replicas than the partition is meant to have.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '4.1' },
@@ -247,10 +247,10 @@ export const ras = area('RAS', {
     source: ['KIP-860'],
   }),
   'RAS-020': must({
-    title: 'A reassignment with a timeout of 0 is not begun',
+    title: 'A reassignment with a timeout of 0 is not started',
     text: `An Apache broker in KRaft mode MUST return REQUEST_TIMED_OUT (7) to AlterPartitionReassignments with a timeout of 0, and
       MUST NOT change the partitions.`,
-    why: 'The controller begins no request whose time has passed.',
+    why: 'The controller does not start a request whose timeout has expired.',
     profile: 'apache',
     harm: 'other',
     applies: kraft,
@@ -259,9 +259,10 @@ export const ras = area('RAS', {
   }),
   'RAS-021': must({
     title: 'A partition is the same after a move',
-    text: `A reassignment to brokers that had no replica MUST come to end, also if compaction has left gaps in the log or the log start
-      offset is inside a batch. The partition MUST then have the same records, log start offset, last stable offset, aborted
-      transactions and offsets by time, and MUST recognise a retry of the last batch of an idempotent producer.`,
+    text: `A reassignment to brokers that had no replica MUST eventually complete, even if compaction has left gaps in the log
+      or the log start offset is inside a batch. The partition MUST then have the same records, log start offset, last
+      stable offset, aborted transactions and offsets by time, and MUST recognise a retry of the last batch of an idempotent
+      producer.`,
     why: 'Operators move partitions while applications use them.',
     profile: 'protocol',
     harm: 'data',

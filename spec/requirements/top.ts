@@ -42,7 +42,7 @@ export const top = area('TOP', {
       partition count of 0 or below −1, INVALID_REPLICATION_FACTOR (38) for a replication factor that is 0,
       below −1 or larger than the number of brokers, and INVALID_CONFIG (40) for an invalid configuration name
       or value.`,
-    why: `Programs that create their topics on demand treat error 36 as success and all others as failures.`,
+    why: 'Programs that create their topics on demand treat TOPIC_ALREADY_EXISTS as success and all others as failures.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -88,10 +88,11 @@ export const top = area('TOP', {
   }),
   'TOP-015': must({
     title: 'CreateTopics reports the first of several errors in a fixed order',
-    text: `When a topic in a CreateTopics request has several errors, an Apache broker in KRaft mode MUST return
-      the first of: name (17), existing topic (36), configuration (40), counts together with a manual
-      assignment (42), invalid assignment (39), replication factor 0 or below −1 (38), partition count (37),
-      more replicas than brokers (38).`,
+    text: `When a topic in a CreateTopics request has several errors, an Apache broker in KRaft mode MUST return the first
+      of: name (INVALID_TOPIC_EXCEPTION), existing topic (TOPIC_ALREADY_EXISTS), configuration (INVALID_CONFIG), counts
+      together with a manual assignment (INVALID_REQUEST), invalid assignment (INVALID_REPLICA_ASSIGNMENT), replication
+      factor 0 or below −1 (INVALID_REPLICATION_FACTOR), partition count (INVALID_PARTITIONS), more replicas than brokers
+      (INVALID_REPLICATION_FACTOR).`,
     why: 'Tools show one error. All brokers of a cluster should return the same one.',
     profile: 'apache',
     harm: 'other',
@@ -102,9 +103,9 @@ export const top = area('TOP', {
   }),
   'TOP-016': must({
     title: 'A manual assignment has partitions without gaps and no broker twice',
-    text: `A broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment whose partitions are not
-      numbered from 0 without a gap or that names a broker twice for one partition, and with INVALID_REQUEST (42) for one beside a
-      partition count or a replication factor other than −1.`,
+    text: `A broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment whose partitions
+      are not numbered from 0 without a gap or that names a broker twice for one partition, and with INVALID_REQUEST (42)
+      for one together with a partition count or a replication factor other than −1.`,
     why: 'An assignment is a plan made by hand; a gap in it is a mistake.',
     profile: 'isr',
     harm: 'other',
@@ -232,8 +233,8 @@ export const top = area('TOP', {
     text: `For each key FindCoordinator MUST return either no error and the id, host and port of a broker that
       Metadata lists, or an error. A broker without a coordinator
       MUST return COORDINATOR_NOT_AVAILABLE (15).`,
-    why: `Clients connect to the returned address. With a wrong one they wait for a timeout; with error 15 they
-      ask again.`,
+    why: `Clients connect to the returned address. With a wrong one they wait for a timeout; with COORDINATOR_NOT_AVAILABLE
+      they retry.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -293,7 +294,7 @@ export const top = area('TOP', {
   }),
   'TOP-030': must({
     title: 'CreatePartitions adds empty partitions and leaves the others unchanged',
-    text: `After CreatePartitions returned error 0 the topic MUST have the requested number of partitions, numbered
+    text: `After CreatePartitions returned error code NONE the topic MUST have the requested number of partitions, numbered
       without gaps. New partitions MUST be empty and have leader epoch 0. The topic id and the records,
       offsets and leader epochs of the existing partitions MUST stay the same.`,
     why: 'Partitions are added while producers and consumers use the topic.',
@@ -319,7 +320,7 @@ export const top = area('TOP', {
   }),
   'TOP-032': must({
     title: 'CreatePartitions checks the partition count before the assignments',
-    text: `An Apache broker MUST return INVALID_PARTITIONS (37) for a count that is no increase, even when the
+    text: `An Apache broker MUST return INVALID_PARTITIONS (37) for a count that is not an increase, even when the
       assignments are invalid as well.`,
     why: 'Only one error can be returned, and all brokers should return the same one.',
     profile: 'apache',
@@ -345,7 +346,7 @@ export const top = area('TOP', {
     title: 'A topic that occurs twice in CreatePartitions is rejected',
     text: `A topic that a CreatePartitions request names more than once MUST get one result with INVALID_REQUEST
       (42) and MUST NOT get new partitions.`,
-    why: 'The order of two entries must not decide about the partition count.',
+    why: 'The order of two entries must not determine the partition count.',
     profile: 'protocol',
     harm: 'other',
     applies: { ...bothModes, since: '3.3' },
@@ -378,7 +379,7 @@ export const top = area('TOP', {
     observed: ['4.3.1, 3.9.2: as stated; results are not in the order of the request'],
   }),
   'TOP-037': must({
-    title: 'Internal topics are created with partitions of their own and compacted',
+    title: 'Internal topics are compacted and have their own partition counts',
     text: `Where Metadata creates missing topics, an Apache broker MUST create __consumer_offsets with
       offsets.topic.num.partitions partitions and __transaction_state with transaction.state.log.num.partitions, and
       both with cleanup.policy=compact.`,
@@ -393,8 +394,8 @@ export const top = area('TOP', {
   'TOP-038': must({
     title: 'A default replication factor of 0 refuses topics that rely on it',
     text: `An Apache broker in KRaft mode whose default.replication.factor is 0 MUST answer a CreateTopics that asks
-      for the default with INVALID_REPLICATION_FACTOR (38) and MUST go on serving.`,
-    why: 'The setting is accepted at the start; the mistake must be told to those who rely on it.',
+      for the default with INVALID_REPLICATION_FACTOR (38) and MUST continue serving.`,
+    why: 'The setting is accepted at startup, so the mistake must be reported to the clients that rely on it.',
     profile: 'apache',
     harm: 'other',
     applies: kraft,
@@ -405,7 +406,7 @@ export const top = area('TOP', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'TOP-039': must({
-    title: 'The answer repeats the configuration as it was given',
+    title: 'The CreateTopics response returns configuration values as they were given',
     text: `From version 5 on an Apache broker in KRaft mode MUST answer CreateTopics with the text that the request
       gave for each configuration, blanks included.`,
     why: 'Tools compare what they asked for with the answer.',
@@ -422,7 +423,7 @@ export const top = area('TOP', {
     title: 'In KRaft mode a manual assignment covers each partition once with brokers that exist',
     text: `In KRaft mode a broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment that lists a
       partition twice, or gives one no broker or a broker that does not exist.`,
-    why: 'A partition without a broker that exists would wait for one without an end.',
+    why: 'A partition without an existing broker would wait for a leader forever.',
     profile: 'isr',
     harm: 'other',
     applies: kraft,
@@ -445,7 +446,7 @@ export const top = area('TOP', {
   'TOP-042': must({
     title: 'The replicas of a partition are in different racks',
     text: `If every broker has a \`broker.rack\` and there are at least as many racks as replicas, an Apache cluster that
-      chooses the replicas of a partition MUST place each in another rack.`,
+      chooses the replicas of a partition MUST place each in a different rack.`,
     why: 'A partition must stay available when a whole rack fails.',
     profile: 'apache',
     harm: 'other',
@@ -459,7 +460,7 @@ export const top = area('TOP', {
   'TOP-043': must({
     title: 'The partitions of a new topic have different preferred leaders',
     text: `If no broker has a \`broker.rack\`, an Apache cluster that chooses the replicas of a new topic MUST give as many
-      partitions as there are brokers each another preferred leader.`,
+      partitions as there are brokers each a different preferred leader.`,
     why: 'A leader serves all producers of its partition, and most consumers.',
     profile: 'apache',
     harm: 'other',
@@ -486,7 +487,8 @@ export const top = area('TOP', {
   }),
   'TOP-045': must({
     title: 'The name of a deleted topic is free again',
-    text: `After a topic was deleted, CreateTopics MUST come to accept its name, and a name that differs from it only in "." and "_".`,
+    text: `After a topic was deleted, CreateTopics MUST eventually accept its name, and a name that differs from it only
+      in "." and "_".`,
     why: 'Tests and deployments delete and create topics under the same few names.',
     profile: 'protocol',
     harm: 'client',
@@ -517,9 +519,10 @@ export const top = area('TOP', {
     source: [`${CONTROLLER_APIS}#deleteTopics`, 'KIP-322'],
   }),
   'TOP-048': must({
-    title: 'One CreateTopics makes at most 10,000 metadata records',
-    text: `An Apache broker in KRaft mode MUST answer each topic of a CreateTopics with POLICY_VIOLATION (44) if the topics, partitions
-      and configurations of the request are together more than 10,000. It MUST NOT refuse 10,000 for their number.`,
+    title: 'One CreateTopics writes at most 10,000 metadata records',
+    text: `An Apache broker in KRaft mode MUST answer each topic of a CreateTopics with POLICY_VIOLATION (44) if the
+      topics, partitions and configurations of the request are together more than 10,000. It MUST NOT refuse 10,000 because
+      of their number.`,
     why: 'The records of one request are one batch of the metadata log, which every node holds in memory.',
     profile: 'apache',
     harm: 'crash',
@@ -553,7 +556,7 @@ export const top = area('TOP', {
     ],
   }),
   'TOP-051': must({
-    title: 'A manual assignment needs a broker that serves for each partition',
+    title: 'A manual assignment needs an active broker for each partition',
     text: `In KRaft mode an Apache controller MUST return INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment in which all brokers
       of a new partition are fenced or in controlled shutdown, or in which partitions have different numbers of replicas. Otherwise
       the brokers that serve MUST be the ISR, and the first of them the leader.`,
@@ -599,9 +602,9 @@ export const top = area('TOP', {
   }),
   'TOP-055': must({
     title: 'One DeleteTopics may have names and ids',
-    text: `From DeleteTopics v6 on, an Apache broker in KRaft mode MUST delete topics by name and by id in one request, also beside
-      unknown and repeated ones. The result of a deleted topic MUST have its name and its id, and that of an unknown or
-      repeated topic only what the request gave.`,
+    text: `From DeleteTopics v6 on, an Apache broker in KRaft mode MUST delete topics by name and by id in one request,
+      even together with unknown and repeated ones. The result of a deleted topic MUST have its name and its id, and that of
+      an unknown or repeated topic only what the request gave.`,
     why: 'A client finds each result by the name or the id that it has sent.',
     profile: 'apache',
     harm: 'client',
@@ -624,7 +627,8 @@ export const top = area('TOP', {
   }),
   'TOP-057': must({
     title: 'CreatePartitions may add 10,000 partitions',
-    text: `An Apache broker in KRaft mode MUST NOT refuse a CreatePartitions that adds 10,000 partitions for their number.`,
+    text: `An Apache broker in KRaft mode MUST NOT refuse a CreatePartitions that adds 10,000 partitions because of their
+      number.`,
     why: 'The controller writes up to 10,000 records for one request.',
     profile: 'apache',
     harm: 'other',
@@ -645,10 +649,10 @@ export const top = area('TOP', {
     source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
   }),
   'TOP-059': must({
-    title: 'Requests for different topics do not disturb each other',
+    title: 'Concurrent requests for different topics do not interfere',
     text: `CreateTopics and DeleteTopics for different topics that are in flight on several connections at once MUST each succeed as
       they would alone, and MUST NOT make a Produce to another topic fail.`,
-    why: 'Applications do not take turns to create their topics, and do not repeat a request after most errors.',
+    why: 'Applications create their topics concurrently, and do not retry a request after most errors.',
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
