@@ -364,9 +364,9 @@ export const authorizationMutants: readonly Mutant[] = [
     // A DENY that differs from a stored ALLOW only in its permission is dropped.
     id: 'ACL-020-b',
     requirement: 'ACL-020',
-    file: acl,
-    from: 'acl.operation, acl.permissionType]',
-    to: 'acl.operation]',
+    file: 'reference/security/authorization/acl-index.ts',
+    from: ' && one.permissionType === other.permissionType',
+    to: '',
     killedBy: 'authorization/create-and-delete',
   },
 ];

@@ -33,6 +33,7 @@ export default defineCase({
       allow(ann, 'Read', 'Topic', name),
       { ...prefixed(deny(ann, 'Write', 'Group', name)), host: '192.0.2.1' },
     ];
+    const denied = deny(ann, 'Read', 'Topic', name);
     const other = allow(bob, 'Read', 'Topic', name);
     const listed = async (expected: readonly Tree[]) =>
       await client.eventually(
@@ -41,14 +42,14 @@ export default defineCase({
       );
     for (const creations of [
       [read, write, read],
-      [read, other],
+      [read, denied, other],
     ]) {
       const created = await client.call('CreateAcls', version, { creations });
       expect('ACL-020', valuesAt(created, 'results.errorCode'), 'error codes of CreateAcls').equals(
         creations.map(() => 0),
       );
     }
-    const all = [read, write, other];
+    const all = [read, write, denied, other];
     expect('ACL-020', await listed(all), 'ACLs in DescribeAcls')
       .equals(textsOf(all))
       .orStop();
@@ -69,7 +70,7 @@ export default defineCase({
     const matched = deleted.map(({ matchingAcls }) => textsOf(rowsOf(matchingAcls)));
     // ZooKeeper mode lists an ACL only for the first filter that matches it.
     expect('ACL-023', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
-      textsOf([read, write]),
+      textsOf([read, write, denied]),
     );
     expect('ACL-023', matched[2], 'ACLs of a filter that matches none').equals([]);
     expect('ACL-023', await listed([other]), 'ACLs afterwards').equals(textsOf([other]));
