@@ -27,8 +27,8 @@ export const isr = area('ISR', {
   }),
   'ISR-002': must({
     title: 'A follower of a busy partition stays in the ISR',
-    text: `A follower that has reached the log end offset that the leader had at its fetch before MUST count as caught up at the time of
-      that fetch.`,
+    text: `A follower that has reached the log end offset that the leader had at its previous fetch MUST count as caught
+      up at the time of that fetch.`,
     why: 'While records are appended all the time, no follower ever has all of them.',
     profile: 'isr',
     harm: 'client',

@@ -422,7 +422,7 @@ export const reg = area('REG', {
     source: ['KIP-112'],
   }),
   'REG-044': must({
-    title: 'The failover of a controller leaves partitions as they are',
+    title: 'A controller failover leaves partitions unchanged',
     text: `If the active one of several nodes that are only controllers is lost while all brokers run, the leader, the leader epoch and
       the ISR of each partition MUST stay as they are.`,
     why: 'A new controller that distrusts the brokers makes every partition unavailable at once.',

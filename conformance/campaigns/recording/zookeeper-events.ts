@@ -39,7 +39,8 @@ export class ZooKeeperEvents {
 
 function shownWatch({ path, what }: Tree): string {
   if (what === 'changed') return `${path} has changed`;
-  return `${path} ${String(what).startsWith('has') ? what : `was ${what}`}`;
+  if (what === 'has other children') return `${path} children changed`;
+  return `${path} was ${what}`;
 }
 
 function shownChange({ op, path, data }: Tree): string | undefined {
