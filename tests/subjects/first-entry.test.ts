@@ -69,7 +69,7 @@ const serious = [
   ],
   ['FET-007', field('Fetch', 'request', 'maxWaitMs', () => 0)],
   ['FET-015', { api: 'Fetch', response: batches((batch) => ({ ...batch, crc: 1 })) }],
-  ['WIRE-011', field('Fetch', 'response', 'records', (bytes) => (bytes?.length > 0 ? bytes : null))],
+  ['FET-042', field('Fetch', 'response', 'records', (bytes) => (bytes?.length > 0 ? bytes : null))],
   [
     'VAL-013',
     {
