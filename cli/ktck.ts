@@ -66,7 +66,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
       'after',
       `\nThe guides are in ${guidesFolder()}\nBegin with test-your-broker.md, test-your-client.md or embed-the-broker.md.`,
     )
-    .showHelpAfterError('(--help shows what is possible)');
+    .showHelpAfterError('(use --help for usage)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>
     Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),
   );

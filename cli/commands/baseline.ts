@@ -28,14 +28,14 @@ export function baselineCommand(): Command {
   const file = ['--baseline <file>', 'file with the known failures', defaultBaseline] as const;
   command
     .command('update')
-    .description('record the failures of a report, and remove those that went away')
+    .description('record the failures of a report, and remove those that no longer occur')
     .argument('<report>', 'folder of the report')
     .option(...file)
     .option('--reason <text>', 'why the new failures are accepted', 'not examined yet')
     .action((report: string, flags: BaselineFlags) => change(report, flags, flags.reason));
   command
     .command('prune')
-    .description('remove failures that went away, and add none')
+    .description('remove failures that no longer occur, and add none')
     .argument('<report>', 'folder of the report')
     .option(...file)
     .action((report: string, flags: BaselineFlags) => change(report, flags));

@@ -25,17 +25,17 @@ interface CheckFlags {
 }
 
 const help = `
-The directory is a log.dirs entry, a folder of several of one broker, or one partition directory. Of a cluster, check each node.
+The directory is a log.dirs entry, a folder with several entries of one broker, or one partition directory. In a cluster, check each node.
 With tiered storage, --remote also finds offsets that are in neither tier, and objects that are missing, shortened or damaged.
 A remote directory can be checked alone, too.
 A finding has one of three levels:
-  error    a requirement is violated, and the next start refuses the directory or loses data
+  error    a requirement is violated, and the next start rejects the directory or loses data
   warning  no requirement is violated, but neither a running broker nor a crash leaves this state
-  note     an ordinary state worth knowing: a stop that was not clean, a torn tail that the next start cuts off
+  note     a normal state worth knowing: an unclean shutdown, an incomplete batch that recovery truncates
 
 A finding that follows from another one is counted with that one; --format json lists all of them.
 
-Exit codes: 0 sound (notes only), 1 errors or warnings, 64 wrong usage, 65 unreadable, or no files of Kafka.
+Exit codes: 0 valid (notes only), 1 errors or warnings, 64 wrong usage, 65 unreadable, or no Kafka files found.
 
 Examples:
   ktck check /var/lib/kafka/data

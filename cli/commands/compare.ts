@@ -37,7 +37,7 @@ const comparable = models.filter(({ hasFreeAnswers }) => !hasFreeAnswers);
 
 const examples = `
 Both subjects get the same random steps of each model. Ids, addresses, times, error messages and the order of lists are not compared. Each
-field that differs is shown once, with a few steps that show it. A difference is no verdict: ktck run says who is right.
+field that differs is shown once, with a few steps that show it. A difference is not a verdict: ktck run shows which broker is right.
 
 A subject is an address of ktck run, or file:PATH for a subject file. The file of --accepted has one field in each line, as this command
 names it; # begins a comment.
@@ -49,22 +49,22 @@ Examples:
 
 Exit codes:
   0    no difference, apart from accepted ones
-  1    there is one
-  2    none was found, but a model could not be played
+  1    a difference was found
+  2    no difference was found, but a model could not run
   64   wrong usage
   69   a subject cannot be reached or started`;
 
 /** The command. */
 export const compareCommand = (): Command =>
   new Command('compare')
-    .description('send the same random requests to two brokers, and show where the answers differ')
+    .description('send the same random requests to two brokers, and show where the responses differ')
     .argument('<first>', 'a subject, for example tcp:127.0.0.1:9092')
     .argument('<second>', 'another one, for example builtin:reference')
     .addOption(new Option('--model <name>', 'only this model').choices(comparable.map(({ name }) => name)))
     .option('--sequences <n>', 'number of sequences for each model', positiveInteger, 5)
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--accepted <file>', 'fields whose differences do not count')
-    .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--out <dir>', 'folder for the steps of each difference', '.ktck/compare')
     .option('--command-config <file>', 'TLS and SASL settings for the first subject (client.properties)')
     .option('--second-command-config <file>', 'the same for the second subject')

@@ -26,7 +26,7 @@ export const diffCommand = (): Command =>
   new Command('diff')
     .description('compare two reports')
     .argument('<old>', 'folder of the earlier report, or its report.json')
-    .argument('<new>', 'the same of the later one')
+    .argument('<new>', 'folder of the later report, or its report.json')
     .option('--json', 'print the differences as JSON')
     .addHelpText('after', helpText(examples))
     .action((before: string, now: string, { json }: { json?: boolean }) => {

@@ -44,7 +44,7 @@ Examples:
 
 Exit codes:
   0    the subject can be tested
-  2    an answer of the adapter has a wrong form
+  2    a response of the adapter is malformed
   69   the subject cannot be reached or started`;
 
 /** The command. */

@@ -40,7 +40,7 @@ export function dumpCommand(): Command {
     .argument('<path>', 'a file, a partition directory, a log directory or a remote directory')
     .option('--no-records', 'show only the headers of batches')
     .option('--deep', 'show records too (the default; kafka-dump-log has a flag for it)')
-    .option('--hex', 'a tree of the fields over a hexdump')
+    .option('--hex', 'show a tree of the fields with a hexdump')
     .option('--offset <range>', 'only these offsets: A..B, A.., ..B or A', offsetRange)
     .option('--topic <name>', 'decode records as those of this topic')
     .option('--full', 'do not shorten keys and values')

@@ -32,17 +32,17 @@ Examples:
   ktck exchange --writers reference --readers apache-kafka@4.3.1 --stop kill
   ktck exchange --json exchange.json
 
-Exit: 0 every direction is green, 1 something differs, 64 usage, 69 Java, Maven or a release is missing, 70 fault of the kit.`;
+Exit codes: 0 no difference, 1 a difference, 64 wrong usage, 69 Java, Maven or a release is missing, 70 a bug in ktck.`;
 
 /** The command. */
 export function exchangeCommand(): Command {
   return new Command('exchange')
     .description('let each product open directories that another has written')
-    .option('--writers <list>', 'who writes', list, products)
-    .option('--readers <list>', 'who reads', list, products)
-    .option('--stop <how>', 'clean or kill; both unless told', stopOf)
-    .option('--only <what>', 'partitions or whole (log directories); both unless told', onlyOf)
-    .option('--json <file>', 'write the cells as JSON')
+    .option('--writers <list>', 'products that write', list, products)
+    .option('--readers <list>', 'products that read', list, products)
+    .option('--stop <how>', 'clean or kill (default: both)', stopOf)
+    .option('--only <what>', 'partitions or whole (log directories) (default: both)', onlyOf)
+    .option('--json <file>', 'write the results as JSON')
     .option('--write', 'renew docs/generated/exchange.md (in a clone)')
     .addHelpText('after', helpText(examples))
     .action(exchangeAction);

@@ -28,12 +28,12 @@ interface FuzzFlags extends SubjectFlags {
 }
 
 const examples = `
-A round is ktck run --select 'properties/*' with one seed: random requests, whose answers are compared with a model. If ktck has started
-the subject, brokers are also killed and paused in the middle of them. The first round always runs to its end. The first case that fails
+A round is ktck run --select 'properties/*' with one seed: random requests, whose responses are compared with a model. If ktck has started
+the subject, brokers are also killed and paused while requests are in flight. The first round always completes. The first case that fails
 ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
 report for ktck run --cases FILE.
 
-On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of all that a cluster may do.
+On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of leader changes, errors and lost connections.
 
 Examples:
   ktck fuzz --subject ktck.subject.yaml --time 10m
@@ -46,16 +46,16 @@ Exit codes are those of ktck run; 2 also if no selected case can run.`;
 /** The command. */
 export const fuzzCommand = (): Command =>
   addSubject(new Command('fuzz'))
-    .description('send random requests, with new seeds until the time is up, and check the answers')
-    .option('--time <time>', 'how long to go on (default: 1m)', duration)
+    .description('send random requests, with new seeds until the time is up, and check the responses')
+    .option('--time <time>', 'how long to run (default: 1m)', duration)
     .option('--seed <n>', 'seed of the first round (default: a new one)', positiveInteger)
-    .option('--shard <i/n>', 'only every nth seed, so that n jobs with the same --seed repeat nothing', shard)
+    .option('--shard <i/n>', 'only every nth seed, so that n jobs with the same --seed do not overlap', shard)
     .option('--select <pattern>', "only cases that match (repeatable; default: 'properties/*')", patterns, [])
-    .option('--skip <pattern>', 'no cases that match (repeatable)', patterns, [])
+    .option('--skip <pattern>', 'skip cases that match (repeatable)', patterns, [])
     .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option('--jobs <n>', 'number of cases that run at the same time', positiveInteger)
-    .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option(
       '--cluster <subject>',
       'for client:COMMAND: the brokers behind the proxy (default: the reference)',

@@ -15,11 +15,11 @@ import { textLines } from '../io/text-input.ts';
 const widest = Math.max(...Object.keys(anomalies).map(({ length }) => length));
 
 const examples = `
-FILE has one JSON object a line, in the order in which the operations ended. spec/schemas/history.schema.json describes all of them:
+FILE has one JSON object per line, in the order in which the operations completed. spec/schemas/history.schema.json describes all of them:
   {"op":"send","process":"p1","topic":"orders","partition":0,"values":["a","b"],"result":"ok","offset":0}
   {"op":"poll","process":"c1","topic":"orders","partition":0,"records":[[0,"a"],[1,"b"]],"final":true}
 "result" is "failed" only if nothing was written, and "unknown" after a timeout. "final" says that the process has read to the end after
-all faults; without it, nobody can tell whether the last records are lost or late. ktck soak --history FILE writes such a file.
+all faults; without it, lost records at the end of the log cannot be told from late ones. ktck soak --history FILE writes such a file.
 
 Anomalies:
 ${Object.entries(anomalies)
@@ -32,7 +32,7 @@ Examples:
 
 Exit codes:
   0    no anomaly was found
-  1    one was
+  1    an anomaly was found
   2    undecided: no record was read
   64   wrong usage
   65   unreadable input
@@ -41,7 +41,7 @@ Exit codes:
 /** The command. */
 export function historyCommand(): Command {
   const check = new Command('check')
-    .description('look for lost, repeated, changed and misplaced records')
+    .description('look for lost, duplicated, changed and reordered records')
     .argument('<file>', 'JSON lines; - is standard input')
     .option('--json', 'print the verdict as JSON')
     .addHelpText('after', helpText(examples))

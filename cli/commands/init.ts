@@ -125,7 +125,7 @@ Examples:
 /** The command. */
 export const initCommand = (): Command =>
   new Command('init')
-    .description('write an adapter for a codec, an index, a log or a client, to begin with')
+    .description('write a starter adapter for a codec, an index, a log or a client')
     .addOption(
       new Option('--lang <language>', 'language of the adapter')
         .choices(Object.keys(languages))

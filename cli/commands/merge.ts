@@ -35,9 +35,9 @@ interface MergeFlags {
 /** The command. */
 export const mergeCommand = (): Command =>
   new Command('merge')
-    .description('join the reports of all shards of a run')
+    .description('merge the reports of all shards of a run')
     .argument('<report...>', 'folders of the reports')
-    .option('--out <dir>', 'folder for the joined report', '.ktck/merged')
+    .option('--out <dir>', 'folder for the merged report', '.ktck/merged')
     .addOption(formatOption())
     .addHelpText('after', helpText(examples))
     .action(merge);

@@ -37,7 +37,7 @@ Examples:
 
 Exit codes:
   0    the checks hold in every state
-  1    one does not
+  1    a check fails
   2    undecided: there are too many states
   64   wrong usage
   70   a bug in ktck`;
@@ -46,11 +46,11 @@ Exit codes:
 export function modelCommand(): Command {
   return new Command('model')
     .description('search all states of the replication rules for lost records')
-    .argument('[variant]', 'rules of an earlier release, or those of today with a mistake', 'kip-320')
+    .argument('[variant]', 'rules of an earlier release, or the current rules with a bug', 'kip-320')
     .option('--replicas <n>', 'number of replicas, 1 to 4', upTo(4), smallBounds.replicas)
-    .option('--log-size <n>', 'most records in a log, 1 to 4', upTo(4), smallBounds.logSize)
-    .option('--records <n>', 'most records that are written, 1 to 4', upTo(4), smallBounds.records)
-    .option('--epochs <n>', 'most leader epochs, 1 to 6', upTo(6), smallBounds.maxEpoch + 1)
+    .option('--log-size <n>', 'maximum records in a log, 1 to 4', upTo(4), smallBounds.logSize)
+    .option('--records <n>', 'maximum records written, 1 to 4', upTo(4), smallBounds.records)
+    .option('--epochs <n>', 'maximum leader epochs, 1 to 6', upTo(6), smallBounds.maxEpoch + 1)
     .addHelpText('after', helpText(examples))
     .action(modelAction);
 }

@@ -47,7 +47,7 @@ interface RecheckFlags {
 /** The command. */
 export const recheckCommand = (): Command =>
   withOwnCases(new Command('recheck'))
-    .description('judge the cases of a report again from its evidence, without the subject')
+    .description('re-evaluate the cases of a report from its evidence, without the subject')
     .argument('<report>', 'folder of the report')
     .option('--out <dir>', 'folder for the new report', '.ktck/recheck')
     .addOption(formatOption())

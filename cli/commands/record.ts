@@ -17,7 +17,7 @@ const names = new Set([...Object.keys(scenarios), ...Object.keys(zkScenarios)]);
 
 const examples = `
 Three brokers and a controller are started. Each request between them is one line, with its response and its time in milliseconds. With
---diagram there is one line for each event, without times, requests that find nothing new, and errors after which a broker asks again.
+--diagram there is one line for each event, without times, requests that find nothing new, and errors after which a broker retries.
 In ZooKeeper mode changes of znodes and watches are recorded too.
 
 Scenarios:
@@ -37,7 +37,7 @@ export function recordCommand(): Command {
   return new Command('record')
     .description('record the requests between the nodes of a cluster in a scenario')
     .argument('<subject>', 'cluster to start, for example apache-kafka@4.3.1')
-    .addArgument(new Argument('<scenario>', 'what happens').choices([...names]))
+    .addArgument(new Argument('<scenario>', 'scenario to record').choices([...names]))
     .option('--out <file>', 'file for the transcript (default: standard output)')
     .option('--diagram', 'a sequence diagram in text instead of all requests', false)
     .addHelpText('after', helpText(examples))

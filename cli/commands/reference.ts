@@ -50,10 +50,10 @@ Examples:
     --cluster-id ZnJvbS16ay10by1rcmFmdA --config zookeeper.metadata.migration.enable=true
 
 A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, controller.quorum.voters
-and zookeeper.connect also the options; the command line counts before it. A node listens on 127.0.0.1, unless listeners names other
+and zookeeper.connect also the options; the command line overrides it. A node listens on 127.0.0.1, unless listeners names other
 addresses; it can have several, and advertised.listeners says how clients reach each.
 TLS, SASL, ACLs and quotas have Kafka's settings. Kerberos, Java plug-ins, stored ACLs without an authorizer, and tiered topics
-without tiered storage stop the start. Other settings without effect get a warning.
+without tiered storage prevent startup. Settings that are ignored get a warning.
 With --remote the closed segments of topics with remote.storage.enable=true are copied to the remote tier, and local.retention.ms and
 local.retention.bytes say how long they also stay local. S3 takes AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION
 and AWS_ENDPOINT_URL from the environment, HDFS takes HADOOP_USER_NAME: docs/guides/tiered-storage.md has the settings for them.
@@ -68,15 +68,15 @@ controller.quorum.bootstrap.servers joins such a quorum; --controller then has o
 controller follows the log until kafka-metadata-quorum add-controller makes it a voter.
 In ZooKeeper mode every broker is a process. Without --zookeeper there is also a ZooKeeper server with its files in <dir>/zookeeper, and
 the line names its address: "zookeeper":"127.0.0.1:2181". Only a ZooKeeper on this machine can be used. With --config broker.id=-1 it
-gives the broker an id. A broker that was killed is refused its id until zookeeper.session.timeout.ms is over.
+gives the broker an id. A killed broker cannot register again until its ZooKeeper session expires.
 The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/migrate-from-zookeeper.md has all steps.
 Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also while it starts.
 
 Exit codes:
-  0    stopped as asked
+  0    stopped on request
   64   wrong usage or configuration, also wrong credentials or a missing bucket
-  65   the directory holds data that this node cannot read or honour
-  69   a port, directory or disk that cannot be used, or other nodes that do not answer
+  65   the directory holds data that this node cannot read or does not support
+  69   a port, directory or disk that cannot be used, or other nodes that do not respond
   70   a bug in the reference`;
 
 const EXIT_CODES: Readonly<Record<RefusalKind, number>> = {
@@ -92,11 +92,7 @@ export function referenceCommand(): Command {
   return new Command('reference')
     .description('run the reference broker')
     .argument('[server.properties]', 'settings of one node, in the file that Apache Kafka reads')
-    .option(
-      '--data <dir>',
-      'log directory, created if missing (repeatable; default: one until the end)',
-      paths,
-    )
+    .option('--data <dir>', 'log directory, created if missing (repeatable; default: a temporary one)', paths)
     .option(
       '--remote <tier>',
       'turn tiered storage on, with a directory, s3://bucket/prefix or webhdfs://host:port/path as remote tier',
@@ -124,7 +120,7 @@ export function referenceCommand(): Command {
       'Kafka release whose APIs it serves: 4.3 or 3.9 (default: "4.3", in ZooKeeper mode "3.9")',
       releaseName,
     )
-    .option('--port <p>', 'port; 0 takes a free one', portNumber, 0)
+    .option('--port <p>', 'port; 0 chooses a free one', portNumber, 0)
     .option('--node-id <n>', 'node id', wholeNumber, 1)
     .option('--cluster-id <id>', 'cluster id for a new directory: 22 characters of base64url', clusterId)
     .option(
@@ -134,11 +130,11 @@ export function referenceCommand(): Command {
     )
     .option(
       '--standalone',
-      'a new directory begins a quorum with this controller as its only voter; others can be added',
+      'a new directory starts a quorum with this controller as its only voter; others can be added',
     )
     .option(
       '--peer-port <p>',
-      'port at which other brokers reach this one, if a proxy stands there',
+      'port at which other brokers reach this one, if it is behind a proxy',
       portNumber,
     )
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})

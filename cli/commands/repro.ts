@@ -35,7 +35,7 @@ interface ReproFlags {
 export function reproCommand(): Command {
   return withOwnCases(new Command('repro'))
     .description('run one case and show every frame that it sends and receives')
-    .argument('<case>', 'id of the case, with axis values in brackets if wanted')
+    .argument('<case>', 'id of the case, optionally with axis values in brackets')
     .option(
       '--subject <address>',
       'broker to test; the reference takes the mode and release that the case needs',

@@ -84,7 +84,7 @@ Examples:
   ktck run builtin:reference --release 3.9 --select 'legacy/*'
   ktck run tcp:127.0.0.1:9092 --baseline ktck.baseline.yaml
   ktck run tcp:127.0.0.1:9092 --shard 1/3 --out shard-1
-    ktck run tcp:127.0.0.1:9092 --cases our-cases.mjs --select 'own/*'
+  ktck run tcp:127.0.0.1:9092 --cases our-cases.mjs --select 'own/*'
   ktck run tcp:127.0.0.1:9092 --budget 60s
   ktck run tcp:127.0.0.1:9092 --rerun-failed report
   ktck run tcp:127.0.0.1:9092 --continue report --out report
@@ -94,13 +94,13 @@ Formats for --format NAME=FILE:
 ${formatHelp}
 FILE may be - for standard output.
 
-A pattern is a case id, in which * stands for any text, with axis values in brackets if wanted. @FILE reads one pattern per line.
+A pattern is a case id, in which * stands for any text, optionally with axis values in brackets. @FILE reads one pattern per line.
 
 Exit codes:
   0    no checked MUST is violated
   1    a MUST is violated, or the subject crashed or stopped answering
   2    undecided: a precondition failed, or a claimed capability was not exercised (--strict: any MUST that was not checked)
-  3    a known failure of the baseline went away, and nothing else is wrong
+  3    a known failure of the baseline no longer occurs, and nothing else is wrong
   64   wrong usage
   65   unreadable input
   69   the subject cannot be reached or started
@@ -122,13 +122,13 @@ export function runCommand(): Command {
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option(
       '--jobs <n>',
-      'number of cases that work at the same time; 1 also overlaps no waits (default: what this machine can take)',
+      'number of cases that run at the same time; with 1, waits do not overlap either (default: by CPU and memory)',
       positiveInteger,
     )
     .option('--seed <n>', 'random seed', integer)
     .option('--out <dir>', 'folder for the report (default: .ktck/<subject>)')
     .option('--strict', 'exit with 2 if a MUST could not be checked')
-    .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .addOption(commandConfigOption())
     .option('--allow-remote <host>', 'allow a host other than this machine (repeatable)', collect, [])
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
@@ -136,7 +136,7 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         '--budget <time>',
-        'end within this time, for example 60s; what checks most comes first',
+        'end within this time, for example 60s; cases that check the most run first',
       ).argParser(duration),
     )
     .option('--durations <report>', 'plan --shard and --budget by the durations of this report')
@@ -146,7 +146,7 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         '--continue <report>',
-        'only the cases that this report lacks, that changed or did not pass; joins both reports',
+        'only the cases that this report lacks, that changed or did not pass; merges both reports',
       ).conflicts(['select', 'skip', 'shard', 'budget', 'rerunFailed']),
     )
     .addOption(

@@ -20,7 +20,7 @@ type Verb = 'tree' | 'ls' | 'cat' | 'find';
 
 const help = `
 The path is a log directory of a node in KRaft mode, its __cluster_metadata-0, or one snapshot or segment in there. The newest snapshot and the
-log behind it are read; records at the end of the log may not be committed yet. Nothing is written, and the node may run.
+log after it are read; records at the end of the log may not be committed yet. Nothing is written, and the node may be running.
 
   tree [path...]   everything below the paths; without a command, everything
   ls [path...]     names in a directory

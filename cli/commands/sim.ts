@@ -59,35 +59,35 @@ const shrinkMs = 120_000;
 
 const examples = `
 The code of the reference brokers and of their controller runs on simulated clocks, disks and links, so that an hour passes in minutes and
-a seed always gives the same run. Producers, consumers and administrators work, in each seed other ones, while faults come and go:
+a seed always gives the same run. Producers, consumers and administrators, which differ from seed to seed, run while faults are injected:
   crash  a node is stopped or killed; some lose what they had not flushed, one at a time
-  pause  a process stands still
-  cut    links between nodes carry nothing, in one or both directions
+  pause  a process is suspended
+  cut    links between nodes are cut, in one or both directions
   slow   links between nodes are slow
-  late   requests and responses of one API take up to four seconds, so that others overtake them: a broker learns late who leads
-  disk   a disk answers errors
+  late   requests and responses of one API take up to four seconds, so that others overtake them: a broker learns of a new leader late
+  disk   a disk returns I/O errors
   remote with --tiered: the remote tier is slow, fails, or completes a write after it has reported a failure
   files  with --tiered: a broker starts with lost or damaged leader epochs, producer snapshots, indexes or checkpoints
   start  with --tiered: a broker starts seconds after the others
 After each 10 virtual milliseconds the logs, leaders and in-sync replicas are checked, and at the end all replicas must have equal logs with
-every acknowledged record. Committed offsets, the partitions of consumers and the settings in force are checked, too.
+every acknowledged record. Committed offsets, the partitions of consumers and the effective settings are checked, too.
 
-When a rule is broken, in any mode, the time, faults and clients that it does not need are left out, and the rest is saved in a file with a diagram of the
+When a rule is violated, the run is shrunk to the time, faults and clients that the violation needs, and saved in a file with a diagram of the
 messages between the nodes. The file gives the same run on every machine. --over tcp repeats its faults at the same times on brokers as
 processes, with the clients of ktck soak. Errors of disks, late APIs, the loss of unflushed bytes and faults at the clients exist only in
 the simulation.
 
-With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may leave a disk before
+With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may be deleted locally before
 its copy is complete, no remote segment may be removed without a reason, and in the end a consumer must get every acknowledged record from every replica.
 
-With --mode zk ZooKeeper is the node behind the brokers, and the broker that it elects is the controller. The znodes are checked as well: a
-controller that was replaced must not have written any. An operator deletes /controller now and then, so that another broker is elected. Only ZooKeeper itself loses what it had not flushed, because a controller of this mode
-does not learn that a broker has lost records.
+With --mode zk the cluster has a ZooKeeper node, and one of the brokers is elected controller. The znodes are checked as well: a
+controller that was replaced must not have written any. An operator deletes /controller from time to time, so that another broker is elected.
+Only ZooKeeper itself loses what it had not flushed, because a controller of this mode does not learn that a broker has lost records.
 
-With --mode migration three brokers go from ZooKeeper to KRaft, step by step, while the clients work. In each run one node loses its power: the
+With --mode migration three brokers migrate from ZooKeeper to KRaft, step by step, under load. In each run one node has a power failure: the
 seed says which one and when, and --runs 21 has a controller, a broker and ZooKeeper fail at every step. --faults adds other faults.
 
-With --brokers and --controllers the brokers have several controllers, which replace each other. With --mode quorum, or --controllers alone, there are no brokers:
+With --brokers and --controllers the brokers have several controllers, with failovers. With --mode quorum, or --controllers alone, there are no brokers:
 the controllers elect leaders, which write records of their own. An epoch must have one leader, and what is committed must stay and be the same
 on all nodes.
 
@@ -107,9 +107,9 @@ Examples:
   ktck sim --replay .ktck/sim/kraft-7.json --over tcp
 
 Exit codes:
-  0    no rule was broken
-  1    one was
-  2    undecided: too little happened
+  0    no rule was violated
+  1    a rule was violated
+  2    undecided: too little activity
   64   wrong usage
   70   a bug in ktck`;
 
@@ -134,13 +134,13 @@ export function simCommand(): Command {
       '--secured',
       'every run has logins, ACLs and a user to whom everything is denied (default: one run of four)',
     )
-    .addOption(new Option('--mode <mode>', 'what runs').choices(modes).default('kraft'))
+    .addOption(new Option('--mode <mode>', 'kind of cluster').choices(modes).default('kraft'))
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
     .addOption(
       new Option(
         '--for <time>',
-        'begin runs with the next seeds until this real time is over, for example 10m',
+        'start runs with the next seeds until this wall-clock time has passed, for example 10m',
       )
         .argParser(duration)
         .conflicts('runs'),
@@ -148,10 +148,10 @@ export function simCommand(): Command {
     .option('--jobs <n>', 'number of threads for --runs', positiveInteger, 1)
     .option(
       '--trials <n>',
-      `most simulations that look for the needed faults (default: ${defaultTrials}, for at most two minutes)`,
+      `maximum simulations for shrinking a failure (default: ${defaultTrials}, for at most two minutes)`,
       positiveInteger,
     )
-    .option('--out <folder>', 'where a broken rule is saved', '.ktck/sim')
+    .option('--out <folder>', 'folder for failed simulations', '.ktck/sim')
     .option('--replay <file>', 'run a saved simulation again')
     .addOption(
       new Option(

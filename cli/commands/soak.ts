@@ -29,9 +29,9 @@ const examples = `
 Producers write with acks=all and min.insync.replicas=2, readers follow them, offsets are committed and transactions written. Meanwhile the
 nodes get the faults that the subject offers, one after the other: kills, pauses, cut and slow links. Some leaders are killed while the
 other brokers are paused, and some killed brokers lose their disk, or what they had not flushed. A running cluster (tcp:) gets only the load:
-disturb it yourself meanwhile.
+inject faults yourself while it runs.
 
-The history of the clients is judged as by ktck history check. The workload of properties/mixed runs beside it, and is audited after each
+The history of the clients is checked as by ktck history check. The workload of properties/mixed runs beside it, and is audited after each
 fault with each replica as the leader. Clients whose APIs the subject does not advertise are left out.
 If the subject claims the profile disk, all replicas must have equal logs too.
 With several controllers every second kill hits the active one. Topics are created all the time, and at the end every broker must know them.
@@ -48,8 +48,8 @@ Examples:
   ktck soak "reference-process?controllers=3"
 
 Exit codes:
-  0    no acknowledged record, offset or transaction is lost, repeated or out of order
-  1    one is, or a node ended by itself
+  0    no acknowledged record, offset or transaction is lost, duplicated or reordered
+  1    such an anomaly was found, or a node exited unexpectedly
   2    undecided: the cluster did not recover in time
   64   wrong usage
   69   the subject cannot be reached or started
@@ -59,12 +59,12 @@ Exit codes:
 /** The command. */
 export function soakCommand(): Command {
   return addSubject(new Command('soak'))
-    .description('kill and cut off brokers under load, and check that no acknowledged record is lost')
+    .description('kill and isolate brokers under load, and check that no acknowledged record is lost')
     .option('--brokers <n>', `number of brokers, ${fewestForFailover} to ${mostNodes}`, brokerCount, 3)
     .option('--kills <n>', 'number of kills; every second one hits a leader', positiveInteger, 5)
-    .option('--records <n>', 'least number of acknowledged records', positiveInteger, 20_000)
+    .option('--records <n>', 'minimum number of acknowledged records', positiveInteger, 20_000)
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
-    .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--history <file>', 'write what the clients did and saw, for ktck history check')
     .addHelpText('after', helpText(examples))
     .action(soakAction);
