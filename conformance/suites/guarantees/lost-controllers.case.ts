@@ -27,7 +27,7 @@ export default defineCase({
   why: 'A controller that was cut off has records that no other has, and lacks the later ones. It must count again before the next is lost.',
   checks: ['GUA-080', 'GUA-061'],
   controllers: 3,
-  needs: ['crash'],
+  needs: ['controllers', 'crash'],
   apis: { ...topicApis, ...topicChangeApis },
   optionalConfig: {
     // A controller that returns starts from a snapshot.

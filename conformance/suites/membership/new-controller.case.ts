@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['GUA-061', 'REG-044'],
   nodes: 2,
   controllers: 3,
-  needs: ['crash'],
+  needs: ['controllers', 'crash'],
   apis: { CreateTopics: 1, DeleteTopics: 0, Metadata: 7, InitProducerId: 0 },
   optionalConfig: { 'broker.session.timeout.ms': String(sessionTimeoutMs) },
   destructive: true,
