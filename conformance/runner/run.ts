@@ -7,11 +7,13 @@
 import type { CaseDefinition } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import { prefixOf } from '../driver/operations.ts';
+import { caseName } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { ClusterPool } from './cluster-pool.ts';
 import { recordedDurations } from './durations.ts';
 import { Jobs } from './jobs.ts';
 import {
+  type AxisValues,
   expandAxes,
   type Group,
   groupCases,
@@ -54,6 +56,8 @@ export class Run {
   readonly #pool: ClusterPool;
   /** Cases of which a later round runs the other axis values. */
   readonly #partly = new Set<string>();
+  /** Cases with their axis values. A later round can begin on another cluster before they have a result. */
+  readonly #taken = new Set<string>();
 
   constructor(options: RunOptions) {
     const { subject, seed } = options;
@@ -172,18 +176,18 @@ export class Run {
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
       this.#options.listener.expanded?.(definition.id, 0);
-      this.#record.refuse(definition, {}, values as Refusal);
+      if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
     const patterns = this.#options.select.map(parsePattern);
     const wanted =
       patterns.length === 0 ? values : values.filter((axis) => wantsAxis(patterns, definition.id, axis));
     this.#options.listener.expanded?.(definition.id, wanted.length);
-    if (isBrief && wanted.length > 1) this.#partly.add(definition.id);
-    const open = isBrief ? wanted.slice(0, 1) : wanted;
-    return open
-      .filter((axis) => !this.#record.has(definition.id, axis))
-      .map((axis) => ({ definition, axis }));
+    const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
+    if (isBrief && wanted.slice(1).some(isOpen)) this.#partly.add(definition.id);
+    const open = (isBrief ? wanted.slice(0, 1) : wanted).filter(isOpen);
+    for (const axis of open) this.#taken.add(caseName(definition.id, axis));
+    return open.map((axis) => ({ definition, axis }));
   }
 
   /** Waits for the work or for an interruption, after which the report is written at once. */

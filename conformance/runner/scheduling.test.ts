@@ -224,3 +224,10 @@ test('if a second cluster does not start, the first one runs its cases', async (
   const cases = ['a', 'b', 'c'].map((id) => make(id, async () => 'right', { destructive: true }));
   expect(await verdictsOf(subject, cases)).toEqual(['a pass', 'b pass', 'c pass']);
 });
+
+test('a later round leaves out what an earlier one is still running on another cluster', async () => {
+  const { cases, gate } = meeting(2, { axes: { value: [1, 2] } });
+  const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
+  const plan = (all) => [true, false].map((isBrief) => ({ cases: all, isBrief }));
+  expect(await verdictsOf(open(), [cases[0]], { plan })).toEqual(['0 pass', '0 pass']);
+});
