@@ -31,6 +31,7 @@ const help = `Runs mutants (the reference with one fault each) against the cases
   npm run mutants -- --own --write        also records which of them are killed as everything stands now
   npm run mutants -- --own --changed      only what changed since that record, and a sample of the rest; also with --write
   npm run mutants -- --only PRD-002       mutants whose id contains PRD-002
+  npm run mutants -- --own --id PRD-002-a exactly this mutant; may be repeated
   npm run mutants -- --write              also renews the records from which npm run update writes kill-matrix.md
   npm run mutants -- --jobs 4             four processes side by side instead of two
   npm run mutants -- --own --share 2/4    the second of four shares, in this process
@@ -56,6 +57,7 @@ const { values } = flagsOf(help, {
     own: { type: 'boolean', default: false },
     changed: { type: 'boolean', default: false },
     only: { type: 'string' },
+    id: { type: 'string', multiple: true },
     write: { type: 'boolean', default: false },
     jobs: { type: 'string' },
     share: { type: 'string' },
@@ -71,7 +73,7 @@ const { values } = flagsOf(help, {
 
 const jobs = wholeNumber(help, 'jobs', values.jobs ?? '2');
 const isScored = values.generated || values.fields;
-const isPart = values.changed || values.only !== undefined;
+const isPart = values.changed || values.only !== undefined || values.id !== undefined;
 if (!isScored && (values.sample || values.seed || values.select || values.continue))
   refuse(help, '--sample, --seed, --select and --continue need --generated or --fields.');
 if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
@@ -118,7 +120,9 @@ async function tryShare(
 ): Promise<boolean> {
   const flags = ['--share', share, '--ndjson', ...(values.own ? ['--own'] : [])];
   const more = [...(values.only ? ['--only', values.only] : []), ...(values.changed ? ['--changed'] : [])];
-  const child = spawn(process.execPath, [import.meta.filename, ...flags, ...more], {
+  // With the ids, the process need not find out again which mutants have changed.
+  const ids = ofShare(mutants, share).flatMap(({ id }) => ['--id', id]);
+  const child = spawn(process.execPath, [import.meta.filename, ...flags, ...ids], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: withCompileCache(),
   });
@@ -202,7 +206,9 @@ async function main(): Promise<number> {
   if (isScored) return await (await import('./mutants/score/score-command.ts')).runScore(help, values);
   const all = await loadMutants();
   const known = selected(all.filter((mutant) => !values.only || mutant.id.includes(values.only)));
-  const mutants = ofShare(known, values.share ?? '1/1');
+  const mutants = values.id
+    ? known.filter(({ id }) => values.id!.includes(id))
+    : ofShare(known, values.share ?? '1/1');
   if (mutants.length === 0) {
     const share = values.share === undefined ? '' : `, --share ${values.share}`;
     process.stderr.write(`No mutant is in this selection (--only ${values.only ?? ''}${share}).\n`);

@@ -7,7 +7,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { digestOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
+import { caseCodes } from '../../tools/case-sources.ts';
+import { digestsOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
 
 const command = join(import.meta.dirname, '../../tools/mutants.ts');
 
@@ -29,7 +30,7 @@ test('mutants that changed, and a sample of the others, fail their own case', {
 
 test('selects a mutant when its code, its case or a helper of its case changes', async () => {
   const mutants = await loadMutants();
-  const record = Object.fromEntries(mutants.map((mutant) => [mutant.id, digestOf(mutant)]));
+  const record = digestsOf(mutants);
   const [first, ...others] = mutants;
   const sample = selectChanged(mutants, record, 'a commit');
   expect(sample).toMatchObject({ changed: 0, leftOut: mutants.length - 15 });
@@ -37,4 +38,11 @@ test('selects a mutant when its code, its case or a helper of its case changes',
   expect(selectChanged(mutants, record, 'another')).not.toEqual(sample);
   const changed = { ...first, to: `${first.to} ` };
   expect(selectChanged([changed, ...others], record, 'a commit')).toMatchObject({ changed: 1 });
+});
+
+test('the code of a case has the helpers that it uses, and no others and no comments', () => {
+  const [code, model] = caseCodes(['guarantees/lost-controllers', 'properties/mixed']);
+  expect(code).toContain('function deleteTopic(');
+  expect(code).not.toMatch(/function metadataFetch\(|must not decide without it/);
+  expect(model).toContain('function auditLog(');
 });

@@ -15,7 +15,7 @@ import { chanceOf } from '../../conformance/driver/chance.ts';
 import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { caseTexts, sourceText } from '../case-sources.ts';
+import { caseCodes, sourceCode, sourceText } from '../case-sources.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { isOfClient } from './kill-client.ts';
 
@@ -30,17 +30,23 @@ export interface Selection {
   readonly leftOut: number;
 }
 
-/** Changes whenever the mutant might meet another verdict. */
-export function digestOf(mutant: Mutant): string {
-  const { level } = requirements[mutant.requirement as RequirementId];
-  const killer = isKilledByVectors(mutant)
-    ? mutant.killedBy
-    : `conformance/suites/${mutant.killedBy}.case.ts`;
-  const helpers = isOfClient(mutant)
-    ? clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest)
-    : [...caseTexts(killer)].sort();
-  const parts = [mutant, level, sourceText(mutant.file), helpers];
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+const hasCaseFile = (mutant: Mutant): boolean => !isKilledByVectors(mutant) && !isOfClient(mutant);
+
+function killerOf(mutant: Mutant): unknown {
+  if (hasCaseFile(mutant)) return caseCodes([mutant.killedBy]);
+  if (isKilledByVectors(mutant)) return sourceText(mutant.killedBy);
+  return clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest);
+}
+
+/** By the id of each mutant, a digest that changes whenever the mutant might meet another verdict. */
+export function digestsOf(mutants: readonly Mutant[]): Record<string, string> {
+  caseCodes(mutants.filter(hasCaseFile).map(({ killedBy }) => killedBy));
+  const digestOf = (mutant: Mutant): string => {
+    const { level } = requirements[mutant.requirement as RequirementId];
+    const parts = [mutant, level, sourceCode(mutant.file), killerOf(mutant)];
+    return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+  };
+  return Object.fromEntries(mutants.map((mutant) => [mutant.id, digestOf(mutant)]));
 }
 
 export const readRecord = (): Readonly<Record<string, string>> =>
@@ -48,9 +54,9 @@ export const readRecord = (): Readonly<Record<string, string>> =>
 
 /** Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted before. */
 export function recordKilled(killed: readonly Mutant[], all: readonly Mutant[]): void {
-  const earlier = readRecord();
+  const digests = { ...readRecord(), ...digestsOf(killed) };
   const rows = all.flatMap((mutant) => {
-    const digest = killed.includes(mutant) ? digestOf(mutant) : earlier[mutant.id];
+    const digest = digests[mutant.id];
     return digest === undefined ? [] : [[mutant.id, digest] as const];
   });
   writeFileSync(recordPath, `${JSON.stringify(Object.fromEntries(rows.sort()), null, 1)}\n`);
@@ -62,7 +68,8 @@ export function selectChanged(
   record = readRecord(),
   seed: string = currentCommit(),
 ): Selection {
-  const changed = mutants.filter((mutant) => record[mutant.id] !== digestOf(mutant));
+  const digests = digestsOf(mutants);
+  const changed = mutants.filter(({ id }) => record[id] !== digests[id]);
   const rest = mutants.filter((mutant) => !changed.includes(mutant));
   const random = chanceOf(1, seed);
   const drawn = new Set<Mutant>();

@@ -20,29 +20,28 @@ import type { CaseResult, Report, Verdict } from '../../conformance/runner/resul
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { caseTexts, sourceText } from '../case-sources.ts';
+import { caseCodes, sourceCode } from '../case-sources.ts';
 import type { ExternalSubject } from './external-subjects.ts';
 import { versionsServedBy } from './served-versions.ts';
 import { readVerdicts, verdictsFolder, writeVerdicts } from './verdict-files.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-const fileOf = (id: string): string =>
-  id.startsWith('properties/') ? `conformance/${id}.property.ts` : `conformance/suites/${id}.case.ts`;
-
 /** The digest of each case for this product. */
 export async function caseDigests(subject: ExternalSubject, claims?: Claims): Promise<Map<string, string>> {
   const { profiles, release } = claims ?? claimsOf(await subject.connect());
   const files = globSync(subject.sources ?? [], { cwd: root }).sort();
-  const ofProduct = digest(canonical([[...profiles].sort(), release, files.map(sourceText)]));
-  const digestOf = ({ id, checks }: CaseDefinition): string => {
+  const ofProduct = digest(canonical([[...profiles].sort(), release, files.map(sourceCode)]));
+  const suite = await loadSuite();
+  const codes = caseCodes(suite.map(({ id }) => id));
+  const digestOf = ({ id, checks }: CaseDefinition, code: string): string => {
     const facts = checks
       .map((each) => requirements[each])
       .map((one) => [one.level, one.profile, one.applies]);
     const faults = knownFaults.filter((fault) => fault.case === id);
-    return digest(canonical([ofProduct, facts, faults, [...caseTexts(fileOf(id))].sort()])).slice(0, 12);
+    return digest(canonical([ofProduct, facts, faults, code])).slice(0, 12);
   };
-  return new Map((await loadSuite()).map((definition) => [definition.id, digestOf(definition)]));
+  return new Map(suite.map((definition, at) => [definition.id, digestOf(definition, codes[at]!)]));
 }
 
 /** Another product would fail again; Apache Kafka and the reference should not. */
