@@ -40,6 +40,7 @@ const help = `Runs mutants (the reference with one fault each) against the cases
 Mutants that a program makes show how many unknown bugs the cases find:
 
   npm run mutants -- --generated --sample 300 --seed 7   mechanical changes of conditions, bounds, statements and error codes
+  npm run mutants -- --generated --subject-file          in the core mechanisms, with only the means of examples/cluster
   npm run mutants -- --generated --only quorum/          of the sample (100, seed 1), those with this in their path or id
   npm run mutants -- --fields                            one wrong field in one kind of response at a time
   npm run mutants -- --fields --only Fetch.              fields whose name contains it
@@ -49,7 +50,7 @@ Mutants that a program makes show how many unknown bugs the cases find:
   with both:  --select 'fetch/*'   only these cases; may be repeated
               --jobs 4             four processes side by side instead of two
               --continue           goes on after an interruption, at the same commit
-              --write              renews the record from which npm run update writes mutation-score.md or response-fields.md
+              --write              renews the record from which npm run update writes the page of the score or of the fields
 `;
 
 const { values } = flagsOf(help, {
@@ -63,6 +64,7 @@ const { values } = flagsOf(help, {
     share: { type: 'string' },
     ndjson: { type: 'boolean', default: false },
     generated: { type: 'boolean', default: false },
+    'subject-file': { type: 'boolean', default: false },
     fields: { type: 'boolean', default: false },
     sample: { type: 'string' },
     seed: { type: 'string' },
@@ -74,8 +76,8 @@ const { values } = flagsOf(help, {
 const jobs = wholeNumber(help, 'jobs', values.jobs ?? '2');
 const isScored = values.generated || values.fields;
 const isPart = values.changed || values.only !== undefined || values.id !== undefined;
-if (!isScored && (values.sample || values.seed || values.select || values.continue))
-  refuse(help, '--sample, --seed, --select and --continue need --generated or --fields.');
+if (!isScored && (values['subject-file'] || values.sample || values.seed || values.select || values.continue))
+  refuse(help, '--subject-file, --sample, --seed, --select and --continue need --generated or --fields.');
 if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
   refuse(
     help,

@@ -1,5 +1,5 @@
 /** The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount to. */
-import type { Capability } from '../../conformance/driver/operations.ts';
+import type { Capability, Subject } from '../../conformance/driver/operations.ts';
 import { fileHandlers } from '../common/files.ts';
 import { remoteHandlers } from '../common/remote-tier.ts';
 import { type Handlers, Unsupported } from '../common/subject.ts';
@@ -44,6 +44,23 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
   };
   const optional = (Object.keys(offered) as Capability[]).filter((name) => offered[name]);
   return ['wire', 'time', 'lifecycle', 'nodes', ...optional];
+}
+
+type Topology = Pick<
+  Subject,
+  'stopsAllNodes' | 'linksCarryMetadata' | 'controllerCounts' | 'hasOwnControllers' | 'mostBrokers'
+>;
+
+/** What the runner has to know about the nodes and their roles. */
+export function topologyOf(options: LaunchOptions, isOneCommand: boolean): Topology {
+  const counts = controllerCounts(options);
+  return {
+    stopsAllNodes: isOneCommand,
+    linksCarryMetadata: !options.externalMetadata && !options.zookeeper && counts.length === 0,
+    controllerCounts: counts,
+    hasOwnControllers: counts.length > 0 && !options.kraft,
+    ...(!isOneCommand && { mostBrokers: Math.max(...(options.sizes ?? [1])) }),
+  };
 }
 
 /** Throws `Unsupported` for a configuration that the subject does not have. */

@@ -18,7 +18,13 @@ import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
-import { capabilitiesOf, hasSeveralNodes, nodeHandlers, requireConfig } from './cluster-handlers.ts';
+import {
+  capabilitiesOf,
+  hasSeveralNodes,
+  nodeHandlers,
+  requireConfig,
+  topologyOf,
+} from './cluster-handlers.ts';
 import { configFault } from './config-names.ts';
 import {
   type Config,
@@ -75,7 +81,6 @@ function subjectOn(
     sockets.closeAll();
     await clusters.stop();
   };
-  const counts = controllerCounts(options);
   const subject = subjectOf({
     name,
     version: 'unknown',
@@ -83,12 +88,8 @@ function subjectOn(
     capabilities: [...capabilitiesOf(options, first.isOneCommand), ...access.capabilities],
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
-    stopsAllNodes: first.isOneCommand,
-    linksCarryMetadata: !options.externalMetadata && !options.zookeeper && counts.length === 0,
-    controllerCounts: counts,
-    hasOwnControllers: counts.length > 0 && !options.kraft,
-    ...(!first.isOneCommand && { mostBrokers: Math.max(...(options.sizes ?? [1])) }),
     reusesClusters: options.reuse === true,
+    ...topologyOf(options, first.isOneCommand),
     configFault: (configuration) => configFault(options, configuration),
     handlers: {
       ...sockets.handlers,

@@ -8,9 +8,10 @@ import { Run } from '../../../conformance/runner/run.ts';
 import { loadCases, loadSuite } from '../../../conformance/runner/suite.ts';
 import { type Claims, exitCodeOf } from '../../../conformance/runner/verdicts.ts';
 import { silent } from '../silent-listener.ts';
+import { openLikeExample } from './example-cluster.ts';
 import { withChangedFields } from './field-changes.ts';
 import type { Switches } from './instrument.ts';
-import type { Target, TrialVerdict } from './trial.ts';
+import type { Trial, TrialVerdict } from './trial.ts';
 
 export interface Bench {
   readonly switches: Switches;
@@ -18,11 +19,15 @@ export interface Bench {
   operationBegins(): void;
 }
 
-export async function runTrial({ caseId, release, mode }: Target, bench: Bench): Promise<TrialVerdict> {
+export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict> {
+  const { caseId, release, mode, exampleProfiles } = trial;
   const definition = await caseOf(caseId);
-  const claims: Claims = { profiles: ['protocol', 'disk', 'apache'], release, mode };
-  const reference = watched(await openSimulated(claims), bench);
-  if (refusalOf(definition, reference, { ...claims, allowCrash: true })) return 'inapplicable';
+  const claims: Claims = { profiles: exampleProfiles ?? ['protocol', 'disk', 'apache'], release, mode };
+  const allowCrash = exampleProfiles === undefined;
+  const open = async (): Promise<Subject> =>
+    watched(await (exampleProfiles ? openLikeExample(claims) : openSimulated(claims)), bench);
+  const reference = await open();
+  if (refusalOf(definition, reference, { ...claims, allowCrash })) return 'inapplicable';
   // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
   const { switches, changesFields } = bench;
   const { on } = switches;
@@ -35,12 +40,12 @@ export async function runTrial({ caseId, release, mode }: Target, bench: Bench):
     cases: [definition],
     select: [],
     claims,
-    allowCrash: true,
+    allowCrash,
     jobs: 1,
     seed: 1,
     timeoutScale: 1,
     failFast: true,
-    openReference: async () => await openUnchanged(claims, bench),
+    openReference: async () => await openUnchanged(open, switches),
     listener: { ...silent, started },
   });
   try {
@@ -67,14 +72,13 @@ const watched = (inner: Subject, { operationBegins }: Bench): Subject => ({
 });
 
 /** The reference with all mutants off, until it is stopped. */
-async function openUnchanged(claims: Claims, bench: Bench): Promise<Subject> {
-  const { switches } = bench;
+async function openUnchanged(open: () => Promise<Subject>, switches: Switches): Promise<Subject> {
   const { on } = switches;
   switches.on = new Set();
   const stop = async (): Promise<void> => {
     switches.on = on;
   };
-  return { ...watched(await openSimulated(claims), bench), stop };
+  return { ...(await open()), stop };
 }
 
 function verdictOf(results: readonly CaseResult[]): TrialVerdict {

@@ -1,5 +1,5 @@
 /**
- * Draws a sample from all mutations of the reference broker. Each mutation has the same chance.
+ * Draws a sample from all mutations of the reference broker, or of a part of its code. Each mutation has the same chance.
  *
  * Shape   the sample is the mutations with the lowest digest of seed and id, so a seed draws nearly the same ones at the next commit.
  *         The mutations of a file are cached by its text.
@@ -29,8 +29,11 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 export async function drawSample(
   size: number,
   seed: number,
+  changes: (file: string) => boolean,
 ): Promise<{ readonly population: number; readonly sample: SampledMutation[] }> {
-  const files = globSync('reference/*/**/*.ts', { cwd: root }).filter((file) => !leftOut.test(file));
+  const files = globSync('reference/*/**/*.ts', { cwd: root }).filter(
+    (file) => changes(file) && !leftOut.test(file),
+  );
   const all: Mutation[] = [];
   for (const file of files.sort()) all.push(...(await cachedMutationsOf(file)));
   const sample = all

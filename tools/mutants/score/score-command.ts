@@ -5,9 +5,11 @@ import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { refuse, wholeNumber } from '../../flags.ts';
 import { runFields } from './field-mutants.ts';
 import { runGenerated } from './generated-mutants.ts';
+import { bySubjectFile, withAllMeans } from './scores.ts';
 
 interface Flags {
   readonly generated: boolean;
+  readonly 'subject-file': boolean;
   readonly changed: boolean;
   readonly own: boolean;
   readonly continue: boolean;
@@ -22,7 +24,9 @@ interface Flags {
 const ofBoth = ['only', 'select', 'jobs', 'continue', 'write'];
 
 export async function runScore(help: string, flags: Flags): Promise<number> {
-  const known = flags.generated ? ['generated', 'sample', 'seed'] : ['fields', 'changed', 'own'];
+  const known = flags.generated
+    ? ['generated', 'subject-file', 'sample', 'seed']
+    : ['fields', 'changed', 'own'];
   const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofBoth].includes(name));
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
@@ -37,7 +41,12 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
     isWritten: flags.write,
   };
   return flags.generated
-    ? await runGenerated({ ...request, size, seed })
+    ? await runGenerated({
+        ...request,
+        score: flags['subject-file'] ? bySubjectFile : withAllMeans,
+        size,
+        seed,
+      })
     : await runFields({ ...request, isChangedOnly: flags.changed, isOwnOnly: flags.own });
 }
 

@@ -1,7 +1,8 @@
-/** The page `docs/generated/mutation-score.md`, from the published sample and the labels of its survivors. */
+/** The page of a score, from its published sample and the labels of its survivors. */
 import { withCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { chapters } from './chapters.ts';
 import type { Labels, ScoredMutant, ScoreRecord } from './score-record.ts';
+import type { Score } from './scores.ts';
 import { isFound, mostDisturbedCases } from './search.ts';
 
 const meanings: Readonly<Record<ScoredMutant['result'], string>> = {
@@ -31,7 +32,7 @@ function code(text: string): string {
   return `\`${(line.length > 90 ? `${line.slice(0, 89)}…` : line).replaceAll('|', '\\|')}\``;
 }
 
-export function scorePage(record: ScoreRecord, labels: Labels): string {
+export function scorePage(score: Score, record: ScoreRecord, labels: Labels): string {
   const { mutants, seed, population, caseRuns, unusable } = record;
   const isObservable = (mutant: ScoredMutant): boolean =>
     isFound(mutant) || labels[mutant.id]?.observable !== false;
@@ -48,14 +49,15 @@ export function scorePage(record: ScoreRecord, labels: Labels): string {
       '|---|--:|--:|--:|--:|--:|',
       ...groups.filter(([, some]) => some.length > 0).map(([name, some]) => row(name, some)),
     ].join('\n');
-  const page = `# Mutation score
+  const page = `# ${score.title}
 
-The cases find **${found} of ${mutants.length}** bugs that a program put into the reference broker: ${percent(found, mutants.length)} (95 % interval: ${interval(found, mutants.length)}).
-Of the ${observable} that can be observed from outside (model-labelled) they find **${percent(found, observable)}** (${interval(found, observable)}). The goal is 90 %, and 80 % in each chapter.
+The cases find **${found} of ${mutants.length}** bugs that a program put into ${score.code}: ${percent(found, mutants.length)} (95 % interval: ${interval(found, mutants.length)}).
+Of the ${observable} that can be observed from outside (model-labelled) they find **${percent(found, observable)}** (${interval(found, observable)}).${ofProtocolAlone(mutants, observable)}
+${score.goal}
 The sample was not used to improve the cases before it was measured.
 
 \`\`\`sh
-npm run mutants -- --generated --sample ${mutants.length} --seed ${seed} --write
+npm run mutants -- ${score.flags} --sample ${mutants.length} --seed ${seed} --write
 \`\`\`
 
 ## By chapter
@@ -71,8 +73,9 @@ ${table('operator', byOperator(mutants))}
 The sample is drawn from ${population.toLocaleString('en')} changes of one expression each: those of [Stryker](https://stryker-mutator.io) that change a decision, removed statements, and wrong
 error codes. Stryker's operators that empty a block or a literal or change a text are not used. Hosts, simulator, generated schemas, assertions and the ZooKeeper server are not changed.
 
-Only conformance cases run, no unit tests: ${caseRuns} runs of a case with all values of its axes, in the simulator, in KRaft and in ZooKeeper mode, with all profiles of brokers and
-\`--allow-crash\`. Cases with TLS and those for libraries do not run there. A subject with fewer profiles or capabilities gets fewer cases. The assertions of the reference are switched off, because another broker does not have them.
+Only conformance cases run, no unit tests: ${caseRuns} runs of a case with all values of its axes, in the simulator.
+${score.subject}
+The assertions of the reference are switched off, because another broker does not have them.
 
 Each mutant runs alone on its three most promising cases. Then each case runs with all remaining mutants that it reaches, which are halved until one is left if it does not pass.
 A mutant is found only if it alone gives exit code 1. After ${mostDisturbedCases} cases that warn or are inconclusive, a mutant runs only on the cases of its chapter and its file's requirements.
@@ -84,8 +87,8 @@ ${Object.entries(meanings)
   .map(([result, meaning]) => `| ${meaning} | ${mutants.filter((each) => each.result === result).length} |`)
   .join('\n')}
 
-A survivor is observable if a client, another node or a reader of the data directory can tell it from the reference by more than speed, memory or a random choice. A model read the code around each survivor; the labels are in
-[survivor-labels.json](../../tools/mutants/score/survivor-labels.json); a survivor without one counts as observable.
+A survivor is observable if ${score.observable}. A model read the code around each survivor; the labels are in
+[${score.labels}](../../tools/mutants/score/${score.labels}); a survivor without one counts as observable.
 
 ## Known gaps
 No case failed on these observable mutants. The lines are those of the measured commit.
@@ -101,6 +104,12 @@ ${survivorTable(
 )}
 `;
   return withCommit(page, record.commit);
+}
+
+function ofProtocolAlone(mutants: readonly ScoredMutant[], observable: number): string {
+  const found = mutants.filter(({ profile }) => profile === 'protocol').length;
+  if (found === 0) return '';
+  return ` A subject that claims only \`protocol\` has ${found} of them found: **${percent(found, observable)}** (${interval(found, observable)}).`;
 }
 
 function byChapter(mutants: readonly ScoredMutant[]): [string, readonly ScoredMutant[]][] {

@@ -1,9 +1,11 @@
 /**
- * The published sample: `docs/generated/mutation-score.json`, and the labels of its survivors.
+ * The published sample of a score, in `docs/generated`, and the labels of its survivors.
  *
  * Shape   the labels are a file of their own, because no command writes them. A survivor without a label counts as observable.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Profile } from '../../../spec/requirements/define.ts';
+import type { Score } from './scores.ts';
 import type { Finding } from './search.ts';
 
 export interface ScoredMutant {
@@ -18,6 +20,8 @@ export interface ScoredMutant {
   readonly result: Finding['result'];
   /** The case that gave the result, with release and mode. */
   readonly by?: string;
+  /** Through a subject file: the first profile with which it is found. */
+  readonly profile?: Profile;
 }
 
 export interface ScoreRecord {
@@ -33,19 +37,20 @@ export interface ScoreRecord {
 }
 
 export interface Label {
-  /** Whether a client, another node or a reader of the data directory can tell the mutant from the reference. */
+  /** In the sense of the score's `observable`. */
   readonly observable: boolean;
   readonly reason: string;
 }
 
 export type Labels = Readonly<Record<string, Label>>;
 
-const recordFile = new URL('../../../docs/generated/mutation-score.json', import.meta.url);
-const labelsFile = new URL('./survivor-labels.json', import.meta.url);
+const recordFile = ({ name }: Score): URL => new URL(`../../../docs/generated/${name}.json`, import.meta.url);
 
-export const readScore = (): ScoreRecord => JSON.parse(readFileSync(recordFile, 'utf8')) as ScoreRecord;
+export const readScore = (score: Score): ScoreRecord =>
+  JSON.parse(readFileSync(recordFile(score), 'utf8')) as ScoreRecord;
 
-export const readLabels = (): Labels => JSON.parse(readFileSync(labelsFile, 'utf8')) as Labels;
+export const readLabels = ({ labels }: Score): Labels =>
+  JSON.parse(readFileSync(new URL(labels, import.meta.url), 'utf8')) as Labels;
 
-export const writeScore = (record: ScoreRecord): void =>
-  writeFileSync(recordFile, `${JSON.stringify(record, null, 1)}\n`);
+export const writeScore = (score: Score, record: ScoreRecord): void =>
+  writeFileSync(recordFile(score), `${JSON.stringify(record, null, 1)}\n`);

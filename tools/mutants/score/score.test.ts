@@ -6,7 +6,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { loadCases } from '../../../conformance/runner/suite.ts';
+import { openLikeExample } from './example-cluster.ts';
 import { instrument, Switches } from './instrument.ts';
 import { mutationsOf } from './mutations.ts';
 import { Search } from './search.ts';
@@ -94,4 +96,26 @@ test('a real case fails on a field that it checks, and a continued search runs n
   expect(first.found).toEqual(expected);
   // The measured processor times are the same only if they come from the journal.
   expect(await search()).toEqual(first);
+});
+
+test.for(['kraft', 'zk'])(
+  'the subject like examples/cluster offers only brokers to a case: %s',
+  async (mode) => {
+    const release = mode === 'zk' ? '3.9.2' : '4.3.1';
+    const subject = await openLikeExample({ profiles: ['protocol'], release, mode });
+    const { ok } = await subject.call('cluster.start', { config: {} });
+    expect(ok.nodes).toHaveLength(3);
+    expect(await subject.call('wire.open', { node: 3 })).toHaveProperty('ok');
+    expect(await subject.call('wire.open', { node: 4 })).toHaveProperty('unsupported');
+    expect(await subject.call('wire.listen', {})).toHaveProperty('unsupported');
+    expect(await subject.call('disk.list', { node: 1, path: '' })).toHaveProperty('unsupported');
+    expect([...subject.capabilities].filter((name) => /disk|listen|remote|accounts/.test(name))).toEqual([]);
+  },
+);
+
+test('it runs the cases that lose one of three controllers', async () => {
+  const claims = { profiles: ['protocol', 'isr'], release: '4.3.1', allowCrash: false };
+  const subject = await openLikeExample(claims);
+  const cases = await loadCases(['guarantees/lost-controllers', 'membership/new-controller']);
+  expect(cases.map((each) => refusalOf(each, subject, claims))).toEqual([undefined, undefined]);
 });

@@ -20,6 +20,8 @@ export interface Candidate {
   readonly id: string;
   /** How likely the case is to be about this mutant; 1 for an unrelated case. */
   relevance(definition: CaseDefinition, baseline: Baseline): number;
+  /** The only mode in which it is tried; by default both. */
+  readonly mode?: Target['mode'] | undefined;
 }
 
 /** `unreached`: it makes no difference in any case. */
@@ -78,7 +80,7 @@ export class Search {
   async #tryAlone(candidate: Candidate): Promise<void> {
     const { id } = candidate;
     const promising = this.baselines
-      .filter((baseline) => this.#reaches(baseline, id))
+      .filter((baseline) => this.#reaches(baseline, candidate))
       .map((baseline) => ({ baseline, cost: baseline.cpuMs / this.#relevance(candidate, baseline) }))
       .sort((a, b) => a.cost - b.cost)
       .slice(0, casesAlone);
@@ -134,13 +136,13 @@ export class Search {
 
   #isOpen(candidate: Candidate, baseline: Baseline): boolean {
     const { id } = candidate;
-    if (isFound(this.#findings.get(id)!) || !this.#reaches(baseline, id)) return false;
+    if (isFound(this.#findings.get(id)!) || !this.#reaches(baseline, candidate)) return false;
     if (this.#tried.has(`${id} ${nameOf(baseline)}`)) return false;
     return (this.#disturbed.get(id) ?? 0) < mostDisturbedCases || this.#relevance(candidate, baseline) > 1;
   }
 
-  #reaches({ reached }: Baseline, id: string): boolean {
-    return reached.has(id) || this.#trials.atLoad.has(id);
+  #reaches(baseline: Baseline, { id, mode = baseline.mode }: Candidate): boolean {
+    return mode === baseline.mode && (baseline.reached.has(id) || this.#trials.atLoad.has(id));
   }
 
   #relevance(candidate: Candidate, baseline: Baseline): number {

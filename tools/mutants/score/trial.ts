@@ -1,4 +1,5 @@
 /** What the search for a failing case and the process that runs the cases say to each other. */
+import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Mutation } from './instrument.ts';
 
 /** The first message to the process. */
@@ -17,6 +18,8 @@ export interface Target {
 }
 
 export interface Trial extends Target {
+  /** The subject claims only these profiles, and has only the means of `examples/cluster`. */
+  readonly exampleProfiles?: readonly Profile[] | undefined;
   /** The mutants that are on. */
   readonly on: readonly string[];
   /** Whether to note the mutants that are off and would make a difference. */

@@ -28,20 +28,23 @@ export interface TrialOptions {
   readonly jobs: number;
   /** Without them, the mutants are fields of responses. */
   readonly mutations?: readonly Mutation[];
+  readonly exampleProfiles?: Trial['exampleProfiles'];
 }
 
 export class Trials {
   /** Mutants that need a process of their own. */
   readonly atLoad = new Set<string>();
   readonly jobs: number;
+  readonly exampleProfiles: Trial['exampleProfiles'];
   readonly #mutations: readonly Mutation[] | undefined;
   readonly #journal: string;
   readonly #known = new Map<string, TrialResult>();
   /** With the mutants that are on at load; the one that was used last is at the end. */
   readonly #idle: { readonly key: string; readonly running: TrialProcess }[] = [];
 
-  constructor({ journal, jobs, mutations }: TrialOptions) {
+  constructor({ journal, jobs, mutations, exampleProfiles }: TrialOptions) {
     this.jobs = jobs;
+    this.exampleProfiles = exampleProfiles;
     this.#mutations = mutations;
     this.#journal = journal;
     mkdirSync(dirname(journal), { recursive: true });
@@ -61,7 +64,8 @@ export class Trials {
 
   /** Runs the case without mutants, and notes which ones would make a difference. */
   async record(target: Target): Promise<TrialResult> {
-    const trial = { ...target, on: [], isRecording: true, endlessAfterMs: 0 };
+    const { exampleProfiles } = this;
+    const trial = { ...target, exampleProfiles, on: [], isRecording: true, endlessAfterMs: 0 };
     return await this.#once(
       nameOf(target),
       async () => await this.#inProcess([], (running) => running.run(trial)),
@@ -71,7 +75,8 @@ export class Trials {
   async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
     const { caseId, release, mode, cpuMs } = baseline;
     const endlessAfterMs = leastEndlessAfterMs + 2 * cpuMs;
-    const trial = { caseId, release, mode, on, isRecording: false, endlessAfterMs };
+    const { exampleProfiles } = this;
+    const trial = { caseId, release, mode, exampleProfiles, on, isRecording: false, endlessAfterMs };
     const onAtLoad = on.filter((id) => this.atLoad.has(id));
     const name = `${nameOf(baseline)} ${on.length === 1 ? on[0] : digest(on.join())} ${onAtLoad.length}`;
     return await this.#once(
