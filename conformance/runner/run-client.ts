@@ -25,7 +25,7 @@ import { type EachOptions, runEach } from './run-each.ts';
 import type { RunOptions } from './run-options.ts';
 import { judge, type Trace } from './verdicts.ts';
 
-/** After so many repetitions with the same verdict, a case is repeated only if the runner has delayed it. */
+/** After so many repetitions with the same verdict, only a violation is repeated, and only if the runner has delayed its case. */
 const mostConfirmed = 5;
 const noticeableDelayMs = 500;
 /** One answer that is this late can make the client's own timeouts expire; the shortest is 3 s. */
@@ -93,8 +93,9 @@ class ClientRun {
     if (isFinal) return await this.#result(planned, first);
     return async () => {
       const { totalMs } = first.testBed.delay;
-      if (this.#confirmed >= mostConfirmed && totalMs < noticeableDelayMs)
-        return await this.#result(planned, first);
+      const mayBeUnfair =
+        totalMs > noticeableDelayMs && first.trace.observations.some(({ passed }) => !passed);
+      if (this.#confirmed >= mostConfirmed && !mayBeUnfair) return await this.#result(planned, first);
       this.#options.note(
         `Repeating ${planned.definition.id} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
       );

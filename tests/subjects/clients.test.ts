@@ -157,7 +157,10 @@ test.each([
         : { event: 'ended', message: 'no' }`),
   ],
 ])('a client that %s meets no requirement', { timeout: 600_000 }, async (name, adapter) => {
-  const { report, exitCode } = await run(adapter(), [], { timeoutScale: name === 'does nothing' ? 0.2 : 1 });
+  const { report, exitCode } = await run(adapter(), [], {
+    jobs: 16,
+    timeoutScale: name === 'does nothing' ? 0.2 : 1,
+  });
   const met = report.cases.flatMap(({ caseId, checks }) =>
     checks.filter(({ verdict }) => verdict === 'pass').map(({ req }) => `${caseId} ${req}`),
   );
