@@ -173,7 +173,13 @@ export class Workload {
     for (const writer of this.idempotent) await writer.settle(log);
     const { leader } = await partition.untilLed();
     const stable = succeeded(await listOffset(log, leader, latest, 1))?.offset ?? 0n;
-    const limit = [stable, log.end, this.#stableFrom(log) ?? stable].reduce(lower);
+    // Only a producer whose last batch is in the log must be known after a restart (IDM-007).
+    for (const writer of this.transactional)
+      if (!writer.open && writer.lastOffsetIn(log) !== undefined) await writer.fence();
+    const lastBatches = [...this.idempotent, ...this.transactional].flatMap(
+      (one) => one.lastOffsetIn(log) ?? [],
+    );
+    const limit = [stable, log.end, this.#stableFrom(log) ?? stable, ...lastBatches].reduce(lower);
     const first = lower(from ?? log.startAtMost, limit);
     let offset = first + ((limit - first) * BigInt(percent)) / 100n;
     while (offset < limit && log.sent.get(log.promised.get(offset)?.value ?? '')?.offset === offset) offset++;

@@ -91,6 +91,10 @@ export class Writer {
     await this.#deliver(log, async () => next, log.rules.continuesSequence);
   }
 
+  lastOffsetIn(log: KnownLog): bigint | undefined {
+    return this.batches.get(log)?.at(-1)?.offset;
+  }
+
   /** Repeats the last batch if it is not acknowledged. */
   async settle(log: KnownLog): Promise<void> {
     const last = this.batches.get(log)?.at(-1);
