@@ -13,14 +13,14 @@ import { throttleCases } from './cases/throttle-cases.ts';
 import { transactionCases } from './cases/transaction-cases.ts';
 import { versionCases } from './cases/version-cases.ts';
 import type { ClientCase } from './client-case.ts';
-import { mixedFaults } from './fuzz/mixed-faults.ts';
+import { mixedCases } from './fuzz/mixed-faults.ts';
 
 const all: ClientCase[] = [
   ...batchCases,
   ...groupCases,
   ...idempotenceCases,
   ...metadataCases,
-  mixedFaults,
+  ...mixedCases,
   ...moveCases,
   ...outageCases,
   ...positionCases,

@@ -69,14 +69,14 @@ export function marksOf(path: string, text: readonly string[]): Mark[] {
 
 async function readCases(root: string): Promise<CaseEntry[]> {
   const cases: CaseEntry[] = [];
-  for (const path of files(root, 'conformance/suites/*/*.case.ts')) {
+  for (const path of files(root, 'conformance/{suites/*/*.case.ts,properties/*.property.ts}')) {
     const module: { default: CaseDefinition } = await import(pathToFileURL(join(root, path)).href);
     const { id, why, checks } = module.default;
-    const frozen = path.replace('conformance/suites/', '').replace('.case.ts', '');
+    const frozen = path.replace(/^conformance\/(suites\/)?/, '').replace(/\.(case|property)\.ts$/, '');
     if (id !== frozen) throw new Error(`${path} calls itself ${id}: a case id is its path`);
     cases.push({ id, path, why, checks });
   }
-  for (const path of files(root, 'conformance/client/cases/*-cases.ts'))
+  for (const path of files(root, 'conformance/client/{cases/*-cases.ts,fuzz/mixed-faults.ts}'))
     for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, path))
       cases.push({ id, path, why, checks });
   return cases;

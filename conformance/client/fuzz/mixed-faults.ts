@@ -26,7 +26,7 @@ const facts = {
 const violationIn = ({ findings }: Played): Finding | undefined =>
   findings.find(({ requirement }) => requirements[requirement].level === 'MUST');
 
-export const mixedFaults: ClientCase = {
+const mixedFaults: ClientCase = {
   ...facts,
   id: 'clients/mixed-faults',
   why: 'Producers and a group work under a seeded mix of errors, unusual answers, moves, rebalances and lost connections.',
@@ -37,6 +37,8 @@ export const mixedFaults: ClientCase = {
     judge(context, played);
   },
 };
+
+export const mixedCases: readonly ClientCase[] = [mixedFaults];
 
 export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase => ({
   ...facts,

@@ -122,7 +122,7 @@ export class Election {
     const { epoch, endOffset } = this.#parts.logEnd();
     const { candidate, isPreVote, lastEpoch } = request;
     // A candidate with a shorter log may lack committed records, and would remove them from the others.
-    const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset); // QUO-056
+    const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset); // QUO-056, GUA-080
     const isGranted = roleRules[this.#role.name].grants(this.#role, { candidate, isPreVote, isUpToDate });
     if (isGranted && !isPreVote && this.#role.electionState.voted === undefined)
       this.#become('vote given', { epoch: this.epoch, voted: candidate }, now);

@@ -10,7 +10,6 @@
 import type { BrokerImage, MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { FetchRequest } from '../../core/protocol/generated/FetchRequest.ts';
-import { nextEpoch } from '../fetch-sessions/fetch-session.ts';
 import type { IdleFetches } from '../isr/follower-progress.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
@@ -71,7 +70,7 @@ export class IdleFollowers {
 /** Whether a Fetch directly follows the last one in its session, and would wait for the same partitions in the same state. */
 const repeats = ({ request, params, changes, registration }: FollowerFetch, last: FollowerFetch): boolean =>
   request.sessionId === last.request.sessionId &&
-  request.sessionEpoch === nextEpoch(last.request.sessionEpoch) &&
+  request.sessionEpoch === last.request.sessionEpoch + 1 &&
   request.topics.length === 0 &&
   request.forgottenTopicsData.length === 0 &&
   params.maxWaitMs > 0 &&
