@@ -66,6 +66,10 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
+  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
+  const realEndMs = performance.now() + lastStepMs;
+  const stopsShrinking = async (): Promise<boolean> =>
+    (await isLaterThan(lastStepMs)()) || performance.now() > realEndMs;
   const plays = { context, model, attempt: 0 };
   const played = await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
   const counts = ({ error }: Failure): boolean =>
@@ -74,7 +78,7 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
   const failures = played.failures.filter((failure) => !counts(failure));
   for (const first of counted) {
-    const failure = await shrunk(plays, first, budget, isLaterThan(lastStepMs));
+    const failure = await shrunk(plays, first, budget, stopsShrinking);
     context.keepScenario(scenarioOf(model, failure.steps));
     failures.push(failure);
   }
