@@ -118,9 +118,10 @@ export default defineCase({
       'error code and number of members when a stored member does not join again',
     ).equals([0, 1]);
 
-    const state = await client.eventually(
-      async () => (await after[2].describe()).groupState,
-      (found) => found !== 'Stable',
+    // The group can move back to the broker that was killed.
+    const { groupState: state } = await client.eventually(
+      async () => await (await findGroup(context, names[2])).describe(),
+      ({ errorCode, groupState }) => errorCode === 0 && groupState !== 'Stable',
     );
     expect('GRP-034', state, 'state of a group whose only member stays silent').oneOf(['Empty', 'Dead']);
   },
