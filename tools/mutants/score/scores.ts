@@ -86,4 +86,4 @@ Mutants in the code of ZooKeeper mode run with ZooKeeper in place of the control
     'a client of this cluster can tell it from the reference by more than speed, memory or a choice that is left to the broker, after any requests and any of the faults of the subject file',
 };
 
-export const scores: readonly Score[] = [withAllMeans];
+export const scores: readonly Score[] = [bySubjectFile, withAllMeans];
