@@ -85,7 +85,9 @@ function missing(ledger: Ledger, page: Page): string[] {
     ['its code', !has.code || leads('Code', /\/(reference|conformance\/client\/example)\/.*#L\d+$/)],
     [
       'its cases or vectors',
-      !has.case || leads('Cases', /\/conformance\/(suites|properties|client)\//) || leads('Vectors', /\/spec\//),
+      !has.case ||
+        leads('Cases', /\/conformance\/(suites|properties|client)\//) ||
+        leads('Vectors', /\/spec\//),
     ],
     ['its mutants', !has.mutant || leads('Mutants', /\/(reference|conformance\/client\/example)\//)],
     ['its exemption', !ledger.exemptions.has(id) || part(page, 'Exempt') !== undefined],
