@@ -95,6 +95,8 @@ export interface CaseContext<Id = RequirementId> {
   enforces(requirement: RequirementId): boolean;
   /** The report gets the scenario as a file in its folder `scenarios`. */
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
+  /** `conclude` is called if the case reaches its time limit, to make the checks that the case has put off. */
+  atTimeLimit(conclude: () => void): void;
   /** Ends the case as `untestable` with a reason. */
   untestable(reason: string): never;
 }

@@ -73,6 +73,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
   const scenarios: { readonly model: string }[] = [];
+  let conclude = (): void => undefined;
   const record = (observation: Observation): void => {
     observations.push(observation);
     positions.push(transcript.position);
@@ -92,10 +93,13 @@ export async function execute(execution: Execution): Promise<Executed> {
     offers: (capability) => subject.capabilities.has(capability),
     enforces: (id) => execution.claims === undefined || isEnforced(requirements[id], execution.claims),
     keepScenario: (scenario) => void scenarios.push(scenario),
+    atTimeLimit: (action) => {
+      conclude = action;
+    },
     untestable: (reason) => untestable('declined', reason),
   };
   const probed = { session: watched, caseSubject, restrictions: client.restrictions };
-  const outcome = await bounded(started(definition, context), execution.limitMs, probed);
+  const outcome = await bounded(started(definition, context), execution.limitMs, probed, () => conclude());
   const endPosition = transcript.position;
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const ranThrough = outcome.fault === undefined && (outcome.ending?.kind ?? 'stopped') === 'stopped';
@@ -157,7 +161,12 @@ interface Probed {
   readonly restrictions: Restrictions;
 }
 
-async function bounded(running: Promise<void>, limitMs: number, probed: Probed): Promise<Outcome> {
+async function bounded(
+  running: Promise<void>,
+  limitMs: number,
+  probed: Probed,
+  conclude: () => void,
+): Promise<Outcome> {
   let timer: NodeJS.Timeout | undefined;
   const beganMs = performance.now();
   const late = new Promise<'late'>((resolve) => {
@@ -172,6 +181,7 @@ async function bounded(running: Promise<void>, limitMs: number, probed: Probed):
   try {
     if ((await Promise.race([running, late])) === undefined) return {};
     running.catch(() => undefined);
+    conclude();
     return { ending: await afterTheLimit(probed, limitMs) };
   } catch (error) {
     return await explained(error, probed);

@@ -7,9 +7,12 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
 import { preparation } from '../driver/waits.ts';
 import { crashingSubject } from '../self/crashing.ts';
+import { startCluster } from './cluster-host.ts';
+import { execute } from './execute.ts';
 import { recheck } from './history/recheck.ts';
 import { Run } from './run.ts';
 import type { RunOptions } from './run-options.ts';
+import { judge } from './verdicts.ts';
 
 const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
 
@@ -162,6 +165,16 @@ function meeting(count: number, more = {}): { cases: CaseDefinition[]; gate: Pro
   };
   return { gate, cases: Array.from({ length: count }, (_, at) => make(`${at}`, body, more)) };
 }
+
+test('a failure that a case has put off counts when the case reaches its time limit', async () => {
+  const definition = make('a', async ({ atTimeLimit, expect: check }) => {
+    atTimeLimit(() => void check('META-001', 'wrong', 'the result').notEquals('wrong'));
+    await new Promise(() => undefined);
+  });
+  const session = await startCluster(noting([]), { config: {}, brokers: 1, release: claims.release });
+  const { trace } = await execute({ definition, axis: {}, session, seed: 1, prefix: '', tidy: false, limitMs: 1 });
+  expect(judge(definition, trace, claims).verdict).toBe('fail');
+});
 
 test('cases that only wait hold no job', async () => {
   const { cases, gate } = meeting(4);

@@ -66,23 +66,25 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
-  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
-  const realEndMs = performance.now() + lastStepMs;
-  const stopsShrinking = async (): Promise<boolean> =>
-    (await isLaterThan(lastStepMs)()) || performance.now() > realEndMs;
   const plays = { context, model, attempt: 0 };
   const played = await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
   const counts = ({ error }: Failure): boolean =>
     !(error instanceof Violation) || context.enforces(error.requirement);
   const counted = played.failures.filter(counts);
   const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
-  const failures = played.failures.filter((failure) => !counts(failure));
-  for (const first of counted) {
-    const failure = await shrunk(plays, first, budget, stopsShrinking);
-    context.keepScenario(scenarioOf(model, failure.steps));
-    failures.push(failure);
-  }
-  judge(context, { ...played, failures });
+  const shortest = [...counted];
+  let isJudged = false;
+  const conclude = (): void => {
+    if (isJudged) return;
+    isJudged = true;
+    for (const failure of shortest) context.keepScenario(scenarioOf(model, failure.steps));
+    judge(context, { ...played, failures: [...played.failures.filter((each) => !counts(each)), ...shortest] });
+  };
+  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
+  context.atTimeLimit(conclude);
+  for (const [at, first] of counted.entries())
+    shortest[at] = await shrunk(plays, first, budget, isLaterThan(lastStepMs));
+  conclude();
 }
 
 /** A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is played on new topics. */
