@@ -110,7 +110,7 @@ export function socketOperations(locate: Locate): SocketOperations {
     },
     'time.advance': async ({ ms }) => {
       await sleep(ms);
-      return {};
+      return { monotonicMs: performance.now() };
     },
     'time.now': async () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
   };

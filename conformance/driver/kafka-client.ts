@@ -48,7 +48,7 @@ import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
-import { CaseWaits, endAfterTimeout, preparation, promised } from './waits.ts';
+import { CaseWaits, endAfterTimeout, preparation, promised, type WaitClock } from './waits.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
@@ -89,7 +89,8 @@ export class KafkaClient implements Client {
       other?.client.restrictions,
     );
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
-    this.waits = other?.client.waits ?? new CaseWaits((ms) => this.sleep(ms), session.deadlines.scaled);
+    const sleep: WaitClock['sleep'] = async (ms) => await perform(session.subject, 'time.advance', { ms });
+    this.waits = other?.client.waits ?? new CaseWaits({ sleep, scaled: session.deadlines.scaled });
   }
 
   get restrictions(): Restrictions {

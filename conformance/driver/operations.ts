@@ -177,8 +177,8 @@ export interface Operations {
     args: { listener: number; timeoutMs: number };
     ok: { connection: number } | { timedOut: true };
   };
-  /** Advances a virtual clock, or waits on a real one. */
-  'time.advance': { args: { ms: number }; ok: Record<never, never> };
+  /** Advances a virtual clock, or waits on a real one. A real clock may tell the time afterwards, by which waits notice slow reads. */
+  'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } };
   'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } };
   /**
    * Paths are relative to one log directory of the node: the first of `log.dirs`, or the one with this index. Only on a stopped node,

@@ -1,7 +1,8 @@
 /**
  * Waiting for a state of the subject, on the subject's clock. Each wait says what its timeout means.
  *
- * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine gets more time.
+ * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine gets more time: on a real
+ *         clock up to 45 seconds more.
  * Errors  a promised state that does not come fails its requirement, unless the subject has stopped answering; a preparation that does not
  *         finish makes the case inconclusive.
  */
@@ -63,6 +64,10 @@ export interface Waiter {
 
 const defaultTimeoutMs = 90_000;
 const defaultIntervalMs = 100;
+/** With the default timeout, a wait still ends within the time limit of its case. */
+const mostReadsMs = 45_000;
+/** The limit of further waits in a case that has failed after a timeout. */
+const impatientMs = 10_000;
 
 /** The loop of all waits. */
 export async function poll<Value>(
@@ -101,16 +106,22 @@ export function endAfterTimeout(awaited: Awaited, detail: string): never {
   );
 }
 
+export interface WaitClock {
+  /** Returns the time after the pause, if the clock is real and tells it. */
+  sleep(ms: number): Promise<{ readonly monotonicMs?: number }>;
+  scaled(ms: number): number;
+}
+
 /** The waits of one case. */
 export class CaseWaits implements Waiter {
-  readonly #sleep: (ms: number) => Promise<unknown>;
-  readonly #scaled: (ms: number) => number;
+  readonly #clock: WaitClock;
   /** The ending of the case if none of its checks fails although `eventually` has timed out. */
   unchecked: Ending | undefined;
+  /** Whether the verdict is certain to be a failure. */
+  hasFailed = false;
 
-  constructor(sleep: (ms: number) => Promise<unknown>, scaled: (ms: number) => number) {
-    this.#sleep = sleep;
-    this.#scaled = scaled;
+  constructor(clock: WaitClock) {
+    this.#clock = clock;
   }
 
   readonly waitFor: Waiter['waitFor'] = async (awaited, read, isDone = () => true, limits = {}) => {
@@ -126,7 +137,7 @@ export class CaseWaits implements Waiter {
   };
 
   readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
-    (await poll(this.#sleep, read, isDone, { ...limits, timeoutMs })).value;
+    (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
 
   /** `--timeout-scale` makes a limit longer, never shorter. */
   async #poll<Value>(
@@ -134,8 +145,21 @@ export class CaseWaits implements Waiter {
     isDone: (value: Value) => boolean,
     { timeoutMs: statedMs = defaultTimeoutMs, ...limits }: WaitLimits,
   ): Promise<{ readonly value: Value; readonly timeout?: string }> {
-    const timeoutMs = Math.max(statedMs, this.#scaled(statedMs));
-    const { value, timedOut } = await poll(this.#sleep, read, isDone, { ...limits, timeoutMs });
+    const longer = (ms: number): number => Math.max(ms, this.#clock.scaled(ms));
+    const timeoutMs = longer(statedMs);
+    let beganMs: number | undefined;
+    let elapsedMs = 0;
+    const sleep = async (ms: number): Promise<void> => {
+      const { monotonicMs } = await this.#clock.sleep(ms);
+      if (monotonicMs === undefined) return;
+      beganMs ??= monotonicMs;
+      elapsedMs = monotonicMs - beganMs;
+      // The state may still come, so the case makes no further check.
+      if (this.hasFailed && this.unchecked && elapsedMs >= longer(impatientMs)) throw new CaseEnded(this.unchecked);
+    };
+    const spentMs = (): number =>
+      elapsedMs >= timeoutMs + longer(mostReadsMs) ? Number.POSITIVE_INFINITY : (limits.spentMs?.() ?? 0);
+    const { value, timedOut } = await poll(sleep, read, isDone, { ...limits, timeoutMs, spentMs });
     if (!timedOut) return { value };
     const last = value === undefined ? '' : `; the last value was ${show(value)}`;
     return { value, timeout: `after ${Math.round(timeoutMs / 1000)} s${last}` };

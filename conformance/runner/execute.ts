@@ -74,7 +74,11 @@ export async function execute(execution: Execution): Promise<Executed> {
   const names = topicNames(execution);
   const scenarios: { readonly model: string }[] = [];
   let conclude = (): void => undefined;
+  const enforces: CaseContext['enforces'] = (id) =>
+    execution.claims === undefined || isEnforced(requirements[id], execution.claims);
   const record = (observation: Observation): void => {
+    const { passed, requirement } = observation;
+    client.waits.hasFailed ||= !passed && enforces(requirement) && requirements[requirement].level === 'MUST';
     observations.push(observation);
     positions.push(transcript.position);
   };
@@ -91,7 +95,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     topicName: names.next,
     random: chanceOf(execution.seed, `${definition.id}${JSON.stringify(axis)}`),
     offers: (capability) => subject.capabilities.has(capability),
-    enforces: (id) => execution.claims === undefined || isEnforced(requirements[id], execution.claims),
+    enforces,
     keepScenario: (scenario) => void scenarios.push(scenario),
     atTimeLimit: (action) => {
       conclude = action;
