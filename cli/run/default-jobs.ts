@@ -34,6 +34,9 @@ export function jobsFor({ cores, idleShare, freeBytes }: Machine): number {
   return Math.max(1, Math.min(byProcessor, Math.floor(freeBytes / brokerBytes)));
 }
 
+export const idleJobs = (): number =>
+  jobsFor({ cores: availableParallelism(), idleShare: 1, freeBytes: freemem() });
+
 /** The number for this machine, as it is now, and for this subject. */
 export async function defaultJobs({ clock, openAnother }: Subject): Promise<number> {
   if (clock === 'virtual') return 1;

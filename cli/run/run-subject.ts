@@ -34,7 +34,7 @@ import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
-import { defaultJobs, watchRoom } from './default-jobs.ts';
+import { defaultJobs, idleJobs, watchRoom } from './default-jobs.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { RunReport, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
@@ -127,6 +127,7 @@ async function runOnBroker(
     claims,
     allowCrash: request.allowCrash ?? false,
     jobs,
+    idleJobs: request.jobs ?? idleJobs(),
     hasRoom: watchRoom(),
     durations,
     seed,

@@ -69,7 +69,8 @@ export class ClusterPool {
     const total = this.#nodes + nodes;
     if (total <= this.#jobs) return true;
     const isSettled = performance.now() >= this.#settledAtMs;
-    return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
+    const { idleJobs = this.#jobs, hasRoom } = this.#options;
+    return isSettled && total <= mostNodesPerJob * idleJobs && (hasRoom?.() ?? false);
   }
 
   /** A task that throws stays among the running ones, so that `runAll` throws too. */

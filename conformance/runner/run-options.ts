@@ -45,6 +45,8 @@ export interface RunOptions {
   readonly claims: Claims;
   readonly allowCrash: boolean;
   readonly jobs: number;
+  /** What `jobs` would be if the machine had been idle at the start. It limits the clusters that start while there is room. */
+  readonly idleJobs?: number | undefined;
   /** Whether the machine can take more work at the moment; by default it cannot. */
   readonly hasRoom?: () => boolean;
   /** With several clusters at a time, the longest work starts first. */

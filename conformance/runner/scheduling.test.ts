@@ -207,6 +207,12 @@ test('more clusters than jobs run while the machine has room', async () => {
   expect(await verdictsOf(open(), cases, { hasRoom: () => true })).toEqual(['0 pass', '1 pass', '2 pass']);
 });
 
+test('a machine that was busy at the start gets more clusters when it has room', async () => {
+  const { cases, gate } = meeting(7, { destructive: true });
+  const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
+  expect(await verdictsOf(open(), cases, { hasRoom: () => true, idleJobs: 8 })).toHaveLength(7);
+});
+
 test('on a busy machine the clusters have as many nodes as there are jobs', async () => {
   let opened = 0;
   const open = (): Subject => {
