@@ -6,6 +6,8 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import type { SubjectFile } from './subject-keys.ts';
 
+const apacheSource = 'https://github.com/apache/kafka';
+
 export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
   adapter: Adapter<Opened>,
   file: SubjectFile,
@@ -28,6 +30,7 @@ function described(subject: Subject, file: SubjectFile): Subject {
   const { openAnother } = subject;
   const stated = {
     ...(limits ? withLimits(sized, limits) : sized),
+    ...(file.source === apacheSource && { knownAs: `apache-kafka@${file.version}` }),
     ...(waits && { waits: { ...subject.waits, ...waits } }),
     ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
   };

@@ -39,10 +39,10 @@ describe.each(knownFaults)('$id', async (fault) => {
     at: path,
   }));
 
-  function reportOf(address = 'apache-kafka@4.3.1', trace = {}) {
+  function reportOf(address = 'apache-kafka@4.3.1', trace = {}, stated = {}) {
     const judgement = judge(definition, { observations, counters: {}, ...trace }, claims);
     const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
-    const run = { subject: { address }, seed: 1, claims };
+    const run = { subject: { ...stated, address }, seed: 1, claims };
     const cases = [caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run })];
     const subject = { name: 'Apache Kafka', version: '4.3.1', address, kind: 'started', capabilities: [] };
     const invocation = { argv: ['run', address], seed: 1, jobs: 1, select: [], skip: [], timeoutScale: 1 };
@@ -64,6 +64,11 @@ describe.each(knownFaults)('$id', async (fault) => {
       expect(isResult(cases[0])).toBe(true);
     },
   );
+
+  test('does not count on a subject that its file names as this release', () => {
+    const { summary } = reportOf('file:ktck.subject.yaml', {}, { knownAs: 'apache-kafka@4.3.1' });
+    expect(summary.exitCode).toBe(0);
+  });
 
   test.each([
     'builtin:reference',

@@ -22,7 +22,7 @@ export interface Known {
 
 /** What the command that repeats a case contains. */
 export type RunFacts = Pick<RunOptions, 'seed' | 'claims'> & {
-  readonly subject: { readonly address: string };
+  readonly subject: { readonly address: string; readonly knownAs?: string };
 };
 
 /** The result of a case that ran. */
@@ -36,7 +36,8 @@ export function caseResult({
   run,
 }: Known): CaseResult {
   const { verdict, attribution, checks, reason, claimedNotExercised, exchange } = judgement;
-  const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, run.subject.address);
+  const { address, knownAs = address } = run.subject;
+  const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, knownAs);
   const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
   return {
     caseId: definition.id,

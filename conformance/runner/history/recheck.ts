@@ -103,6 +103,7 @@ function resultOf(
   const { subject, invocation } = header;
   const { claims } = subject;
   const { startedAt, durationMs, attempt } = result;
+  const known = result.knownFault && { knownAs: `apache-kafka@${subject.version}` };
   return caseResult({
     definition,
     axis: inOrder(result.axes, definition),
@@ -110,7 +111,7 @@ function resultOf(
     evidence,
     timing: { startedAt, durationMs, attempt },
     counters: executed.trace.counters,
-    run: { subject, seed: invocation.seed, claims },
+    run: { subject: { ...subject, ...known }, seed: invocation.seed, claims },
   });
 }
 
