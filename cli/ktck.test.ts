@@ -26,6 +26,7 @@ function ktck(
 describe('exit codes', () => {
   test.each<[number, string[], string]>([
     [64, ['run', 'no:such'], 'no subject address'],
+    [64, ['run', 'my/ktck.subject.yaml'], 'write file:my/ktck.subject.yaml'],
     [64, ['run', 'builtin:self/null', '--select', 'nothing/*'], 'matches no case'],
     [64, ['run', 'builtin:self/null', '--level', 'ought'], 'Allowed'],
     [64, ['run', 'builtin:self/null', '--jobs', '0'], 'At least 1'],
