@@ -1,6 +1,6 @@
 /** The last lines of `ktck soak`: the load, the faults, and the verdict with what it does not cover. */
 import type { FaultCounts } from '../conformance/campaigns/soak/faults.ts';
-import type { SoakResult } from '../conformance/campaigns/soak/soak.ts';
+import type { SoakResult } from '../conformance/campaigns/soak/soak-types.ts';
 
 const shownProblems = 20;
 

@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { soak, soakCluster, startForSoak } from '../../conformance/campaigns/soak/soak.ts';
+import { soak, soakCluster } from '../../conformance/campaigns/soak/soak.ts';
+import { startForSoak } from '../../conformance/campaigns/soak/start-cluster.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const release = '4.3.1';

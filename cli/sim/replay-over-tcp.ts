@@ -6,7 +6,8 @@
  */
 
 import type { ScriptedFault } from '../../conformance/campaigns/soak/scripted-faults.ts';
-import { type SoakResult, soak } from '../../conformance/campaigns/soak/soak.ts';
+import { soak } from '../../conformance/campaigns/soak/soak.ts';
+import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
 import type { Cluster } from '../../conformance/driver/cluster.ts';
 import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';

@@ -7,7 +7,9 @@
 import { CaseEnded } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import type { Subject } from '../../driver/operations.ts';
-import { type SoakResult, type StartOptions, soakCluster, startForSoak } from './soak.ts';
+import { soakCluster } from './soak.ts';
+import type { SoakResult } from './soak-types.ts';
+import { type StartOptions, startForSoak } from './start-cluster.ts';
 import { type Examination, examineStopped } from './stopped-cluster.ts';
 
 export interface RoundsOptions extends StartOptions {

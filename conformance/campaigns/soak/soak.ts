@@ -9,103 +9,32 @@
 
 import { requirements } from '../../../spec/requirements/index.ts';
 import { chanceOf } from '../../driver/chance.ts';
-import type { Cluster } from '../../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import { prefixOf, type Subject, SubjectUnavailable } from '../../driver/operations.ts';
 import { probeAll, type Session } from '../../driver/session.ts';
-import type { Operation } from '../../history/operations.ts';
-import { startCluster } from '../../runner/cluster-host.ts';
 import { isEnforced } from '../../runner/verdicts.ts';
 import { activate } from './active-controller.ts';
+import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
 import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
-import { type FaultCounts, Faults } from './faults.ts';
+import { Faults } from './faults.ts';
 import { History } from './history.ts';
 import { consume, produce, readAgain, type Target } from './load.ts';
-import { storedBatches } from './log-files.ts';
 import { MixedLoad } from './mixed-load.ts';
 import { offeredFaults } from './offered-faults.ts';
-import { logProblems } from './replica-logs.ts';
-import { performScript, type ScriptedFault } from './scripted-faults.ts';
+import { performScript } from './scripted-faults.ts';
 import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
-
-/** One load on a cluster that runs. */
-export interface LoadOptions {
-  readonly kills: number;
-  /** The number of times that another replica is made the leader of a partition. */
-  readonly moves?: number;
-  /** The least number of acknowledged records. */
-  readonly records: number;
-  readonly seed: number;
-  /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
-  readonly topic?: string;
-  /** The subject claims the profile `disk`. By default any that offers its files does. */
-  readonly claimsDisk?: boolean;
-  /** No offsets are committed, no transactions written, and there is no mixed workload. */
-  readonly hasOnlyRecords?: boolean;
-  /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
-  readonly killsBefore?: number;
-  /**
-   * One of these nodes is the active controller when the faults begin. In ZooKeeper mode they are brokers, and after each fault one of them
-   * takes over again.
-   */
-  readonly controllers?: readonly number[];
-  /** Faults in the place of those that the seed chooses. */
-  readonly script?: (cluster: Cluster) => readonly ScriptedFault[];
-  readonly progress: (line: string) => void;
-  /** Takes what producers and readers did and saw. */
-  readonly record?: (operation: Operation) => void;
-}
-
-export interface StartOptions {
-  readonly brokers: number;
-  readonly release: string;
-  /** More configurations of the brokers. */
-  readonly config?: Readonly<Record<string, string>>;
-  readonly timeoutScale?: number;
-  readonly progress: (line: string) => void;
-}
+import type { LoadOptions, SoakResult } from './soak-types.ts';
+import { type StartOptions, startForSoak } from './start-cluster.ts';
 
 export type SoakOptions = LoadOptions & StartOptions;
 
-export interface SoakResult {
-  /** What a correct cluster never does. */
-  readonly problems: readonly string[];
-  /** Why there is no verdict, if there is none. */
-  readonly undecided?: string;
-  readonly counts: FaultCounts;
-  readonly acknowledged: number;
-  /** Only these records have had to survive a fault. */
-  readonly beforeLastFault?: number | undefined;
-  /** By partition. */
-  readonly acknowledgedIn: readonly number[];
-  readonly repeatedBatches: number;
-  readonly read: number;
-  readonly createdTopics: number;
-  readonly commits: number;
-  readonly transactions: number;
-  /** How often the mixed workload was audited. */
-  readonly audits: number;
-  /** Without InitProducerId a record may be stored twice. */
-  readonly isIdempotent: boolean;
-  /** Whether the logs of the replicas were compared. */
-  readonly comparedFiles: boolean;
-}
-
-const neededApis = ['CreateTopics', 'Produce', 'Fetch'];
 /** About as many as a producer writes until a killed broker is back. */
 const batchesPerKill = 800;
-const brokerConfig = {
-  // Followers that are cut off leave the ISR soon, so that writes go on without them.
-  'replica.lag.time.max.ms': '4000',
-  'unclean.leader.election.enable': 'false',
-  // Leaders return to their own broker after a restart, which adds elections.
-  'leader.imbalance.check.interval.seconds': '10',
-};
 
 /** Runs the soak on a subject that was opened for it. */
 export async function soak(subject: Subject, options: SoakOptions): Promise<SoakResult> {
@@ -115,31 +44,6 @@ export async function soak(subject: Subject, options: SoakOptions): Promise<Soak
 /** Runs a soak on a cluster of `startForSoak`, which must not have the topic yet. */
 export async function soakCluster(session: Session, options: LoadOptions): Promise<SoakResult> {
   return await new Soak(session, options).run();
-}
-
-export async function startForSoak(
-  subject: Subject,
-  { brokers, release, config, timeoutScale, progress }: StartOptions,
-): Promise<Session> {
-  const refuse = (why: string): Error =>
-    new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
-  if (subject.clock === 'virtual')
-    throw refuse('it has a simulated clock. Use reference-process, or ktck sim');
-  if (subject.capabilities.has('lifecycle')) progress('Starting the cluster …');
-  const taken = Object.entries(brokerConfig).filter(
-    ([name]) => subject.capabilities.has('config') && subject.configFault?.(name) === undefined,
-  );
-  const session = await startCluster(subject, {
-    config: { ...Object.fromEntries(taken), ...config },
-    brokers: subject.capabilities.has('nodes') ? brokers : 1,
-    release,
-    timeoutScale,
-  });
-  const lacking = neededApis.filter((api) => session.common(api) === undefined);
-  if (lacking.length > 0) throw refuse(`it does not offer ${lacking.join(', ')}`);
-  const { length } = session.nodes;
-  if (length !== brokers) progress(`The cluster has ${length} ${length === 1 ? 'broker' : 'brokers'}.`);
-  return session;
 }
 
 class Soak {
@@ -258,7 +162,12 @@ class Soak {
     const { problems } = this.#history;
     this.#tell('reading everything again');
     await Promise.all([...this.#targets().map(readAgain), this.#coordinated?.readBack(), this.#mixed?.end()]);
-    if (problems.length === 0 && this.#hasKafkaFiles) await this.#compareLogs();
+    if (problems.length === 0 && this.#hasKafkaFiles) {
+      await this.#faults.recovered();
+      this.#tell('comparing the logs of all replicas');
+      const cluster = makeCluster(this.#session, () => undefined);
+      problems.push(...(await compareLogs(cluster, this.#newClient(), this.#topic, this.#history.acknowledged)));
+    }
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
   }
 
@@ -390,25 +299,6 @@ class Soak {
     const seconds = Math.round((performance.now() - this.#beganMs) / 1000);
     const records = this.#history.total.toLocaleString('en-US');
     this.#options.progress(`${String(seconds).padStart(4)} s  ${what}; ${records} records acknowledged`);
-  }
-
-  /** The last records may still be on their way to some followers, so a difference counts only when it stays. */
-  async #compareLogs(): Promise<void> {
-    await this.#faults.recovered();
-    this.#tell('comparing the logs of all replicas');
-    const cluster = makeCluster(this.#session, () => undefined);
-    const client = this.#newClient();
-    for (const [partition, acknowledged] of this.#history.acknowledged.entries()) {
-      const compare = async (): Promise<string[]> => {
-        const logs = cluster.nodes.map(async (node) => ({
-          node,
-          batches: await storedBatches(cluster.disk(node), `${this.#topic}-${partition}`),
-        }));
-        return logProblems(acknowledged, await Promise.all(logs));
-      };
-      const problems = await client.lastWithin(10_000, compare, (found) => found.length === 0);
-      this.#history.problems.push(...problems.map((problem) => `partition ${partition}: ${problem}`));
-    }
   }
 
   /** A node that ended without an order is a problem; a cluster that is only slow gives no verdict. */

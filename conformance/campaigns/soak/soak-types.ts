@@ -1,0 +1,57 @@
+/** The options and the result of a soak. */
+import type { Cluster } from '../../driver/cluster.ts';
+import type { Operation } from '../../history/operations.ts';
+import type { FaultCounts } from './faults.ts';
+import type { ScriptedFault } from './scripted-faults.ts';
+
+/** One load on a cluster that runs. */
+export interface LoadOptions {
+  readonly kills: number;
+  /** The number of times that another replica is made the leader of a partition. */
+  readonly moves?: number;
+  /** The least number of acknowledged records. */
+  readonly records: number;
+  readonly seed: number;
+  /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
+  readonly topic?: string;
+  /** The subject claims the profile `disk`. By default any that offers its files does. */
+  readonly claimsDisk?: boolean;
+  /** No offsets are committed, no transactions written, and there is no mixed workload. */
+  readonly hasOnlyRecords?: boolean;
+  /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
+  readonly killsBefore?: number;
+  /**
+   * One of these nodes is the active controller when the faults begin. In ZooKeeper mode they are brokers, and after each fault one of them
+   * takes over again.
+   */
+  readonly controllers?: readonly number[];
+  /** Faults in the place of those that the seed chooses. */
+  readonly script?: (cluster: Cluster) => readonly ScriptedFault[];
+  readonly progress: (line: string) => void;
+  /** Takes what producers and readers did and saw. */
+  readonly record?: (operation: Operation) => void;
+}
+
+export interface SoakResult {
+  /** What a correct cluster never does. */
+  readonly problems: readonly string[];
+  /** Why there is no verdict, if there is none. */
+  readonly undecided?: string;
+  readonly counts: FaultCounts;
+  readonly acknowledged: number;
+  /** Only these records have had to survive a fault. */
+  readonly beforeLastFault?: number | undefined;
+  /** By partition. */
+  readonly acknowledgedIn: readonly number[];
+  readonly repeatedBatches: number;
+  readonly read: number;
+  readonly createdTopics: number;
+  readonly commits: number;
+  readonly transactions: number;
+  /** How often the mixed workload was audited. */
+  readonly audits: number;
+  /** Without InitProducerId a record may be stored twice. */
+  readonly isIdempotent: boolean;
+  /** Whether the logs of the replicas were compared. */
+  readonly comparedFiles: boolean;
+}
