@@ -114,7 +114,8 @@ function addressFault(address: string): string | undefined {
   }
   if (loaders.some(([form]) => form.test(address))) return undefined;
   if (/^[^:/]+:\d+$/.test(address)) return tcpAddressFault(address);
-  if (/\.ya?ml$/.test(address)) return `"${address}" is no subject address: for a subject file write file:${address}.`;
+  if (/\.ya?ml$/.test(address))
+    return `"${address}" is no subject address: for a subject file write file:${address}.`;
   const forms = Object.keys(addressForms);
   const [subject = '', query] = address.split('?');
   if (query !== undefined && /^(builtin:reference|reference-process)$/.test(subject)) {

@@ -155,7 +155,8 @@ export class CaseWaits implements Waiter {
       beganMs ??= monotonicMs;
       elapsedMs = monotonicMs - beganMs;
       // The state may still come, so the case makes no further check.
-      if (this.hasFailed && this.unchecked && elapsedMs >= longer(impatientMs)) throw new CaseEnded(this.unchecked);
+      if (this.hasFailed && this.unchecked && elapsedMs >= longer(impatientMs))
+        throw new CaseEnded(this.unchecked);
     };
     const spentMs = (): number =>
       elapsedMs >= timeoutMs + longer(mostReadsMs) ? Number.POSITIVE_INFINITY : (limits.spentMs?.() ?? 0);

@@ -172,7 +172,15 @@ test('a failure that a case has put off counts when the case reaches its time li
     await new Promise(() => undefined);
   });
   const session = await startCluster(noting([]), { config: {}, brokers: 1, release: claims.release });
-  const { trace } = await execute({ definition, axis: {}, session, seed: 1, prefix: '', tidy: false, limitMs: 1 });
+  const { trace } = await execute({
+    definition,
+    axis: {},
+    session,
+    seed: 1,
+    prefix: '',
+    tidy: false,
+    limitMs: 1,
+  });
   expect(judge(definition, trace, claims).verdict).toBe('fail');
 });
 

@@ -166,7 +166,9 @@ class Soak {
       await this.#faults.recovered();
       this.#tell('comparing the logs of all replicas');
       const cluster = makeCluster(this.#session, () => undefined);
-      problems.push(...(await compareLogs(cluster, this.#newClient(), this.#topic, this.#history.acknowledged)));
+      problems.push(
+        ...(await compareLogs(cluster, this.#newClient(), this.#topic, this.#history.acknowledged)),
+      );
     }
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
   }

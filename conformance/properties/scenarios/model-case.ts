@@ -78,7 +78,10 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
     if (isJudged) return;
     isJudged = true;
     for (const failure of shortest) context.keepScenario(scenarioOf(model, failure.steps));
-    judge(context, { ...played, failures: [...played.failures.filter((each) => !counts(each)), ...shortest] });
+    judge(context, {
+      ...played,
+      failures: [...played.failures.filter((each) => !counts(each)), ...shortest],
+    });
   };
   // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
   context.atTimeLimit(conclude);
