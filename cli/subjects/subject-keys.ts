@@ -9,6 +9,7 @@ import type { Profile } from '../../spec/requirements/define.ts';
 export interface SubjectFile {
   readonly name: string;
   readonly version: string;
+  readonly source?: string;
   readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
   readonly claims?: {
     readonly profiles: readonly Profile[];
