@@ -39,11 +39,25 @@ export class TopicChanges {
     this.#topics.set(name, { ...shapeOf(view), ...configs });
   }
 
-  /** Creates one topic, and deletes the one of the call before. */
+  /** Creates a topic, and deletes the one of the call before. */
   async next(): Promise<void> {
+    const created = (await this.#create()) ?? (await this.#create());
+    if (this.#last !== undefined) {
+      await deleteTopic(this.#brokers, this.#last);
+      this.#topics.set(this.#last, 'unknown');
+    }
+    this.#last = created;
+  }
+
+  /** Returns the name if the topic may be deleted. Otherwise an attempt without an answer could create it again. */
+  async #create(): Promise<string | undefined> {
     const brokers = this.#brokers;
     const name = this.#context.topicName(`change-${this.#topics.size}`);
-    const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
+    let isSettled = true;
+    const onOpenAttempt = (): void => {
+      isSettled = false;
+    };
+    const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs, onOpenAttempt });
     this.#context
       .expect('GUA-061', errorCode, 'error code of CreateTopics while one node is lost')
       .isError('NONE')
@@ -53,11 +67,7 @@ export class TopicChanges {
       return found?.partitions.length === 2 ? found : undefined;
     });
     this.#topics.set(name, { ...shapeOf(view), ...configs });
-    if (this.#last !== undefined) {
-      await deleteTopic(brokers, this.#last);
-      this.#topics.set(this.#last, 'unknown');
-    }
-    this.#last = name;
+    return isSettled ? name : undefined;
   }
 
   async expectAtEveryBroker(requirement: RequirementId): Promise<void> {

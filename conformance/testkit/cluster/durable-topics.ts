@@ -118,6 +118,8 @@ interface NewTopic {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs?: Configs;
+  /** Called for each attempt without a final answer. The cluster may still perform it, also after the topic was deleted. */
+  readonly onOpenAttempt?: () => void;
 }
 
 /** Those settings of the topic that the cluster does not refuse. It creates no topic. */
@@ -155,7 +157,9 @@ async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: 
   return await brokers.waitFor(brokers.topicChange('an answer to CreateTopics'), async () => {
     const answer = await askController(brokers, 'CreateTopics', version, { topics, timeoutMs, validateOnly });
     const errorCode = answer?.topics[0]?.errorCode;
-    return controllerErrors.has(errorCode) ? undefined : errorCode;
+    if (errorCode !== undefined && !controllerErrors.has(errorCode)) return errorCode;
+    topic.onOpenAttempt?.();
+    return undefined;
   });
 }
 
