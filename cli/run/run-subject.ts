@@ -20,7 +20,7 @@ import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
-import { recordedDurations } from '../../conformance/runner/durations.ts';
+import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/header.ts';
 import { endedInTime } from '../../conformance/runner/left-out.ts';
@@ -116,7 +116,7 @@ async function runOnBroker(
   for (const each of cases) {
     const results = valuesOf(each, claims.release);
     // Waits take no time on a virtual clock.
-    tally.plan(each.id, results, subject.clock === 'virtual' ? results : durations.of(each.id));
+    tally.plan(each.id, results, subject.clock === 'virtual' ? results : plannedMs(each, durations));
   }
   if (budget) tally.limit(budget);
   const jobs = request.jobs ?? (await defaultJobs(subject));

@@ -5,6 +5,7 @@
  *         writes it. The durations of any report can be used in its place.
  * Units   milliseconds for all axis values of a case together.
  */
+import type { CaseDefinition, CaseFacts } from '../case.ts';
 import recorded from './durations.json' with { type: 'json' };
 import type { CaseResult, Report } from './result.ts';
 
@@ -23,6 +24,15 @@ export function durationsIn(table: Readonly<Record<string, number>>): Durations 
 
 /** The recorded ones. */
 export const recordedDurations: Durations = durationsIn(recorded);
+
+/** On Apache Kafka, starting and stopping a node takes as much processor time as the cases of this many milliseconds. */
+const nodeMs = 15_000;
+
+/** The duration of a case, with the start of its nodes if it has a cluster of its own. */
+export function plannedMs(facts: CaseFacts, durations: Durations): number {
+  const { destructive, sharesFaults, nodes = 1, controllers = 0 } = facts as Partial<CaseDefinition>;
+  return durations.of(facts.id) + (destructive && !sharesFaults ? nodeMs * (nodes + controllers) : 0);
+}
 
 /** Those of a report. Cases that did not run there are as long as recorded. */
 export const durationsOf = ({ cases }: Pick<Report, 'cases'>): Durations =>

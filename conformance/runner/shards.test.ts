@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { CaseDefinition, CaseFacts } from '../case.ts';
-import { durationsIn, durationsOf, recordedDurations } from './durations.ts';
+import { durationsIn, durationsOf, plannedMs, recordedDurations } from './durations.ts';
 import { groupCases } from './plan.ts';
 import { casesOfShard, parseShard } from './shards.ts';
 import { loadSuite } from './suite.ts';
@@ -12,7 +12,7 @@ import { loadSuite } from './suite.ts';
 const suite = await loadSuite();
 const sum = (cases: readonly CaseDefinition[]): number =>
   groupCases(cases, undefined, true).reduce((total, group) => {
-    const times = group.cases.map(({ id }) => recordedDurations.of(id));
+    const times = group.cases.map((each) => plannedMs(each, recordedDurations));
     return total + (group.sharesFaults ? Math.max(...times) : times.reduce((a, b) => a + b));
   }, 0);
 
@@ -22,7 +22,7 @@ test.each([1, 3, 7])('%i shards are the whole suite', (count) => {
   );
   const ids = shards.flat().map(({ id }) => id);
   expect(ids.sort()).toEqual(suite.map(({ id }) => id));
-  const longest = Math.max(...suite.map(({ id }) => recordedDurations.of(id)));
+  const longest = Math.max(...suite.map((each) => plannedMs(each, recordedDurations)));
   const loads = shards.map(sum);
   expect(Math.max(...loads) - Math.min(...loads)).toBeLessThanOrEqual(longest);
 });
@@ -33,6 +33,12 @@ test('a long case is as much as several short ones; an unknown case has the medi
   const ids = (index: number): string[] =>
     casesOfShard(cases, { index, count: 2 }, durations).map(({ id }) => id);
   expect([ids(1), ids(2)]).toEqual([['b'], ['a', 'c', 'd', 'new']]);
+});
+
+test('a case with a cluster of its own counts with the start of its nodes', () => {
+  const cases = [{ id: 'a' }, { id: 'b' }, { id: 'own', destructive: true, nodes: 3 }];
+  const durations = durationsIn({ a: 9_000, b: 9_000, own: 1 });
+  expect(casesOfShard(cases, { index: 1, count: 2 }, durations)).toEqual([cases[2]]);
 });
 
 test('cases that share faults on one kind of cluster are in one shard', () => {

@@ -6,7 +6,7 @@
  */
 import type { CaseDefinition, CaseFacts } from '../case.ts';
 import { digest } from '../driver/chance.ts';
-import type { Durations } from './durations.ts';
+import { type Durations, plannedMs } from './durations.ts';
 import { grouped } from './grouped.ts';
 import { clusterKeyOf } from './plan.ts';
 
@@ -35,7 +35,7 @@ export function casesOfShard<Case extends CaseFacts>(
   const loads = Array.from({ length: count }, () => 0);
   const mine = new Set<string>();
   const longestFirst = [...grouped(cases, unitOf)]
-    .map(([unit, members]) => ({ unit, ms: Math.max(...members.map(({ id }) => durations.of(id))) }))
+    .map(([unit, members]) => ({ unit, ms: Math.max(...members.map((each) => plannedMs(each, durations))) }))
     .sort((a, b) => b.ms - a.ms || (a.unit < b.unit ? -1 : 1));
   for (const { unit, ms } of longestFirst) {
     const least = loads.indexOf(Math.min(...loads));
@@ -50,4 +50,4 @@ const unitOf = (facts: CaseFacts): string =>
 
 /** The same for all shards that belong together. */
 export const planDigest = (cases: readonly CaseFacts[], durations: Durations): string =>
-  digest(JSON.stringify(cases.map(({ id }) => [id, durations.of(id)]))).slice(0, 16);
+  digest(JSON.stringify(cases.map((each) => [each.id, plannedMs(each, durations)]))).slice(0, 16);
