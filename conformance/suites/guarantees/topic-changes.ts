@@ -57,7 +57,13 @@ export class TopicChanges {
     const onOpenAttempt = (): void => {
       isSettled = false;
     };
-    const errorCode = await tryCreateTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs, onOpenAttempt });
+    const errorCode = await tryCreateTopic(brokers, {
+      name,
+      partitions: 2,
+      replicationFactor: 1,
+      configs,
+      onOpenAttempt,
+    });
     this.#context
       .expect('GUA-061', errorCode, 'error code of CreateTopics while one node is lost')
       .isError('NONE')
