@@ -102,9 +102,10 @@ const clients = {
   librdkafka: inPython('librdkafka_adapter.py', 'confluent-kafka'),
   'franz-go': inGo('franz-go'),
   sarama: inGo('sarama'),
+  'kafka-go': inGo('kafka-go'),
   kafkajs: script('node', 'kafkajs-adapter.mjs', 'npm install kafkajs'),
   platformatic: script('node', 'platformatic-adapter.mjs', 'npm install @platformatic/kafka'),
-  'kafka-python': inPython('kafka_python_adapter.py', 'kafka-python'),
+  'kafka-python': inPython('kafka_python_adapter.py', "'kafka-python[snappy,lz4,zstd]'"),
   aiokafka: inPython('aiokafka_adapter.py', "'aiokafka[snappy,lz4,zstd]'"),
 } as const satisfies Readonly<Record<string, Template>>;
 

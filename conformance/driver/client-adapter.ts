@@ -43,6 +43,7 @@ export const clientFeatures = [
   'tombstones',
   'compression',
   'reset-latest',
+  'start-latest',
   'consumer-timeouts',
 ] as const;
 

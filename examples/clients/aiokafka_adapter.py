@@ -10,8 +10,9 @@ import os
 import sys
 import threading
 
-from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, __version__
+from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, __version__, codec
 
+FEATURES = ["keys", "headers", "timestamps", "timestamp-types", "tombstones", "compression", "reset-latest", "consumer-timeouts"]
 events = collections.deque()
 loop = asyncio.new_event_loop()
 threading.Thread(target=loop.run_forever, daemon=True).start()
@@ -31,6 +32,47 @@ def later(work, args, failure="error"):
     asyncio.run_coroutine_threadsafe(run(), loop)
 
 
+def text(data):
+    return None if data is None else data.decode(errors="replace")
+
+
+def binary(string):
+    return None if string is None else string.encode()
+
+
+def record(each):
+    return {
+        "event": "record",
+        "partition": each.partition,
+        "offset": each.offset,
+        "key": text(each.key),
+        "value": text(each.value),
+        "headers": [{"key": key, "value": text(value)} for key, value in each.headers],
+        "timestamp": each.timestamp,
+        "timestampType": ["CreateTime", "LogAppendTime"][each.timestamp_type],
+    }
+
+
+def parts(each):
+    return {
+        "partition": each["partition"],
+        "key": binary(each.get("key")),
+        "value": binary(each["value"]),
+        "headers": [(header["key"], binary(header["value"])) for header in each.get("headers", [])],
+        "timestamp_ms": each.get("timestamp"),
+    }
+
+
+def lacking(args):
+    if "compression" in args and not getattr(codec, "has_" + args["compression"], lambda: False)():
+        return args["compression"]
+
+
+def timeouts(args):
+    names = {"sessionTimeoutMs": "session_timeout_ms", "requestTimeoutMs": "request_timeout_ms"}
+    return {setting: args[name] for name, setting in names.items() if name in args}
+
+
 def common(args):
     return {
         "bootstrap_servers": args["bootstrap"].split(","),
@@ -43,6 +85,7 @@ async def consume(args):
     consumer = AIOKafkaConsumer(
         args["topic"],
         **common(args),
+        **timeouts(args),
         group_id=args["group"],
         isolation_level=args["isolation"],
         auto_offset_reset=args["reset"],
@@ -52,8 +95,7 @@ async def consume(args):
     )
     await consumer.start()
     async for each in consumer:
-        value = None if each.value is None else each.value.decode(errors="replace")
-        events.append({"event": "record", "partition": each.partition, "offset": each.offset, "value": value})
+        events.append(record(each))
 
 
 async def open_producer(args):
@@ -63,6 +105,7 @@ async def open_producer(args):
         **common(args),
         acks="all",
         linger_ms=5,
+        compression_type=args.get("compression"),
         enable_idempotence=args["idempotent"],
         transactional_id=args["transactionalId"],
         request_timeout_ms=args["requestTimeoutMs"],
@@ -74,14 +117,15 @@ def report(value, future):
     if future.exception():
         events.append({"event": "failed", "value": value, "message": repr(future.exception())})
     else:
-        events.append({"event": "sent", "value": value, "offset": future.result().offset})
+        stored = future.result()
+        events.append({"event": "sent", "value": value, "offset": stored.offset, "timestamp": stored.timestamp})
 
 
 async def send(args):
     for each in args["records"]:
         value = each["value"]
         try:
-            future = await producer.send(args["topic"], value.encode(), partition=each["partition"])
+            future = await producer.send(args["topic"], **parts(each))
             future.add_done_callback(lambda done, value=value: report(value, done))
         except Exception as error:
             events.append({"event": "failed", "value": value, "message": repr(error)})
@@ -93,7 +137,7 @@ async def transaction(args):
 
 
 OPERATIONS = {
-    "hello": lambda _: {"protocol": 1, "name": "aiokafka", "version": __version__, "operations": list(OPERATIONS)},
+    "hello": lambda _: {"protocol": 1, "name": "aiokafka", "version": __version__, "operations": list(OPERATIONS), "features": FEATURES},
     "consumer.open": lambda args: later(consume, args, "ended"),
     "producer.open": lambda args: later(open_producer, args, "ended"),
     "producer.send": lambda args: later(send, args),
@@ -103,6 +147,9 @@ OPERATIONS = {
 
 for line in sys.stdin:
     request = json.loads(line)
-    ok = OPERATIONS[request["operation"]](request["args"]) or {}
-    print(json.dumps({"id": request["id"], "ok": ok}), flush=True)
+    if feature := lacking(request["args"]):
+        answer = {"unsupported": {"feature": feature, "reason": "this release or installation lacks it"}}
+    else:
+        answer = {"ok": OPERATIONS[request["operation"]](request["args"]) or {}}
+    print(json.dumps({"id": request["id"], **answer}), flush=True)
 os._exit(0)

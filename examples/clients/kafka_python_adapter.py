@@ -1,6 +1,6 @@
 """Connects kafka-python with ktck. Each line of standard input is one operation; no operation waits for a broker.
 
-    pip install kafka-python
+    pip install 'kafka-python[snappy,lz4,zstd]'
 """
 
 import collections
@@ -10,9 +10,10 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-from kafka import KafkaConsumer, KafkaProducer, __version__
+from kafka import KafkaConsumer, KafkaProducer, __version__, codec
 
 NAME, VERSION = "kafka-python", __version__
+FEATURES = ["keys", "headers", "timestamps", "timestamp-types", "tombstones", "compression", "reset-latest", "consumer-timeouts"]
 events = collections.deque()
 worker = ThreadPoolExecutor(1)
 
@@ -29,8 +30,54 @@ def later(work, args):
     worker.submit(run)
 
 
-def record(partition, offset, value):
-    events.append({"event": "record", "partition": partition, "offset": offset, "value": value if value is None else value.decode(errors="replace")})
+def text(data):
+    return None if data is None else data.decode(errors="replace")
+
+
+def binary(string):
+    return None if string is None else string.encode()
+
+
+def record(each):
+    return {
+        "event": "record",
+        "partition": each.partition,
+        "offset": each.offset,
+        "key": text(each.key),
+        "value": text(each.value),
+        "headers": [{"key": key, "value": text(value)} for key, value in each.headers],
+        "timestamp": each.timestamp,
+        "timestampType": ["CreateTime", "LogAppendTime"][each.timestamp_type],
+    }
+
+
+def parts(each):
+    return {
+        "partition": each["partition"],
+        "key": binary(each.get("key")),
+        "value": binary(each["value"]),
+        "headers": [(header["key"], binary(header["value"])) for header in each.get("headers", [])],
+        "timestamp_ms": each.get("timestamp"),
+    }
+
+
+def lacking(args):
+    if "compression" in args and not getattr(codec, "has_" + args["compression"], lambda: False)():
+        return args["compression"]
+    if args.get("idempotent") and "enable_idempotence" not in KafkaProducer.DEFAULT_CONFIG:
+        return "idempotence"
+    if args.get("isolation") == "read_committed" and "isolation_level" not in KafkaConsumer.DEFAULT_CONFIG:
+        return "read_committed"
+
+
+def create(client, *topics, **settings):
+    """Older releases refuse the settings that they do not know."""
+    return client(*topics, **{name: value for name, value in settings.items() if name in client.DEFAULT_CONFIG})
+
+
+def timeouts(args):
+    names = {"sessionTimeoutMs": "session_timeout_ms", "requestTimeoutMs": "request_timeout_ms"}
+    return {setting: args[name] for name, setting in names.items() if name in args}
 
 
 def common(args):
@@ -43,9 +90,11 @@ def common(args):
 
 def consume(args):
     try:
-        consumer = KafkaConsumer(
+        consumer = create(
+            KafkaConsumer,
             args["topic"],
             **common(args),
+            **timeouts(args),
             group_id=args["group"],
             isolation_level=args["isolation"],
             auto_offset_reset=args["reset"],
@@ -56,7 +105,7 @@ def consume(args):
         while True:
             for records in consumer.poll(timeout_ms=200).values():
                 for each in records:
-                    record(each.partition, each.offset, each.value)
+                    events.append(record(each))
     except Exception as error:
         events.append({"event": "ended", "message": repr(error)})
 
@@ -64,10 +113,14 @@ def consume(args):
 def open_producer(args):
     global producer, is_initialised
     is_initialised = False
-    producer = KafkaProducer(
+    counts_attempts = "delivery_timeout_ms" not in KafkaProducer.DEFAULT_CONFIG
+    producer = create(
+        KafkaProducer,
         **common(args),
+        **({"retries": args["deliveryTimeoutMs"] // args["retryBackoffMs"]} if counts_attempts else {}),
         acks="all",
         linger_ms=5,
+        compression_type=args.get("compression"),
         enable_idempotence=args["idempotent"],
         transactional_id=args["transactionalId"],
         request_timeout_ms=args["requestTimeoutMs"],
@@ -80,14 +133,14 @@ def failed(value, error):
 
 
 def sent(value, stored):
-    events.append({"event": "sent", "value": value, "offset": stored.offset})
+    events.append({"event": "sent", "value": value, "offset": stored.offset, "timestamp": stored.timestamp})
 
 
 def send(args):
     for each in args["records"]:
         value = each["value"]
         try:
-            producer.send(args["topic"], value.encode(), partition=each["partition"]).add_callback(sent, value).add_errback(failed, value)
+            producer.send(args["topic"], **parts(each)).add_callback(sent, value).add_errback(failed, value)
         except Exception as error:
             failed(value, error)
 
@@ -102,7 +155,7 @@ def transaction(args):
 
 
 OPERATIONS = {
-    "hello": lambda _: {"protocol": 1, "name": NAME, "version": VERSION, "operations": list(OPERATIONS)},
+    "hello": lambda _: {"protocol": 1, "name": NAME, "version": VERSION, "operations": list(OPERATIONS), "features": FEATURES},
     "consumer.open": lambda args: threading.Thread(target=consume, args=[args], daemon=True).start(),
     "producer.open": lambda args: later(open_producer, args),
     "producer.send": lambda args: later(send, args),
@@ -112,6 +165,9 @@ OPERATIONS = {
 
 for line in sys.stdin:
     request = json.loads(line)
-    ok = OPERATIONS[request["operation"]](request["args"]) or {}
-    print(json.dumps({"id": request["id"], "ok": ok}), flush=True)
+    if feature := lacking(request["args"]):
+        answer = {"unsupported": {"feature": feature, "reason": "this release or installation lacks it"}}
+    else:
+        answer = {"ok": OPERATIONS[request["operation"]](request["args"]) or {}}
+    print(json.dumps({"id": request["id"], **answer}), flush=True)
 os._exit(0)

@@ -6,10 +6,12 @@ import { createInterface } from 'node:readline';
 import kafkajs from 'kafkajs';
 
 const { version } = createRequire(import.meta.url)('kafkajs/package.json');
+const features = ['keys', 'headers', 'timestamps', 'tombstones', 'compression', 'reset-latest', 'consumer-timeouts'];
 const events = [];
 const report = (event) => (error) => events.push({ event, message: String(error) });
 let producer;
 let transaction;
+let compression;
 let connected;
 const connect = () => (connected ??= producer.connect());
 
@@ -21,24 +23,42 @@ const clientOf = ({ bootstrap, retryBackoffMs, requestTimeoutMs = 30_000 }) =>
     logLevel: kafkajs.logLevel.NOTHING, // It would log to standard output.
   });
 
+const text = (bytes) => bytes?.toString() ?? null;
+
+const delivered = (partition, { offset, key, value, headers = {}, timestamp }) => ({
+  event: 'record',
+  partition,
+  offset: Number(offset),
+  key: text(key),
+  value: text(value),
+  headers: Object.entries(headers).flatMap(([key, values]) => [values].flat().map((value) => ({ key, value: text(value) }))),
+  timestamp: Number(timestamp),
+});
+
+/** The library takes the values of a repeated header as a list. */
+function messageOf({ headers = [], timestamp, ...others }) {
+  const byKey = {};
+  for (const { key, value } of headers) byKey[key] = key in byKey ? [byKey[key], value].flat() : value;
+  return { ...others, headers: byKey, timestamp: timestamp?.toString() };
+}
+
 async function consume(args) {
   const consumer = clientOf(args).consumer({
     groupId: args.group,
     readUncommitted: args.isolation === 'read_uncommitted',
     metadataMaxAge: args.metadataMaxAgeMs,
+    sessionTimeout: args.sessionTimeoutMs,
     heartbeatInterval: 300,
     maxWaitTimeInMs: 200,
   });
   consumer.on(consumer.events.CRASH, ({ payload }) => report(payload.restart ? 'error' : 'ended')(payload.error));
   await consumer.connect();
-  await consumer.subscribe({ topics: [args.topic], fromBeginning: true });
-  await consumer.run({
-    eachMessage: async ({ partition, message: { offset, value } }) =>
-      void events.push({ event: 'record', partition, offset: Number(offset), value: value?.toString() ?? null }),
-  });
+  await consumer.subscribe({ topic: args.topic, fromBeginning: args.reset === 'earliest' });
+  await consumer.run({ eachMessage: async ({ partition, message }) => void events.push(delivered(partition, message)) });
 }
 
 function openProducer(args) {
+  compression = kafkajs.CompressionTypes[args.compression === 'gzip' ? 'GZIP' : 'None'];
   // The library counts attempts, and doubles the pause each time.
   const retries = Math.floor(Math.log2(args.deliveryTimeoutMs / args.retryBackoffMs));
   producer = clientOf(args).producer({
@@ -54,11 +74,11 @@ function openProducer(args) {
 async function send({ topic, records }) {
   try {
     await connect();
-    const results = await (transaction ?? producer).send({ topic, acks: -1, messages: records });
-    for (const { partition, baseOffset } of results)
+    const results = await (transaction ?? producer).send({ topic, acks: -1, compression, messages: records.map(messageOf) });
+    for (const { partition, baseOffset, logAppendTime = -1 } of results)
       records
         .filter((record) => record.partition === partition)
-        .forEach(({ value }, at) => events.push({ event: 'sent', value, offset: Number(baseOffset) + at }));
+        .forEach(({ value }, at) => events.push({ event: 'sent', value, offset: Number(baseOffset) + at, timestamp: Number(logAppendTime) }));
     // A call that resolves says that all its records are sent.
     for (const { partition, value } of records)
       if (!results.some((result) => result.partition === partition)) events.push({ event: 'sent', value, offset: -1 });
@@ -74,11 +94,12 @@ async function step({ action }) {
 }
 
 const noReset = { unsupported: { feature: 'reset none', reason: 'it always resets' } };
+const noCodec = (feature) => ({ unsupported: { feature, reason: 'it has only gzip built in' } });
 
 const operations = {
-  hello: () => ({ ok: { protocol: 1, name: 'kafkajs', version, operations: Object.keys(operations) } }),
+  hello: () => ({ ok: { protocol: 1, name: 'kafkajs', version, operations: Object.keys(operations), features } }),
   'consumer.open': (args) => args.reset === 'none' ? noReset : void consume(args).catch(report('ended')),
-  'producer.open': (args) => void openProducer(args),
+  'producer.open': (args) => (args.compression ?? 'gzip') === 'gzip' ? void openProducer(args) : noCodec(args.compression),
   'producer.send': (args) => void send(args),
   'producer.transaction': (args) => void step(args).then(() => events.push({ event: 'done' }), report('error')),
   events: () => ({ ok: { events: events.splice(0) } }),

@@ -4,6 +4,7 @@
 """
 
 import collections
+import functools
 import json
 import os
 import sys
@@ -13,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from confluent_kafka import Consumer, KafkaException, Producer, libversion
 
 NAME, VERSION = "librdkafka", libversion()[0]
+FEATURES = ["keys", "headers", "timestamps", "timestamp-types", "tombstones", "compression", "reset-latest", "consumer-timeouts"]
 events = collections.deque()
 worker = ThreadPoolExecutor(1)
 
@@ -29,8 +31,22 @@ def later(work, args):
     worker.submit(run)
 
 
-def record(partition, offset, value):
-    events.append({"event": "record", "partition": partition, "offset": offset, "value": value if value is None else value.decode(errors="replace")})
+def text(data):
+    return None if data is None else data.decode(errors="replace")
+
+
+def record(message):
+    timestamp_type, timestamp = message.timestamp()
+    return {
+        "event": "record",
+        "partition": message.partition(),
+        "offset": message.offset(),
+        "key": text(message.key()),
+        "value": text(message.value()),
+        "headers": [{"key": key, "value": text(value)} for key, value in message.headers() or []],
+        "timestamp": timestamp,
+        "timestampType": ["NoTimestampType", "CreateTime", "LogAppendTime"][timestamp_type],
+    }
 
 
 def on_error(error):
@@ -49,7 +65,9 @@ def common(args):
 
 
 def consume(args):
-    consumer = Consumer(common(args) | {
+    names = {"sessionTimeoutMs": "session.timeout.ms", "requestTimeoutMs": "socket.timeout.ms"}
+    timeouts = {setting: args[name] for name, setting in names.items() if name in args}
+    consumer = Consumer(common(args) | timeouts | {
         "group.id": args["group"],
         "isolation.level": args["isolation"],
         "auto.offset.reset": "error" if args["reset"] == "none" else args["reset"],
@@ -61,7 +79,7 @@ def consume(args):
     while True:
         message = consumer.poll()
         if message.error() is None:
-            record(message.partition(), message.offset(), message.value())
+            events.append(record(message))
         else:
             events.append({"event": "error", "message": message.error().str()})
 
@@ -71,6 +89,7 @@ def open_producer(args):
     is_initialised = False
     producer = Producer(common(args) | {
         "acks": "all",
+        "compression.type": args.get("compression", "none"),
         "enable.idempotence": args["idempotent"],
         "socket.timeout.ms": args["requestTimeoutMs"],
         "request.timeout.ms": args["requestTimeoutMs"],
@@ -88,16 +107,19 @@ def open_producer(args):
     threading.Thread(target=serve_callbacks, daemon=True).start()
 
 
-def delivered(error, message):
-    value = message.value().decode()
+def delivered(value, error, message):
     offset = -1 if message.offset() is None else message.offset()
-    events.append({"event": "failed", "value": value, "message": error.str()} if error else {"event": "sent", "value": value, "offset": offset})
+    if error:
+        events.append({"event": "failed", "value": value, "message": error.str()})
+    else:
+        events.append({"event": "sent", "value": value, "offset": offset, "timestamp": message.timestamp()[1]})
 
 
 def send(args):
     for each in args["records"]:
+        headers = [(header["key"], header["value"]) for header in each.get("headers", [])]
         try:
-            producer.produce(args["topic"], each["value"], partition=each["partition"], on_delivery=delivered)
+            producer.produce(args["topic"], **(each | {"headers": headers}), on_delivery=functools.partial(delivered, each["value"]))
         except KafkaException as error:
             events.append({"event": "failed", "value": each["value"], "message": repr(error)})
 
@@ -112,7 +134,7 @@ def transaction(args):
 
 
 OPERATIONS = {
-    "hello": lambda _: {"protocol": 1, "name": NAME, "version": VERSION, "operations": list(OPERATIONS)},
+    "hello": lambda _: {"protocol": 1, "name": NAME, "version": VERSION, "operations": list(OPERATIONS), "features": FEATURES},
     "consumer.open": lambda args: threading.Thread(target=consume, args=[args], daemon=True).start(),
     "producer.open": lambda args: later(open_producer, args),
     "producer.send": lambda args: later(send, args),

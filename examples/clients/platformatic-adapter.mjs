@@ -3,9 +3,10 @@
 //     npm install @platformatic/kafka
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { Consumer, Producer, stringSerializers } from '@platformatic/kafka';
+import { Consumer, Producer } from '@platformatic/kafka';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.resolve('@platformatic/kafka'))));
+const features = ['keys', 'headers', 'timestamps', 'tombstones', 'compression', 'reset-latest', 'consumer-timeouts'];
 const events = [];
 const report = (event) => (error) => events.push({ event, message: String(error) });
 let producer;
@@ -16,10 +17,35 @@ const common = (args) => ({
   bootstrapBrokers: args.bootstrap.split(','),
   retryDelay: args.retryBackoffMs,
   metadataMaxAge: args.metadataMaxAgeMs,
+  ...(args.requestTimeoutMs && { requestTimeout: args.requestTimeoutMs }),
+});
+
+const text = (bytes) => bytes?.toString() ?? null;
+const binary = (string) => (typeof string === 'string' ? Buffer.from(string) : null);
+
+/** Older releases have no `headerEntries`. */
+const delivered = ({ partition, offset, key, value, headers, headerEntries = [...headers], timestamp }) => ({
+  event: 'record',
+  partition,
+  offset: Number(offset),
+  key: text(key),
+  value: text(value),
+  headers: headerEntries.map(([key, value]) => ({ key: text(key), value: text(value) })),
+  timestamp: Number(timestamp),
+});
+
+const messageOf = (topic, { partition, key, value, headers = [], timestamp }) => ({
+  topic,
+  partition,
+  key: binary(key),
+  value: binary(value),
+  headers: new Map(headers.map(({ key, value }) => [binary(key), binary(value)])),
+  ...(timestamp && { timestamp: BigInt(timestamp) }),
 });
 
 async function consume(args) {
-  const consumer = new Consumer({ ...common(args), groupId: args.group, heartbeatInterval: 300, retries: 10 });
+  const session = args.sessionTimeoutMs && { sessionTimeout: args.sessionTimeoutMs };
+  const consumer = new Consumer({ ...common(args), ...session, groupId: args.group, heartbeatInterval: 300, retries: 10 });
   consumer.on('error', report('error'));
   const stream = await consumer.consume({
     topics: [args.topic],
@@ -29,24 +55,22 @@ async function consume(args) {
     autocommit: true,
     maxWaitTime: 200,
   });
-  for await (const { partition, offset, value } of stream)
-    events.push({ event: 'record', partition, offset: Number(offset), value: value?.toString() ?? null });
+  for await (const message of stream) events.push(delivered(message));
 }
 
 function openProducer(args) {
   producer = new Producer({
     ...common(args),
-    serializers: stringSerializers,
+    ...(args.compression && { compression: args.compression }),
     idempotent: args.idempotent,
     ...(args.transactionalId && { transactionalId: args.transactionalId }),
-    requestTimeout: args.requestTimeoutMs,
     retries: Math.floor(args.deliveryTimeoutMs / args.retryBackoffMs), // The library counts attempts.
   });
 }
 
 async function send({ topic, records }) {
   try {
-    const { offsets = [] } = await (transaction ?? producer).send({ acks: -1, messages: records.map((record) => ({ topic, ...record })) });
+    const { offsets = [] } = await (transaction ?? producer).send({ acks: -1, messages: records.map((record) => messageOf(topic, record)) });
     const next = new Map(offsets.map(({ partition, offset }) => [partition, Number(offset)]));
     for (const { partition, value } of records) {
       events.push({ event: 'sent', value, offset: next.get(partition) ?? -1 });
@@ -63,7 +87,7 @@ async function step({ action }) {
 }
 
 const operations = {
-  hello: () => ({ ok: { protocol: 1, name: '@platformatic/kafka', version, operations: Object.keys(operations) } }),
+  hello: () => ({ ok: { protocol: 1, name: '@platformatic/kafka', version, operations: Object.keys(operations), features } }),
   'consumer.open': (args) => void consume(args).catch(report('ended')),
   'producer.open': (args) => void openProducer(args),
   'producer.send': (args) => void send(args),

@@ -100,6 +100,7 @@ export const clientLibraries: Readonly<Record<string, Command>> = {
   librdkafka: inPython('librdkafka_adapter.py'),
   'franz-go': inGo('franz-go'),
   sarama: inGo('sarama'),
+  'kafka-go': inGo('kafka-go'),
   kafkajs: inJavaScript('kafkajs-adapter.mjs'),
   platformatic: inJavaScript('platformatic-adapter.mjs'),
   'kafka-python': inPython('kafka_python_adapter.py'),

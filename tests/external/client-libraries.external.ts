@@ -1,9 +1,10 @@
 /**
- * The cases for clients on eight libraries: each has its committed verdicts, and the Java client passes all.
+ * The cases for clients on nine libraries: each has its committed verdicts, and the Java client passes all.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as committed, 1 different, 69 a tool is
  *         missing. A case that does not pass runs again, and the second result counts. `--write` renews docs/generated/client-verdicts,
- *         `--only kafkajs` takes one library, and with `--select CASE` one case, whose report shows the bytes.
+ *         `--only kafkajs` takes one library, and with `--select CASE` one case, whose report shows the bytes. `--jobs` is that of
+ *         `ktck run`. `--continue` keeps the cases that have passed in the last run.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -29,14 +30,16 @@ const { values } = parseArgs({
   options: {
     write: { type: 'boolean', default: false },
     only: { type: 'string' },
-    select: { type: 'string' },
+    select: { type: 'string', multiple: true },
+    jobs: { type: 'string' },
+    continue: { type: 'boolean', default: false },
   },
 });
 
 function requestFor(name: string): RunRequest {
   const address = `client:${clientLibraries[name]!().map(quoted).join(' ')}`;
   const selection = {
-    select: values.select === undefined ? [] : [values.select],
+    select: values.select ?? [],
     skip: [],
     reqs: [],
     levels: [],
@@ -45,6 +48,7 @@ function requestFor(name: string): RunRequest {
     address,
     selection,
     out: join('.ktck', `client-${name}`),
+    ...(values.jobs && { jobs: Number(values.jobs) }),
     progress: new Progress(screen),
     argv: ['run', address],
   };
@@ -52,12 +56,11 @@ function requestFor(name: string): RunRequest {
 
 async function verdictsOf(name: string): Promise<CommittedVerdicts> {
   const request = requestFor(name);
-  const first = await runSubject(request);
-  const { report, frames } = await continuedRun(
-    { ...request, progress: new Progress(screen) },
-    first.folder,
-    ['pass', 'inapplicable'],
-  );
+  const first = values.continue ? request.out! : (await runSubject(request)).folder;
+  const { report, frames } = await continuedRun({ ...request, progress: new Progress(screen) }, first, [
+    'pass',
+    'inapplicable',
+  ]);
   const undecided = report!.cases.find(
     ({ verdict }) => !['pass', 'inapplicable', 'warn', 'fail'].includes(verdict),
   );

@@ -123,7 +123,7 @@ function clientThat(does) {
 }
 
 /** The example client, whose events go through this function. */
-function exampleWith(change) {
+function exampleWith(change, features = clientFeatures) {
   const path = join(folder, `changed-${++runs}.mjs`);
   writeFileSync(
     path,
@@ -132,6 +132,7 @@ function exampleWith(change) {
     const change = ${change};
     process.stdout.write = (line) => {
       const answer = JSON.parse(line);
+      if (answer.ok.features) answer.ok.features = ${JSON.stringify(features)};
       if (answer.ok.events) answer.ok.events = answer.ok.events.flatMap(change);
       return write(JSON.stringify(answer) + '\\n');
     };
@@ -170,6 +171,17 @@ test.each([
     report.cases.length / 2,
   );
   expect(exitCode).not.toBe(0);
+});
+
+test.each([
+  ['reset-latest', 'pass'],
+  ['start-latest', 'inapplicable'],
+])('with the feature %s, a reset from a deleted offset is %s', async (feature, verdict) => {
+  const { report } = await run(exampleWith('(event) => event', [feature]), ['reset-to-latest']);
+  expect(Object.fromEntries(report.cases.map((each) => [each.axes.committed, each.verdict]))).toEqual({
+    none: 'pass',
+    deleted: verdict,
+  });
 });
 
 test('a case that a deadline has decided counts only after it has run alone', {

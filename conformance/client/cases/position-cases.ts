@@ -1,4 +1,5 @@
 /** Cases in which the position of a consumer is not in the log any more, or means other records. */
+import { CaseEnded } from '../../driver/endings.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
@@ -83,9 +84,14 @@ export const positionCases: readonly ClientCase[] = [
     id: 'clients/reset-to-latest',
     why: 'The consumer shall reset to the latest offset, and its group has no offset, or one whose records are deleted.',
     checks: ['CLT-083', 'CLT-001'],
-    features: ['reset-latest'],
+    features: ['start-latest'],
     axes: { committed: ['none', 'deleted'] },
     async run(context) {
+      if (context.axis.committed === 'deleted' && !context.subject.features.has('reset-latest'))
+        throw new CaseEnded({
+          kind: 'inapplicable',
+          reason: 'the adapter does not offer the feature reset-latest',
+        });
       const topic = await Topic.create(context);
       if (context.axis.committed === 'none') await topic.write(3);
       const consumer =
@@ -101,7 +107,7 @@ export const positionCases: readonly ClientCase[] = [
     id: 'clients/fault-after-reset-to-latest',
     why: 'The consumer waits at the latest offset and has delivered nothing. Records arrive, and its Fetch fails.',
     checks: ['CLT-084', 'CLT-001'],
-    features: ['reset-latest'],
+    features: ['start-latest'],
     axes: { fault: ['closed', 'NOT_LEADER_OR_FOLLOWER'] },
     async run(context) {
       const { axis, proxy, subject } = context;

@@ -16,13 +16,20 @@ type object = map[string]any
 
 // The arguments of all operations. JSON matches the names without regard to case.
 type arguments struct {
-	Bootstrap, Topic, Group, Isolation, Reset, TransactionalID, Action    string
-	RetryBackoffMs, MetadataMaxAgeMs, RequestTimeoutMs, DeliveryTimeoutMs time.Duration
-	Idempotent                                                            bool
-	Records                                                               []struct {
-		Partition int32
-		Value     string
+	Bootstrap, Topic, Group, Isolation, Reset, Compression, TransactionalID, Action         string
+	RetryBackoffMs, MetadataMaxAgeMs, RequestTimeoutMs, DeliveryTimeoutMs, SessionTimeoutMs time.Duration
+	Idempotent                                                                              bool
+	Records                                                                                 []struct {
+		Partition  int32
+		Key, Value *string
+		Headers    []header
+		Timestamp  int64
 	}
+}
+
+type header struct {
+	Key   string  `json:"key"`
+	Value *string `json:"value"`
 }
 
 const ms = time.Millisecond
@@ -35,12 +42,31 @@ func report(event string, err error) {
 	}
 }
 
-func deliver(partition int32, offset int64, bytes []byte) {
-	var value any
-	if bytes != nil {
-		value = string(bytes)
+var timestampTypes = map[int8]string{-1: "NoTimestampType", 0: "CreateTime", 1: "LogAppendTime"}
+
+func text(bytes []byte) *string {
+	if bytes == nil {
+		return nil
 	}
-	events <- object{"event": "record", "partition": partition, "offset": offset, "value": value}
+	converted := string(bytes)
+	return &converted
+}
+
+func binary(text *string) []byte {
+	if text == nil {
+		return nil
+	}
+	return []byte(*text)
+}
+
+func deliver(record *kgo.Record) {
+	headers := []header{}
+	for _, each := range record.Headers {
+		headers = append(headers, header{each.Key, text(each.Value)})
+	}
+	events <- object{"event": "record", "partition": record.Partition, "offset": record.Offset, "key": text(record.Key),
+		"value": text(record.Value), "headers": headers, "timestamp": record.Timestamp.UnixMilli(),
+		"timestampType": timestampTypes[record.Attrs.TimestampType()]}
 }
 
 func common(args arguments) []kgo.Opt {
@@ -53,28 +79,43 @@ func common(args arguments) []kgo.Opt {
 }
 
 func consume(args arguments) error {
-	options := append(common(args), kgo.ConsumeTopics(args.Topic), kgo.ConsumerGroup(args.Group),
+	resets := map[string]kgo.Offset{"earliest": kgo.NewOffset().AtStart(), "latest": kgo.NewOffset().AtEnd(), "none": kgo.NoResetOffset()}
+	options := append(common(args), kgo.ConsumeTopics(args.Topic), kgo.ConsumerGroup(args.Group), kgo.ConsumeResetOffset(resets[args.Reset]),
 		kgo.AutoCommitInterval(200*ms), kgo.HeartbeatInterval(300*ms), kgo.FetchMaxWait(200*ms))
 	if args.Isolation == "read_committed" {
 		options = append(options, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
-	if args.Reset == "none" {
-		options = append(options, kgo.ConsumeResetOffset(kgo.NoResetOffset()))
+	if args.SessionTimeoutMs > 0 {
+		options = append(options, kgo.SessionTimeout(args.SessionTimeoutMs*ms))
+	}
+	if args.RequestTimeoutMs > 0 {
+		options = append(options, kgo.RequestTimeoutOverhead(args.RequestTimeoutMs*ms))
 	}
 	client, err := kgo.NewClient(options...)
 	for err == nil {
 		fetches := client.PollFetches(context.Background())
 		fetches.EachError(func(_ string, _ int32, err error) { report("error", err) })
-		fetches.EachRecord(func(record *kgo.Record) { deliver(record.Partition, record.Offset, record.Value) })
+		fetches.EachRecord(deliver)
 	}
 	return err
 }
 
 var producer *kgo.Client
 
+// The option RecordDeliveryTimeout counts from the timestamp of a record, which can be old. So each record gets a context with this timeout.
+var deliveryTimeout time.Duration
+
+var codecs = map[string]kgo.CompressionCodec{
+	"gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
+}
+
 func openProducer(args arguments) (err error) {
-	options := append(common(args), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.RecordDeliveryTimeout(args.DeliveryTimeoutMs*ms),
+	deliveryTimeout = args.DeliveryTimeoutMs * ms
+	options := append(common(args), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProduceRequestTimeout(args.RequestTimeoutMs*ms/2), kgo.RequestTimeoutOverhead(args.RequestTimeoutMs*ms/2))
+	if args.Compression != "" {
+		options = append(options, kgo.ProducerBatchCompression(codecs[args.Compression]))
+	}
 	if !args.Idempotent {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
@@ -87,8 +128,16 @@ func openProducer(args arguments) (err error) {
 
 func send(args arguments) {
 	for _, each := range args.Records {
-		record := &kgo.Record{Topic: args.Topic, Partition: each.Partition, Value: []byte(each.Value)}
-		producer.Produce(context.Background(), record, func(record *kgo.Record, err error) {
+		record := &kgo.Record{Topic: args.Topic, Partition: each.Partition, Key: binary(each.Key), Value: binary(each.Value)}
+		for _, header := range each.Headers {
+			record.Headers = append(record.Headers, kgo.RecordHeader{Key: header.Key, Value: binary(header.Value)})
+		}
+		if each.Timestamp > 0 {
+			record.Timestamp = time.UnixMilli(each.Timestamp)
+		}
+		limited, release := context.WithTimeout(context.Background(), deliveryTimeout)
+		producer.Produce(limited, record, func(record *kgo.Record, err error) {
+			release()
 			if err != nil {
 				events <- object{"event": "failed", "value": each.Value, "message": err.Error()}
 			} else {
@@ -126,7 +175,8 @@ func main() {
 		switch args := request.Args; request.Operation {
 		case "hello":
 			operations := []string{"consumer.open", "producer.open", "producer.send", "producer.transaction", "events"}
-			ok = object{"protocol": 1, "name": "franz-go", "version": version(), "operations": operations}
+			features := []string{"keys", "headers", "timestamps", "timestamp-types", "tombstones", "compression", "reset-latest", "consumer-timeouts"}
+			ok = object{"protocol": 1, "name": "franz-go", "version": version(), "operations": operations, "features": features}
 		case "consumer.open":
 			go func() { report("ended", consume(args)) }()
 		case "producer.open":

@@ -17,13 +17,20 @@ type object = map[string]any
 
 // The arguments of all operations. JSON matches the names without regard to case.
 type arguments struct {
-	Bootstrap, Topic, Group, Isolation, Reset, TransactionalID, Action    string
-	RetryBackoffMs, MetadataMaxAgeMs, RequestTimeoutMs, DeliveryTimeoutMs time.Duration
-	Idempotent                                                            bool
-	Records                                                               []struct {
-		Partition int32
-		Value     string
+	Bootstrap, Topic, Group, Isolation, Reset, Compression, TransactionalID, Action         string
+	RetryBackoffMs, MetadataMaxAgeMs, RequestTimeoutMs, DeliveryTimeoutMs, SessionTimeoutMs time.Duration
+	Idempotent                                                                              bool
+	Records                                                                                 []struct {
+		Partition  int32
+		Key, Value *string
+		Headers    []header
+		Timestamp  int64
 	}
+}
+
+type header struct {
+	Key   string  `json:"key"`
+	Value *string `json:"value"`
 }
 
 const ms = time.Millisecond
@@ -36,12 +43,28 @@ func report(event string, err error) {
 	}
 }
 
-func deliver(partition int32, offset int64, bytes []byte) {
-	var value any
-	if bytes != nil {
-		value = string(bytes)
+func text(bytes []byte) *string {
+	if bytes == nil {
+		return nil
 	}
-	events <- object{"event": "record", "partition": partition, "offset": offset, "value": value}
+	converted := string(bytes)
+	return &converted
+}
+
+func binary(text *string) []byte {
+	if text == nil {
+		return nil
+	}
+	return []byte(*text)
+}
+
+func deliver(record *sarama.ConsumerMessage) {
+	headers := []header{}
+	for _, each := range record.Headers {
+		headers = append(headers, header{string(each.Key), text(each.Value)})
+	}
+	events <- object{"event": "record", "partition": record.Partition, "offset": record.Offset, "key": text(record.Key),
+		"value": text(record.Value), "headers": headers, "timestamp": record.Timestamp.UnixMilli()}
 }
 
 func common(args arguments) *sarama.Config {
@@ -50,6 +73,9 @@ func common(args arguments) *sarama.Config {
 	config.Metadata.Full = false
 	config.Metadata.Retry.Backoff = args.RetryBackoffMs * ms
 	config.Metadata.RefreshFrequency = args.MetadataMaxAgeMs * ms
+	if args.RequestTimeoutMs > 0 {
+		config.Net.ReadTimeout = args.RequestTimeoutMs * ms
+	}
 	return config
 }
 
@@ -59,7 +85,7 @@ func (handler) Setup(sarama.ConsumerGroupSession) error   { return nil }
 func (handler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 func (handler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for record := range claim.Messages() {
-		deliver(record.Partition, record.Offset, record.Value)
+		deliver(record)
 		session.MarkMessage(record, "")
 	}
 	return nil
@@ -70,11 +96,16 @@ func consume(args arguments) error {
 	config.Consumer.Return.Errors = true
 	config.Consumer.MaxWaitTime = 200 * ms
 	config.Consumer.Retry.Backoff = args.RetryBackoffMs * ms
-	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	config.Consumer.Offsets.AutoCommit.Interval = 200 * ms
 	config.Consumer.Group.Heartbeat.Interval = 300 * ms
 	config.Consumer.Group.Rebalance.Retry.Backoff = args.RetryBackoffMs * ms
 	config.Consumer.Group.ResetInvalidOffsets = args.Reset != "none"
+	if args.Reset != "latest" {
+		config.Consumer.Offsets.Initial = sarama.OffsetOldest
+	}
+	if args.SessionTimeoutMs > 0 {
+		config.Consumer.Group.Session.Timeout = args.SessionTimeoutMs * ms
+	}
 	if args.Isolation == "read_committed" {
 		config.Consumer.IsolationLevel = sarama.ReadCommitted
 	}
@@ -95,10 +126,14 @@ func consume(args arguments) error {
 
 var producer sarama.AsyncProducer
 
+var codecs = map[string]sarama.CompressionCodec{
+	"gzip": sarama.CompressionGZIP, "snappy": sarama.CompressionSnappy, "lz4": sarama.CompressionLZ4, "zstd": sarama.CompressionZSTD,
+}
+
 func openProducer(args arguments) (err error) {
 	config := common(args)
-	config.Net.ReadTimeout = args.RequestTimeoutMs * ms
 	config.Producer.RequiredAcks = sarama.WaitForAll
+	config.Producer.Compression = codecs[args.Compression]
 	config.Producer.Partitioner = sarama.NewManualPartitioner
 	config.Producer.Return.Successes = true
 	config.Producer.Flush.Frequency = 5 * ms
@@ -118,9 +153,9 @@ func openProducer(args arguments) (err error) {
 		for {
 			select {
 			case sent := <-opened.Successes():
-				events <- object{"event": "sent", "value": sent.Value, "offset": sent.Offset}
+				events <- object{"event": "sent", "value": sent.Metadata, "offset": sent.Offset, "timestamp": max(-1, sent.Timestamp.UnixMilli())}
 			case failed := <-opened.Errors():
-				events <- object{"event": "failed", "value": failed.Msg.Value, "message": failed.Err.Error()}
+				events <- object{"event": "failed", "value": failed.Msg.Metadata, "message": failed.Err.Error()}
 			}
 		}
 	}()
@@ -129,8 +164,16 @@ func openProducer(args arguments) (err error) {
 
 func send(args arguments) {
 	for _, each := range args.Records {
+		record := &sarama.ProducerMessage{Topic: args.Topic, Partition: each.Partition, Metadata: each.Value,
+			Key: sarama.ByteEncoder(binary(each.Key)), Value: sarama.ByteEncoder(binary(each.Value))}
+		for _, header := range each.Headers {
+			record.Headers = append(record.Headers, sarama.RecordHeader{Key: []byte(header.Key), Value: binary(header.Value)})
+		}
+		if each.Timestamp > 0 {
+			record.Timestamp = time.UnixMilli(each.Timestamp)
+		}
 		if producer != nil {
-			producer.Input() <- &sarama.ProducerMessage{Topic: args.Topic, Partition: each.Partition, Value: sarama.StringEncoder(each.Value)}
+			producer.Input() <- record
 		}
 	}
 }
@@ -163,7 +206,8 @@ func main() {
 		switch args := request.Args; request.Operation {
 		case "hello":
 			operations := []string{"consumer.open", "producer.open", "producer.send", "producer.transaction", "events"}
-			ok = object{"protocol": 1, "name": "sarama", "version": version(), "operations": operations}
+			features := []string{"keys", "headers", "timestamps", "tombstones", "compression", "reset-latest", "consumer-timeouts"}
+			ok = object{"protocol": 1, "name": "sarama", "version": version(), "operations": operations, "features": features}
 		case "consumer.open":
 			go func() { report("ended", consume(args)) }()
 		case "producer.open":
