@@ -207,4 +207,12 @@ export const directoriesMutants: readonly Mutant[] = [
     to: 'new Map<number, string>()',
     killedBy: 'directories/several-moves',
   },
+  {
+    id: 'DIR-022-b',
+    requirement: 'DIR-022',
+    file: describe,
+    from: 'current.logEndOffset - copy.logEndOffset',
+    to: 'current.logEndOffset + 1',
+    killedBy: 'directories/slow-move',
+  },
 ];

@@ -166,4 +166,20 @@ export const metadataSnapshotMutants: readonly Mutant[] = [
     to: '0',
     killedBy: 'metadata-snapshots/restored-state',
   },
+  {
+    id: 'FEA-001-b',
+    requirement: 'FEA-001',
+    file: features,
+    from: 'return { result, records: [], upgradesQuorum: false }; // FEA-001',
+    to: 'return { result, records: featureUpdates.slice(0, featureUpdates.indexOf(update)).map(levelRecord) };',
+    killedBy: 'metadata-snapshots/features',
+  },
+  {
+    id: 'FEA-002-b',
+    requirement: 'FEA-002',
+    file: features,
+    from: 'level > current && upgradeType !== UPGRADE',
+    to: 'level > current && upgradeType === 3',
+    killedBy: 'metadata-snapshots/features',
+  },
 ];

@@ -189,4 +189,12 @@ export const protocolMutants: readonly Mutant[] = [
     to: 'isLowSurrogate(text.charCodeAt(i - 1))) i++;',
     killedBy: 'protocol/text-beyond-ascii',
   },
+  {
+    id: 'WIRE-010-b',
+    requirement: 'WIRE-010',
+    file: 'reference/node/apis/api-versions.ts',
+    from: 'return ({ apiVersion, body }, respond) => {',
+    to: 'return ({ apiVersion, body, clientId }, respond) => { if (!clientId) return respond.answer({ errorCode: 42 });',
+    killedBy: 'protocol/client-ids',
+  },
 ];

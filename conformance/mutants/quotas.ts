@@ -373,4 +373,28 @@ export const quotasMutants: readonly Mutant[] = [
     to: 'matchType === EXACT_NAME && match === null',
     killedBy: 'quotas/match-types',
   },
+  {
+    id: 'QTA-017-c',
+    requirement: 'QTA-017',
+    file: 'reference/node/apis/delete-topics.ts',
+    from: 'throttleTimeMs: quota.throttleTimeMs,',
+    to: 'throttleTimeMs: 0,',
+    killedBy: 'quotas/mutations',
+  },
+  {
+    id: 'QTA-017-d',
+    requirement: 'QTA-017',
+    file: 'reference/cluster/controller/create-partitions.ts',
+    from: 'if (exceeded !== undefined) results',
+    to: 'if (exceeded !== undefined && records.push(...made)) results',
+    killedBy: 'quotas/mutations',
+  },
+  {
+    id: 'QTA-018-b',
+    requirement: 'QTA-018',
+    file: 'reference/cluster/controller/delete-topics.ts',
+    from: 'if (result.errorCode === 0) {',
+    to: 'if (result.errorCode === 0 && !quota?.throttleTimeMs) {',
+    killedBy: 'quotas/mutations',
+  },
 ];

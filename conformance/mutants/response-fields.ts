@@ -108,4 +108,28 @@ export const responseFieldMutants: readonly Mutant[] = [
     to: "isCaughtUp: isCaughtUp && stateOf(broker) === 'FENCED',",
     killedBy: 'protocol/fields-of-the-controller',
   },
+  {
+    id: 'RSP-001-b',
+    requirement: 'RSP-001',
+    file: 'reference/partitions/produce/produce.ts',
+    from: 'refused(entry.index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)',
+    to: 'refused(-1, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)',
+    killedBy: 'protocol/fields-named-partitions',
+  },
+  {
+    id: 'RSP-003-b',
+    requirement: 'RSP-003',
+    file: 'reference/coordinators/apis/join-group.ts',
+    from: '{ ...answer, protocolName }',
+    to: '{ ...answer, protocolName: answer.protocolType ?? protocolName }',
+    killedBy: 'protocol/fields-classic-member',
+  },
+  {
+    id: 'RSP-020-b',
+    requirement: 'RSP-020',
+    file: 'reference/cluster/controller/reassignments.ts',
+    from: '{ allowReplicationFactorChange, errorCode:',
+    to: '{ allowReplicationFactorChange: true, errorCode:',
+    killedBy: 'protocol/fields-repeated-options',
+  },
 ];

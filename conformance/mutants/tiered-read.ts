@@ -288,4 +288,12 @@ export const tieredReadMutants: readonly Mutant[] = [
     to: 'NOTHING_COPIED',
     killedBy: 'tiered/checkpoints',
   },
+  {
+    id: 'TIR-021-b',
+    requirement: 'TIR-021',
+    file: partition,
+    from: 'return { ...result, ...fields };',
+    to: 'return { ...result, ...fields, lastStableOffset: result.highWatermark };',
+    killedBy: 'tiered/open-transaction',
+  },
 ];

@@ -11,7 +11,7 @@ export default defineCase({
   checks: ['AUN-007'],
   needs: ['sasl'],
   apis: saslApis,
-  axes: { mechanism: ['PLAIN', 'SCRAM-SHA-256', 'OAUTHBEARER'] },
+  axes: { mechanism: ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] },
 
   async run(context) {
     const { client, security, expect, axis, topicName } = context;

@@ -1,6 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { mechanismNames } from '../../driver/sasl/mechanism.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { plainBody } from '../../testkit/cluster/raw-requests.ts';
 import { afterHandshake, isServed, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
@@ -20,6 +22,15 @@ export default defineCase({
       await isServed(await security.connect()),
       'Metadata is served as the first request',
     ).equals(false);
+
+    for (const api of ['FindCoordinator', 'InitProducerId', 'ListGroups'].filter((one) =>
+      client.versions(one),
+    )) {
+      const version = client.version(api);
+      const reply = await (await security.connect()).tryRequest(api, version, plainBody(api, version));
+      const isCarriedOut = reply.kind === 'answer' && firstErrorIn(reply.body) === NONE;
+      expect('AUN-001', isCarriedOut, `${api} is served as the first request`).equals(false);
+    }
 
     const asking = await security.connect();
     await asking.call('ApiVersions', 0, {});

@@ -6,6 +6,7 @@ import {
 import type { DescribeUserScramCredentialsResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
+import { scramNames } from '../../testkit/security/logins.ts';
 import {
   alter,
   codesByUser,
@@ -24,7 +25,7 @@ export default defineCase({
   since: '3.5',
 
   async run(context) {
-    const { client, expect, topicName } = context;
+    const { client, security, expect, topicName } = context;
     const name = await offeredScram(context);
     const [ann, bob, nobody] = [topicName('ann'), topicName('bob'), topicName('nobody')];
     await alter(client, [upsertion(ann, name, 'secret', 4100), upsertion(bob, name, 'secret')]);
@@ -53,5 +54,21 @@ export default defineCase({
       codesByUser(await describe(client, [ann, nobody, bob, bob])),
       'error codes by user',
     ).equals({ [ann]: [NONE], [nobody]: [RESOURCE_NOT_FOUND], [bob]: [DUPLICATE_RESOURCE] });
+
+    const { mechanisms } = await (await security.connect()).call('SaslHandshake', 1, { mechanism: name });
+    const second = scramNames.find((other) => other !== name && mechanisms.includes(other));
+    if (second === undefined) return;
+    await alter(client, [upsertion(ann, second, 'secret', 4101)]);
+    const both = await client.eventually(
+      async () => credentialsIn(await describe(client, [ann]), ann),
+      ({ length }) => length > 1,
+      { timeoutMs: 20_000 },
+    );
+    expect('AUN-019', both.sort(), 'mechanisms and iterations of a user with two credentials').equals(
+      [
+        [scramCodes[name], 4100],
+        [scramCodes[second], 4101],
+      ].sort(),
+    );
   },
 });

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
+import { plainMessage } from '../../driver/sasl/plain.ts';
 import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
@@ -19,6 +20,17 @@ export default defineCase({
       await attempt(context, await security.mechanism(account, name), { handshakeVersion: 0 });
 
     expect('AUN-008', await tried(ann), 'login with the password').equals(accepted);
+    if (name === 'PLAIN') {
+      const connection = await security.connect();
+      await connection.call('SaslHandshake', 0, { mechanism: name });
+      await connection.sendFrame(plainMessage(ann.name, ann.password!));
+      const reply = await connection.receiveFrame();
+      expect(
+        'AUN-008',
+        reply.kind === 'frame' ? reply.frame.length : reply.kind,
+        'bytes in the reply to the token',
+      ).equals(0);
+    }
     expect('AUN-008', await tried({ ...ann, password: 'wrong' }), 'login with a wrong password').equals({
       result: 'closed',
       isServed: false,

@@ -17,6 +17,7 @@ export default defineCase({
       'two parts': `${name}\0${password}`,
       'four parts': `\0${name}\0${password}\0more`,
       'an empty password': `\0${name}\0`,
+      'an empty user after an authorization id': `${name}\0\0${password}`,
       'an empty user and password': '\0\0',
       'an unknown user with an empty password': `\0${topicName('nobody')}\0`,
     };

@@ -34,7 +34,7 @@ const invalid = (user: string): Rows => ({
 export default defineCase({
   id: 'authentication/scram-grammar',
   why: 'With a right proof only the parser can refuse a message.',
-  checks: ['AUN-045'],
+  checks: ['AUN-045', 'AUN-014'],
   needs: ['sasl'],
   apis: saslApis,
   since: '3.9',
@@ -52,6 +52,20 @@ export default defineCase({
     };
     await expectAll(valid(user), accepted);
     await expectAll(invalid(user), refused);
+
+    // Both logins end with the nonce of the first. Apache Kafka 2.8 does not compare it (CVE-2024-56128).
+    let firstNonce: string | undefined;
+    const final = (nonce: string): string => {
+      firstNonce ??= nonce;
+      return `c=biws,r=${firstNonce}`;
+    };
+    const login = scramWith(name, ann.password!, { ...usualTexts(`n=${user},r=ktck`), final });
+    await attempt(context, login);
+    expect(
+      'AUN-014',
+      (await attempt(context, login)).isServed,
+      'Metadata is served after a right proof with the nonce of another login',
+    ).equals(false);
     await client.expectAlive();
   },
 });

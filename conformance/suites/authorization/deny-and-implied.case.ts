@@ -48,6 +48,9 @@ export default defineCase({
         [0, 29],
       ],
       ['ACL-004', 'Allow Read, and Deny All on all topics', [read, deny(ann, 'All', 'Topic', '*')], [29, 29]],
+      ['ACL-005', 'Allow Delete', [allow(ann, 'Delete', 'Topic', topic)], [0, 29]],
+      ['ACL-005', 'Allow DescribeConfigs', [allow(ann, 'DescribeConfigs', 'Topic', topic)], [29, 29]],
+      ['ACL-005', 'Allow Alter', [allow(ann, 'Alter', 'Topic', topic)], [0, 29]],
       ['ACL-005', 'Allow Write', [allow(ann, 'Write', 'Topic', topic)], [0, 29]],
       [
         'ACL-005',

@@ -22,6 +22,7 @@ export default defineCase({
     const group = allow(ann, 'Read', 'Group', name);
     const ofBob = allow(bob, 'Read', 'Topic', name);
     const others = [
+      allow({ principal: 'User:*' }, 'Read', 'Topic', name),
       allow(bob, 'Read', 'Topic', name.slice(0, -1)),
       prefixed(allow(bob, 'Read', 'Topic', `${name}-longer`)),
       prefixed(allow(bob, 'Read', 'Topic', '*')),

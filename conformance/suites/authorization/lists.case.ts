@@ -42,6 +42,13 @@ export default defineCase({
     await expectListed('Metadata', 12, { topics: null }, 'topics.name');
     await expectListed('DescribeTopicPartitions', 0, { topics: [] }, 'topics.name');
     await expectListed('OffsetFetch', 7, { groupId: shown, topics: null }, 'topics.name');
+    if (client.version('OffsetFetch') >= 8)
+      await expectListed(
+        'OffsetFetch',
+        9,
+        { groups: [{ groupId: shown, topics: null }] },
+        'groups.topics.name',
+      );
     await expectListed('ListGroups', 4, {}, 'groups.groupId');
     await acls.set(allow(ann, 'Describe', 'Cluster'));
     await expectListed('ListGroups', 4, {}, 'groups.groupId', both);

@@ -11,15 +11,19 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const acl = allow({ principal: 'User:ktck-no-user' }, 'Read', 'Topic', topicName());
+    const acls = ['a', 'b'].map((suffix) =>
+      allow({ principal: 'User:ktck-no-user' }, 'Read', 'Topic', topicName(suffix)),
+    );
     const requests = [
-      ['DescribeAcls', everyAcl, 'errorCode'],
-      ['CreateAcls', { creations: [acl] }, 'results.errorCode'],
-      ['DeleteAcls', { filters: [filterFor(acl)] }, 'filterResults.errorCode'],
+      ['DescribeAcls', everyAcl, 'errorCode', 1],
+      ['CreateAcls', { creations: acls }, 'results.errorCode', 2],
+      ['DeleteAcls', { filters: acls.map(filterFor) }, 'filterResults.errorCode', 2],
     ] as const;
-    for (const [api, body, field] of requests) {
+    for (const [api, body, field, entries] of requests) {
       const response = await client.request(api, client.version(api), body);
-      expect('ACL-024', valuesAt(response, field), `error code of ${api}`).equals([SECURITY_DISABLED]);
+      expect('ACL-024', valuesAt(response, field), `error codes of ${api}`).equals(
+        Array(entries).fill(SECURITY_DISABLED),
+      );
     }
   },
 });

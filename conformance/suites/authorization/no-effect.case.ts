@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { Acls, aclApis, allow, everyAcl, valuesAt } from '../../testkit/security/acls.ts';
+import { Acls, aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { createResources } from './row-requests.ts';
 
@@ -21,6 +21,8 @@ export default defineCase({
     const timeoutMs = 30_000;
     const setting = { name: 'retention.bytes', value: '987654321' };
     const resource = { resourceType: 2, resourceName: topic };
+    const kept = allow(ann, 'Describe', 'Topic', topicName('other'));
+    await new Acls(context).set(kept);
     const requests: readonly (readonly [api: string, atMost: number, body: Tree])[] = [
       [
         'Produce',
@@ -57,6 +59,7 @@ export default defineCase({
       ['CreatePartitions', 3, { timeoutMs, topics: [{ name: topic, count: 2, assignments: null }] }],
       ['CreateTopics', 7, { timeoutMs, topics: [{ name: fresh, numPartitions: 1, replicationFactor: 1 }] }],
       ['CreateAcls', 3, { creations: [allow(ann, 'All', 'Topic', topic)] }],
+      ['DeleteAcls', 3, { filters: [filterFor(kept)] }],
       ['DeleteTopics', 5, { timeoutMs, topicNames: [topic] }],
     ];
     const ask = async (api: string, atMost: number, body: Tree, path: string) =>
@@ -105,6 +108,6 @@ export default defineCase({
         await security.as(ann).request(api, client.version(api, atMost), body);
     // A broker that lists a later change also knows what those requests would have changed.
     await new Acls(context).set(allow({ principal: `${ann.principal}-later` }, 'Read', 'Topic', topic));
-    expect('ACL-017', await state(), 'state after the requests of a user without ACLs').equals(before);
+    expect('ACL-017', await state(), 'state after the requests of a user without permission').equals(before);
   },
 });

@@ -20,6 +20,10 @@ const steps = [
   [SET, 'delete', 'delete'],
   [DELETE, null, 'delete'],
   [APPEND, 'compact', 'delete,compact'],
+  [DELETE, null, 'delete'],
+  [SUBTRACT, 'compact', 'delete'],
+  // The step before leaves the value as it was, so only this one is sure to see its result.
+  [APPEND, 'compact', 'delete,compact'],
 ] as const;
 
 const sorted = (list: unknown): string => String(list).split(',').sort().join();

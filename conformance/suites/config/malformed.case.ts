@@ -1,5 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { type ChangedResource, change, changingApis, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import {
+  APPEND,
+  type ChangedResource,
+  change,
+  changingApis,
+  SET,
+  SUBTRACT,
+  TOPIC,
+} from '../../testkit/admin/configs.ts';
 
 type Fault = (topic: string) => readonly ChangedResource[];
 
@@ -19,6 +27,8 @@ const faults: Readonly<Record<string, Fault>> = {
   'no type at all': () => [[0, 'x', [['retention.ms', SET, '1']]]],
 };
 const incrementalOnly: Readonly<Record<string, Fault>> = {
+  'APPEND of null': (topic) => [[TOPIC, topic, [['cleanup.policy', APPEND, null]]]],
+  'SUBTRACT of null': (topic) => [[TOPIC, topic, [['cleanup.policy', SUBTRACT, null]]]],
   'a resource twice': (topic) => [
     [TOPIC, topic, [['retention.ms', SET, '1']]],
     [TOPIC, topic, [['segment.ms', SET, '2']]],

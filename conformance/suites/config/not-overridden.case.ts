@@ -18,5 +18,14 @@ export default defineCase({
       .filter(({ configSource }) => configSource === ofTheTopic)
       .map(({ name }) => name);
     expect('CFG-017', overrides, 'configurations with the source 1 of a topic that sets none').equals([]);
+
+    const other = topicName('other');
+    await client.createTopic(other, {
+      subjectDefaults: true,
+      optionalConfigs: { 'retention.ms': '123456789' },
+    });
+    const own = (await described(client, TOPIC, other)).get('retention.ms');
+    if (own?.value === '123456789')
+      expect('CFG-017', own.configSource, 'source of a value that CreateTopics has set').equals(ofTheTopic);
   },
 });

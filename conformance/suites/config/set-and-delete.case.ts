@@ -14,7 +14,7 @@ import {
 export default defineCase({
   id: 'config/set-and-delete',
   why: 'Two tools that change different settings of one topic must not undo each other.',
-  checks: ['CFG-007'],
+  checks: ['CFG-007', 'CFG-017'],
   apis: { DescribeConfigs: 1 },
   axes: { version: { api: 'IncrementalAlterConfigs' } },
 
@@ -42,6 +42,7 @@ export default defineCase({
       (row) => row?.configSource !== 1 && row?.value === byDefault,
     );
     expect('CFG-007', entry?.value, 'retention.ms after DELETE').equals(byDefault);
+    expect('CFG-017', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
 
     expect(
       'CFG-007',

@@ -44,6 +44,10 @@ export default defineCase({
     const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
     const values = Object.fromEntries(rowsOf(some).map((row) => [row.name, row.value]));
     expect('CFG-016', values, 'the requested values').equals(wanted);
+    expect('CFG-016', [some?.resourceType, some?.resourceName], 'type and name with a list').equals([
+      TOPIC,
+      topic,
+    ]);
     evidence('entries', rowsOf(some).length);
     if (version < 3) {
       expect('CFG-019', rowsOf(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);

@@ -26,6 +26,11 @@ export default defineCase({
     const verdicts = results.map((row) => [row.resourceType, row.resourceName, row.errorCode]);
     const byName = new Map(verdicts.map((row) => [row[1], row]));
     expect('CFG-013', results.length, 'number of results').equals(3);
+    expect(
+      'CFG-013',
+      [bad, none].map((name) => byName.get(name)?.[0]),
+      'resource types of the invalid changes',
+    ).equals([TOPIC, TOPIC]);
     expect('CFG-013', byName.get(good), 'the valid change').equals([TOPIC, good, 0]);
     expect('CFG-013', byName.get(none)?.[2], 'the topic that does not exist').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',

@@ -1,6 +1,6 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { deleteByName, existing, waitForDeletion } from '../../testkit/admin/topics.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
@@ -8,7 +8,7 @@ const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
 export default defineCase({
   id: 'controller/deleted-is-gone',
   why: 'A deleted topic can no longer be found or read, and deleting it again is an error.',
-  checks: ['TOP-010'],
+  checks: ['TOP-010', 'WIRE-021'],
   axes: { version: { api: 'DeleteTopics' } },
 
   async run({ client, expect, axis, topicName }) {
@@ -28,10 +28,24 @@ export default defineCase({
       { timeoutMs: 20_000, intervalMs: 50 },
     );
     expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(NONE);
+    if (read.errorCode !== NONE)
+      expect('WIRE-021', read.highWatermark, 'high watermark beside the error').equals(-1n);
+    const written = await client.produce(name, 0, await aBatch(client));
+    expect('TOP-010', written.errorCode, 'error code of a Produce').notEquals(NONE);
+    const listed = await client.listOffset(name, 0, -1n);
+    expect('TOP-010', listed.errorCode, 'error code of ListOffsets').notEquals(NONE);
     if (version >= 6) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
       const [row] = (await client.call('DeleteTopics', version, body)).responses;
       expect('TOP-010', row?.errorCode, 'error code for an unused topic id').isError('UNKNOWN_TOPIC_ID');
+
+      const other = topicName('by-id');
+      const { topicId } = await client.createTopic(other);
+      const byId = await client.call('DeleteTopics', version, { ...body, topics: [{ name: null, topicId }] });
+      expect('TOP-010', byId.responses[0]?.errorCode, 'error code of a deletion by id')
+        .isError('NONE')
+        .orStop();
+      await waitForDeletion(client, other);
     }
   },
 });

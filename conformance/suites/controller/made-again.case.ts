@@ -1,7 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { fetchBody } from '../../driver/data-requests.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -32,5 +34,20 @@ export default defineCase({
     expect('TOP-023', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
     const listed = await client.listOffset(name, 0, -1n);
     expect('TOP-023', [listed.errorCode, listed.offset], 'log end of the new topic').equals([NONE, 0n]);
+
+    if ((client.versions('Fetch')?.max ?? 0) >= 13) {
+      const fetching = client.version('Fetch');
+      const body = fetchBody(fetching, { topic: name, id: oldId, partition: 0, offset: 0n, maxWaitMs: 0 });
+      const leader = await client.connect(await client.leaderOf(name));
+      expect(
+        'TOP-023',
+        firstErrorIn(await leader.call('Fetch', fetching, body)),
+        'error code of a Fetch by the old id',
+      ).notEquals(NONE);
+    }
+    if (client.version('DeleteTopics') >= 6) {
+      const deleted = await client.call('DeleteTopics', { ...asked, timeoutMs: 15_000 });
+      expect('TOP-023', firstErrorIn(deleted), 'error code of DeleteTopics by the old id').notEquals(NONE);
+    }
   },
 });

@@ -25,11 +25,13 @@ export default defineCase({
     }
     const long = topicName('x').padEnd(249, 'x');
     const odd = topicName('..A-z0_9');
+    // The topics are really created if they can be deleted. Version 0 has no validate_only.
+    const validateOnly = version >= 1 && !client.versions('DeleteTopics');
     const made = await create(
       client,
       version,
       [aTopic(long), aTopic(odd)],
-      version >= 1 ? { validateOnly: true } : {},
+      validateOnly ? { validateOnly } : {},
     );
     for (const name of [long, odd]) {
       expect(
@@ -40,8 +42,7 @@ export default defineCase({
       evidence('names');
     }
     const wrong = refused.filter((name) => results.get(name)?.errorCode === NONE);
-    // Version 0 has no validate_only.
-    const taken = version === 0 ? [...wrong, long, odd] : wrong;
+    const taken = validateOnly ? wrong : [...wrong, long, odd];
     if (taken.length > 0 && client.versions('DeleteTopics'))
       await deleteByName(client, client.version('DeleteTopics'), taken);
     await client.expectAlive();

@@ -26,6 +26,16 @@ export default defineCase({
       [there, sound, unsound].map((name) => rows.get(name)?.errorCode);
     const real = await create(client, version, asked);
     expect('TOP-018', codesOf(results), 'error codes with validate_only').equals(codesOf(real));
+    const sizesOf = (rows: typeof results): readonly unknown[] => {
+      const { numPartitions, replicationFactor, configs } = rows.get(sound) ?? {};
+      return [numPartitions, replicationFactor, configs?.length];
+    };
+    if (version >= 5)
+      expect(
+        'TOP-018',
+        sizesOf(results),
+        'numbers of partitions, replicas and configurations with validate_only',
+      ).equals(sizesOf(real));
     evidence('dryRuns', results.size);
   },
 });

@@ -46,13 +46,18 @@ export default defineCase({
       ).equals([0, row.isrNodes[0]]);
       evidence('partitions');
     }
-    for (const timestamp of [-2n, -1n]) {
-      const listed = await client.eventually(
-        async () => await client.listOffset(name, 1, timestamp),
-        ({ errorCode }) => errorCode === NONE,
-        { timeoutMs: 20_000, intervalMs: 50 },
-      );
-      expect('TOP-007', [listed.errorCode, listed.offset], `ListOffsets ${timestamp}`).equals([0, 0n]);
-    }
+    for (const partition of [0, 1])
+      for (const timestamp of [-2n, -1n]) {
+        const listed = await client.eventually(
+          async () => await client.listOffset(name, partition, timestamp),
+          ({ errorCode }) => errorCode === NONE,
+          { timeoutMs: 20_000, intervalMs: 50 },
+        );
+        expect(
+          'TOP-007',
+          [listed.errorCode, listed.offset],
+          `ListOffsets ${timestamp} of partition ${partition}`,
+        ).equals([0, 0n]);
+      }
   },
 });

@@ -52,6 +52,7 @@ export default defineCase({
     expect('DIR-022', old?.isFuture, 'is_future_key in the old directory').equals(false);
     expect('DIR-022', copy?.isFuture, 'is_future_key in the new directory').equals(true);
     expect('DIR-022', copy?.offsetLag, 'offset_lag in the new directory').atLeast(1n);
+    expect('DIR-022', copy?.offsetLag, 'offset_lag in the new directory').atMost(BigInt(batches));
 
     await cluster.restart(first, 'kill');
     await errorsOf(client, [[BROKER, `${first}`, [[rate, DELETE, null]]]]);

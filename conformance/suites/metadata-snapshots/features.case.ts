@@ -57,6 +57,7 @@ export default defineCase({
     const refused = [
       ['FEA-001', 'an unknown feature', 'ktck.version', 1, upgrade],
       ['FEA-001', 'a level that no node supports', metadataVersion, highest + 1, upgrade],
+      ['FEA-001', 'an unknown upgrade type', feature, level - 1, 9],
       ['FEA-002', 'a lower level as an upgrade', feature, level - 1, upgrade],
     ] as const;
     for (const [id, what, name, wanted, type] of refused) {
@@ -65,6 +66,26 @@ export default defineCase({
       );
       evidence('refused');
     }
+
+    const featureUpdates = [
+      { feature, maxVersionLevel: level - 1, upgradeType: safeDowngrade },
+      { feature: 'ktck.version', maxVersionLevel: 1, upgradeType: upgrade },
+    ];
+    const mixed = await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), {
+      timeoutMs: 30_000,
+      featureUpdates,
+    });
+    expect('FEA-001', mixed.errorCode, 'error code for a valid and an unknown feature').isError(
+      'INVALID_UPDATE_VERSION',
+    );
+    // The controller would refuse this as a higher level if it had lowered the feature.
+    expect(
+      'FEA-001',
+      await update(feature, level, safeDowngrade, true),
+      'error code for the former level of the valid feature',
+    )
+      .isError('NONE')
+      .orStop();
 
     const before = await featuresOf(context);
     expect(
@@ -82,11 +103,12 @@ export default defineCase({
     expect('FEA-003', lower.epoch, 'epoch of the finalized features').atLeast(before.epoch + 1n);
     evidence('changed');
 
-    expect(
-      'FEA-002',
-      await update(feature, level, unsafeDowngrade),
-      'error code for a higher level as a downgrade',
-    ).isError('INVALID_UPDATE_VERSION');
+    for (const type of [safeDowngrade, unsafeDowngrade])
+      expect(
+        'FEA-002',
+        await update(feature, level, type),
+        `error code for a higher level with upgrade type ${type}`,
+      ).isError('INVALID_UPDATE_VERSION');
     evidence('refused');
     expect('FEA-003', await update(feature, level, upgrade, true), 'error code of a validation').equals(NONE);
     // The controller would accept the level that it has.
@@ -98,6 +120,7 @@ export default defineCase({
     expect('FEA-003', await update(feature, level, upgrade), 'error code of an upgrade').equals(NONE);
     const again = await until(feature, level);
     expect('FEA-003', again.finalized.get(feature), 'finalized level after an upgrade').equals(level);
+    expect('FEA-003', again.epoch, 'epoch after an upgrade').atLeast(lower.epoch + 1n);
     evidence('changed');
   },
 });

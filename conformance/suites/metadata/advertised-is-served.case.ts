@@ -25,6 +25,15 @@ const apis = [
   'ListGroups',
   'DescribeGroups',
   'DeleteGroups',
+  'AddOffsetsToTxn',
+  'EndTxn',
+  'TxnOffsetCommit',
+  'DeleteRecords',
+  'CreatePartitions',
+  'DescribeConfigs',
+  'AlterConfigs',
+  'IncrementalAlterConfigs',
+  'DescribeCluster',
 ] as const;
 
 /** Whether the reply can be read as a response of this version. */

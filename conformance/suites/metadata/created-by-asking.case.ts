@@ -41,6 +41,12 @@ export default defineCase({
       indexes.sort((a, b) => a - b),
       'partitions',
     ).equals(Array.from({ length: count }, (_, at) => at));
+    const factor = await brokerSetting(context, 'default.replication.factor');
+    if (factor !== undefined)
+      expect('META-015', later?.partitions[0]?.replicaNodes.length, 'number of replicas').equals(
+        Number(factor),
+      );
+
     const bytes = await aBatch(client, 'first');
     const written = await client.eventually(
       async () => await client.produce(name, 0, bytes),

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/created-with-own-defaults',
@@ -9,19 +8,25 @@ export default defineCase({
   nodes: 2,
   destructive: true,
   config: { 'auto.create.topics.enable': 'true', 'num.partitions': '2' },
+  optionalConfig: { 'default.replication.factor': '1' },
 
-  async run({ client, cluster, expect, topicName }) {
+  async run({ client, cluster, config, expect, topicName }) {
     const broker = cluster.nodes[1]!;
     await cluster.stop(broker, 'clean');
-    await cluster.start(broker, { 'num.partitions': '5' });
+    const hasFactor = config['default.replication.factor'] !== undefined;
+    await cluster.start(broker, {
+      'num.partitions': '5',
+      ...(hasFactor && { 'default.replication.factor': '2' }),
+    });
     const connection = await client.connect(broker);
     const name = topicName();
-    const countPartitions = async (): Promise<number> => {
+    const countReplicas = async (): Promise<number[]> => {
       const body = { topics: [{ name }], allowAutoTopicCreation: true };
       const answer = await connection.call('Metadata', client.version('Metadata', 12), body);
-      return (topicNamed(answer, name)?.partitions as readonly Tree[] | undefined)?.length ?? 0;
+      return (topicNamed(answer, name)?.partitions ?? []).map(({ replicaNodes }) => replicaNodes.length);
     };
-    const partitions = await client.eventually(countPartitions, (count) => count > 0);
-    expect('META-019', partitions, 'number of partitions').equals(5);
+    const replicas = await client.eventually(countReplicas, ({ length }) => length > 0);
+    expect('META-019', replicas.length, 'number of partitions').equals(5);
+    if (hasFactor) expect('META-019', replicas[0], 'number of replicas').equals(2);
   },
 });

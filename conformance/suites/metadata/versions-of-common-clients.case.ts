@@ -3,6 +3,7 @@ import { rowsOf } from '../../testkit/cluster/brokers.ts';
 
 /** The newest versions that clients of Apache Kafka 2.1 send, by API key. */
 const ofOldestClients: readonly (readonly [api: string, key: number, version: number])[] = [
+  ['Produce', 0, 7],
   ['Fetch', 1, 10],
   ['ListOffsets', 2, 4],
   ['Metadata', 3, 7],
@@ -15,6 +16,8 @@ const ofOldestClients: readonly (readonly [api: string, key: number, version: nu
   ['SyncGroup', 14, 2],
   ['DescribeGroups', 15, 2],
   ['ListGroups', 16, 2],
+  ['SaslHandshake', 17, 1],
+  ['ApiVersions', 18, 2],
   ['CreateTopics', 19, 3],
   ['DeleteTopics', 20, 3],
   ['DeleteRecords', 21, 1],
@@ -24,9 +27,19 @@ const ofOldestClients: readonly (readonly [api: string, key: number, version: nu
   ['AddOffsetsToTxn', 25, 1],
   ['EndTxn', 26, 1],
   ['TxnOffsetCommit', 28, 2],
+  ['DescribeAcls', 29, 1],
+  ['CreateAcls', 30, 1],
+  ['DeleteAcls', 31, 1],
   ['DescribeConfigs', 32, 2],
   ['AlterConfigs', 33, 1],
+  ['AlterReplicaLogDirs', 34, 1],
+  ['DescribeLogDirs', 35, 1],
+  ['SaslAuthenticate', 36, 0],
   ['CreatePartitions', 37, 1],
+  ['CreateDelegationToken', 38, 1],
+  ['RenewDelegationToken', 39, 1],
+  ['ExpireDelegationToken', 40, 1],
+  ['DescribeDelegationToken', 41, 1],
   ['DeleteGroups', 42, 1],
 ];
 

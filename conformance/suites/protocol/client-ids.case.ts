@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
+import { decodeResponse } from '../../wire/request.ts';
 
 const ids: Readonly<Record<string, readonly number[]>> = {
   null: [0xff, 0xff],
@@ -24,6 +25,12 @@ export default defineCase({
     const reply = await sendAlone(client, payload);
     if (axis.clientId === 'null' || axis.clientId === 'empty') {
       expect('WIRE-010', reply, `answer to a client id that is ${axis.clientId}`).isAnswer();
+      if (reply.kind === 'frame')
+        expect(
+          'WIRE-010',
+          decodeResponse('ApiVersions', version, reply.frame).body.errorCode,
+          'error code',
+        ).isError('NONE');
     } else {
       const definite = expect('WIRE-010', reply.kind, `reply to a client id ${axis.clientId}`);
       definite.holds((kind) => kind !== 'timeout', 'a response or a closed connection, not a timeout');

@@ -33,6 +33,11 @@ export default defineCase({
       );
       expect('WIRE-006', reply, about).isClosed();
     }
+    const cutHeader = await sendAlone(client, plainPayload(api, range.max).slice(0, 12));
+    expect('WIRE-015', cutHeader, `${api} that ends inside its client id`).holds(
+      isRefusal,
+      'a closed connection, or a response with an error code',
+    );
     await client.expectAlive();
   },
 });

@@ -19,6 +19,7 @@ export default defineCase({
     if (joined.errorCode !== NONE) untestable('a static member cannot join (GRP-017)');
     expectFields(context, 'RSP-003', ['JoinGroup', client.version('JoinGroup')], joined, {
       protocolType: only('consumer', null),
+      protocolName: only('range', null),
       skipAssignment: [false],
       'members.memberId': [member.id],
       'members.groupInstanceId': [instanceId],

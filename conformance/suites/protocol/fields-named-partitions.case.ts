@@ -6,21 +6,22 @@ import { inEachVersion, type Question } from './response-fields.ts';
 interface Scene {
   readonly topic: string;
   readonly topicId: string;
+  readonly partition: number;
   readonly groupId: string;
   readonly bytes: Uint8Array;
 }
 
-/** Not the first, so that a broker that always answers 0 is noticed. */
-const partition = 1;
+/** Not the first, so that a broker that always answers 0 is noticed, and one that does not exist. */
+const partitions = [1, 7];
 const timeoutMs = 30_000;
-const byIndex = (topic: string): Question['expected'] => ({
+const byIndex = (topic: string, partition: number): Question['expected'] => ({
   'topics.name': [topic],
   'topics.partitions.partitionIndex': [partition],
 });
 
 /** Whether a request is carried out does not matter here: a refusal names its partition too. */
 const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
-  Produce: ({ topic, topicId, bytes }) => ({
+  Produce: ({ topic, topicId, bytes, partition }) => ({
     from: 3,
     body: {
       acks: -1,
@@ -33,7 +34,7 @@ const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
       'responses.partitionResponses.index': [partition],
     },
   }),
-  Fetch: ({ topic, topicId }) => ({
+  Fetch: ({ topic, topicId, partition }) => ({
     from: 4,
     body: {
       replicaId: -1,
@@ -46,53 +47,53 @@ const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
       'responses.partitions.partitionIndex': [partition],
     },
   }),
-  ListOffsets: ({ topic }) => ({
+  ListOffsets: ({ topic, partition }) => ({
     body: {
       replicaId: -1,
       timeoutMs,
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: -1n }] }],
     },
-    expected: byIndex(topic),
+    expected: byIndex(topic, partition),
   }),
-  OffsetForLeaderEpoch: ({ topic }) => ({
+  OffsetForLeaderEpoch: ({ topic, partition }) => ({
     body: { replicaId: -1, topics: [{ topic, partitions: [{ partition, leaderEpoch: 0 }] }] },
     expected: { 'topics.topic': [topic], 'topics.partitions.partition': [partition] },
   }),
-  DeleteRecords: ({ topic }) => ({
+  DeleteRecords: ({ topic, partition }) => ({
     body: { timeoutMs, topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: 0n }] }] },
-    expected: byIndex(topic),
+    expected: byIndex(topic, partition),
   }),
-  DescribeProducers: ({ topic }) => ({
+  DescribeProducers: ({ topic, partition }) => ({
     body: { topics: [{ name: topic, partitionIndexes: [partition] }] },
-    expected: byIndex(topic),
+    expected: byIndex(topic, partition),
   }),
-  ElectLeaders: ({ topic }) => ({
+  ElectLeaders: ({ topic, partition }) => ({
     body: { timeoutMs, topicPartitions: [{ topic, partitions: [partition] }] },
     expected: {
       'replicaElectionResults.topic': [topic],
       'replicaElectionResults.partitionResult.partitionId': [partition],
     },
   }),
-  AlterPartitionReassignments: ({ topic }) => ({
+  AlterPartitionReassignments: ({ topic, partition }) => ({
     body: {
       timeoutMs,
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas: null }] }],
     },
     expected: { 'responses.name': [topic], 'responses.partitions.partitionIndex': [partition] },
   }),
-  AlterReplicaLogDirs: ({ topic }) => ({
+  AlterReplicaLogDirs: ({ topic, partition }) => ({
     body: { dirs: [{ path: '/ktck-no-such-directory', topics: [{ name: topic, partitions: [partition] }] }] },
     expected: { 'results.topicName': [topic], 'results.partitions.partitionIndex': [partition] },
   }),
-  OffsetCommit: ({ topic, topicId, groupId }) => ({
+  OffsetCommit: ({ topic, topicId, groupId, partition }) => ({
     from: 2,
     body: {
       groupId,
       topics: [{ name: topic, topicId, partitions: [{ partitionIndex: partition, committedOffset: 1n }] }],
     },
-    expected: { ...byIndex(topic), 'topics.topicId': [topicId] },
+    expected: { ...byIndex(topic, partition), 'topics.topicId': [topicId] },
   }),
-  TxnOffsetCommit: ({ topic, groupId }) => ({
+  TxnOffsetCommit: ({ topic, groupId, partition }) => ({
     // From version 3 on the coordinator refuses an unknown member, so no transaction begins.
     from: 3,
     to: 4,
@@ -103,7 +104,7 @@ const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
       memberId: 'unknown',
       topics: [{ name: topic, partitions: [{ partitionIndex: partition, committedOffset: 1n }] }],
     },
-    expected: byIndex(topic),
+    expected: byIndex(topic, partition),
   }),
 };
 
@@ -119,9 +120,11 @@ export default defineCase({
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { partitions: 2 });
     const bytes = batch(records(1, await wallClock(client)));
-    const question = questions[api]!({ topic, topicId, groupId: topicName('group'), bytes });
-    if (client.version(api) < (question.from ?? 0))
-      context.untestable(`the subject offers ${api} only before version ${question.from}`);
-    await inEachVersion(context, 'RSP-001', api, question);
+    for (const partition of partitions) {
+      const question = questions[api]!({ topic, topicId, partition, groupId: topicName('group'), bytes });
+      if (client.version(api) < (question.from ?? 0))
+        context.untestable(`the subject offers ${api} only before version ${question.from}`);
+      await inEachVersion(context, 'RSP-001', api, question);
+    }
   },
 });

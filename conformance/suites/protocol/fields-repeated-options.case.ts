@@ -9,10 +9,15 @@ export default defineCase({
 
   async run(context) {
     await inEachVersion(context, 'RSP-020', 'DescribeCluster', { body: {}, expected: { endpointType: [1] } });
-    if (context.client.versions('AlterPartitionReassignments'))
+    if (!context.client.versions('AlterPartitionReassignments')) return;
+    // Apache Kafka answers a request without topics with the default.
+    const topics = [
+      { name: context.topicName('missing'), partitions: [{ partitionIndex: 0, replicas: null }] },
+    ];
+    for (const allowReplicationFactorChange of [true, false])
       await inEachVersion(context, 'RSP-020', 'AlterPartitionReassignments', {
-        body: { timeoutMs: 30_000, topics: [] },
-        expected: { allowReplicationFactorChange: [true] },
+        body: { timeoutMs: 30_000, allowReplicationFactorChange, topics },
+        expected: { allowReplicationFactorChange: [allowReplicationFactorChange] },
       });
   },
 });

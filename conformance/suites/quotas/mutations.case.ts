@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import { type Mutated, Mutations, mutationApis } from './mutations.ts';
 
@@ -68,5 +69,24 @@ export default defineCase({
       'THROTTLING_QUOTA_EXCEEDED',
     );
     await expectDeficit(notDeleted, 7, 'two refused requests');
+    for (const [api, { throttleMs }] of Object.entries({
+      CreatePartitions: notGrown,
+      DeleteTopics: notDeleted,
+    }))
+      expect('QTA-017', throttleMs, `throttle time of the refused ${api}`).atLeast(1);
+
+    // A broker that knows this topic also knows what the requests before it have changed.
+    await client.createTopic(topicName('later'));
+    const names = [topic, created.topic];
+    const version = client.version('Metadata', 9);
+    const answer = await metadataUntil(
+      client,
+      version,
+      byName(version, names),
+      (one) => topicNamed(one, topic)?.errorCode !== NONE,
+    );
+    const [ofDeleted, ofKept] = names.map((name) => topicNamed(answer, name)?.partitions.length);
+    expect('QTA-018', ofDeleted, 'partitions after DeleteTopics v4').equals(0);
+    expect('QTA-017', ofKept, 'partitions after the refused requests').equals(1);
   },
 });

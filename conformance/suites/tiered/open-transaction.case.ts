@@ -8,7 +8,7 @@ import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts'
 export default defineCase({
   id: 'tiered/open-transaction',
   why: 'The records of an open transaction stay on the disk, however short the local retention is.',
-  checks: ['TIR-007', 'TIR-008'],
+  checks: ['TIR-007', 'TIR-008', 'TIR-021'],
   since: '3.9',
   needs: ['remote'],
   apis: { InitProducerId: 0 },
@@ -31,6 +31,8 @@ export default defineCase({
     const others = (await topic.read()).filter(({ offset }) => offset !== open);
     expectRows(context, 'TIR-008', 'the records while the transaction is open', others, topic.written());
 
+    const { lastStableOffset } = await topic.fetch(0n, { isolationLevel: 1 });
+    expect('TIR-021', lastStableOffset, 'last stable offset of a Fetch at offset 0').equals(open);
     await writer.end(true);
     if (boundaryOf(context) === 'visible')
       expect(

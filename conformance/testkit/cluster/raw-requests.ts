@@ -40,6 +40,7 @@ export function plainBody(api: string, version: number): Tree {
   if (api === 'JoinGroup')
     return { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, protocolType: 'consumer', protocols };
   if (/Group|Heartbeat/.test(api)) return {}; // About the group without a name, which nobody coordinates.
+  if (/Txn|Configs|DescribeCluster/.test(api)) return {}; // No transaction has the empty id.
   return { topics: [] };
 }
 

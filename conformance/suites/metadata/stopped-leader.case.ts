@@ -1,0 +1,33 @@
+import { defineCase } from '../../case.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+
+export default defineCase({
+  id: 'metadata/stopped-leader',
+  why: 'Clients look up the leader and the controller in the list of brokers, also while a broker is down.',
+  checks: ['META-013', 'META-017'],
+  nodes: 3,
+  needs: ['lifecycle'],
+  apis: { Metadata: 1 },
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName }) {
+    const name = topicName();
+    await client.createTopic(name);
+    const stopped = await client.leaderOf(name);
+    await cluster.stop(stopped, 'clean');
+
+    // A cluster may keep the stopped broker in its list (GUA-007).
+    const version = client.version('Metadata', 12);
+    const answer = await client.within(
+      10_000,
+      async () => await client.call('Metadata', version, byName(version, [name])),
+      ({ brokers }) => brokers.every(({ nodeId }) => nodeId !== stopped),
+    );
+    const permitted = [...answer.brokers.map(({ nodeId }) => nodeId), -1];
+    expect('META-013', answer.controllerId, 'controller id').oneOf(permitted);
+    const topic = topicNamed(answer, name);
+    expect('META-017', topic, 'entry of the topic').isPresent();
+    for (const { leaderId } of topic?.partitions ?? [])
+      expect('META-017', leaderId, `leader after broker ${stopped} was stopped`).oneOf(permitted);
+  },
+});
