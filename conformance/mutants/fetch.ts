@@ -52,6 +52,14 @@ export const fetchMutants: readonly Mutant[] = [
     killedBy: 'fetch/progress',
   },
   {
+    id: 'FET-005-c',
+    requirement: 'FET-005',
+    file: readAll,
+    from: 'readPartition(replicas, target, params,',
+    to: 'readPartition(replicas, { ...target, maxBytes: targets[0]!.maxBytes }, params,',
+    killedBy: 'fetch/limits',
+  },
+  {
     id: 'FET-006-a',
     requirement: 'FET-006',
     file: 'reference/storage/log/read-region.ts',
@@ -68,11 +76,27 @@ export const fetchMutants: readonly Mutant[] = [
     killedBy: 'fetch/long-poll',
   },
   {
+    id: 'FET-007-b',
+    requirement: 'FET-007',
+    file: params,
+    from: 'const { maxWaitMs } = request;',
+    to: 'const maxWaitMs = request.maxWaitMs < 0 ? 25_000 : request.maxWaitMs;',
+    killedBy: 'fetch/long-poll',
+  },
+  {
     id: 'FET-008-a',
     requirement: 'FET-008',
     file: readAll,
     from: 'results.push(result);',
     to: 'results.push(result);\n    if (result.errorCode !== errorCodes.NONE) bytes = params.maxBytes;',
+    killedBy: 'fetch/error-is-immediate',
+  },
+  {
+    id: 'FET-008-b',
+    requirement: 'FET-008',
+    file: readAll,
+    from: 'note?.(result);',
+    to: 'note?.(result);\n    if (result.errorCode === errorCodes.UNKNOWN_LEADER_EPOCH) break;',
     killedBy: 'fetch/error-is-immediate',
   },
   {
@@ -82,6 +106,22 @@ export const fetchMutants: readonly Mutant[] = [
     from: '    lastStableOffset: partition.lastStableOffset,\n    logStartOffset',
     to: '    lastStableOffset: partition.lastStableOffset + 1,\n    logStartOffset',
     killedBy: 'fetch/ends-agree',
+  },
+  {
+    id: 'FET-009-b',
+    requirement: 'FET-009',
+    file: handler,
+    from: 'logStartOffset: result.logStartOffset,',
+    to: 'logStartOffset: -1,',
+    killedBy: 'fetch/ends-agree',
+  },
+  {
+    id: 'FET-009-c',
+    requirement: 'FET-009',
+    file: handler,
+    from: 'lastStableOffset: result.lastStableOffset,',
+    to: 'lastStableOffset: result.records ? result.lastStableOffset : -1,',
+    killedBy: 'fetch/outside-the-log',
   },
   {
     id: 'WIRE-021-b',
@@ -182,6 +222,14 @@ export const fetchMutants: readonly Mutant[] = [
     fundamental: 'the session that every client asks for is unknown in its next request',
   },
   {
+    id: 'FET-025-b',
+    requirement: 'FET-025',
+    file: sessions,
+    from: '?? NO_SESSION, results }',
+    to: '?? NO_SESSION, results: results.filter((one) => one.records) }',
+    killedBy: 'fetch/sessions-declined',
+  },
+  {
     id: 'FET-026-a',
     requirement: 'FET-026',
     file: sessions,
@@ -196,6 +244,25 @@ export const fetchMutants: readonly Mutant[] = [
     from: "isolation === 'read_committed' && errorCode === errorCodes.NONE ? aborted : null",
     to: 'null',
     killedBy: 'fetch/isolation-levels',
+  },
+  {
+    id: 'FET-027-b',
+    requirement: 'FET-027',
+    file: handler,
+    from: 'abortedOf(result, isolation),',
+    to: 'result.records ? abortedOf(result, isolation) : null,',
+    killedBy: 'fetch/isolation-levels',
+  },
+  {
+    id: 'FET-027-c',
+    requirement: 'FET-027',
+    file: handler,
+    from: 'respond.answer(answerOf(sent, params.isolation, hints));',
+    to: `const stable = readAll(replicas, { ...params, isolation: 'read_committed' }, targets);
+      releaseAll(stable);
+      const results = sent.results.map((one, at) => ({ ...one, aborted: stable.results[at]?.aborted ?? [] }));
+      respond.answer(answerOf({ ...sent, results }, 'read_committed', hints));`,
+    killedBy: 'markers/aborted-list',
   },
   {
     id: 'FET-029-a',
@@ -341,5 +408,13 @@ export const fetchMutants: readonly Mutant[] = [
     from: 'result.records ?? NO_RECORDS',
     to: 'result.records ?? null',
     killedBy: 'fetch/empty-records',
+  },
+  {
+    id: 'FET-042-b',
+    requirement: 'FET-042',
+    file: handler,
+    from: 'result.records ?? NO_RECORDS',
+    to: 'result.records ?? (result.target.fetchOffset < result.highWatermark ? null : NO_RECORDS)',
+    killedBy: 'fetch/progress',
   },
 ];

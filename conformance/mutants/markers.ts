@@ -19,6 +19,14 @@ export const markersMutants: readonly Mutant[] = [
     killedBy: 'markers/form',
   },
   {
+    id: 'MARK-001-b',
+    requirement: 'MARK-001',
+    file: 'reference/coordinators/transactions/marker-writer.ts',
+    from: 'new Map(task.transaction.partitions);',
+    to: 'new Map([...task.transaction.partitions].slice(0, 1));',
+    killedBy: 'markers/form',
+  },
+  {
     id: 'MARK-002-a',
     requirement: 'MARK-002',
     file: 'reference/storage/markers/marker.ts',
@@ -97,6 +105,14 @@ export const markersMutants: readonly Mutant[] = [
     file: index,
     from: 'if (entry.lastOffset >= from && entry.firstOffset < upTo)',
     to: 'if (entry.firstOffset < upTo)',
+    killedBy: 'markers/aborted-list',
+  },
+  {
+    id: 'MARK-008-b',
+    requirement: 'MARK-008',
+    file: 'reference/partitions/fetch/read-partition.ts',
+    from: 'result.aborted = aborted;',
+    to: 'result.aborted = [...aborted, ...partition.log.producers.entries().map((one) => ({ ...one, firstOffset: one.currentTxnFirstOffset })).filter((one) => one.firstOffset)];',
     killedBy: 'markers/aborted-list',
   },
   {
@@ -195,6 +211,14 @@ export const markersMutants: readonly Mutant[] = [
     file: transactions,
     from: 'for (const { id, first } of open) this.#open.set(id, first); // MARK-019',
     to: '',
+    killedBy: 'markers/restarts',
+  },
+  {
+    id: 'MARK-019-b',
+    requirement: 'MARK-019',
+    file: 'reference/storage/idempotence/producer-snapshot.ts',
+    from: 'entry.producerEpoch = view.getInt16(at + 8);',
+    to: 'entry.producerEpoch = 0;',
     killedBy: 'markers/restarts',
   },
   {

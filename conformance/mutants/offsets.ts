@@ -24,6 +24,14 @@ export const offsetsMutants: readonly Mutant[] = [
     fundamental: 'most cases ask for the earliest offset',
   },
   {
+    id: 'LOF-002-b',
+    requirement: 'LOF-002',
+    file: list,
+    from: 'offset: logStartOffset, leaderEpoch: earliestEpoch',
+    to: 'offset: partition.log.segments[0]!.baseOffset, leaderEpoch: earliestEpoch',
+    killedBy: 'offsets/both-ends',
+  },
+  {
     id: 'LOF-003-a',
     requirement: 'LOF-003',
     file: lookup,
@@ -127,6 +135,14 @@ export const offsetsMutants: readonly Mutant[] = [
     file: list,
     from: 'return offsetError(partition);',
     to: 'return offsetError(errorCodes.NOT_LEADER_OR_FOLLOWER);',
+    killedBy: 'offsets/not-there',
+  },
+  {
+    id: 'LOF-013-b',
+    requirement: 'LOF-013',
+    file: 'reference/partitions/apis/list-offsets.ts',
+    from: 'timestamp: entry.timestamp,',
+    to: 'timestamp: body.topics.length > 1 ? -2 : entry.timestamp,',
     killedBy: 'offsets/not-there',
   },
   {

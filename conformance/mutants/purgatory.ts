@@ -24,6 +24,14 @@ export const purgatoryMutants: readonly Mutant[] = [
     killedBy: 'purgatory/not-early',
   },
   {
+    id: 'PURG-002-b',
+    requirement: 'PURG-002',
+    file: 'reference/partitions/apis/fetch.ts',
+    from: 'outcome.bytes > 0 || hasNews ? undefined : outcome;',
+    to: 'hasNews ? undefined : readAll(replicas, params, known.map((one) => ({ ...one, isHeldBack: true })));',
+    killedBy: 'fetch/long-poll',
+  },
+  {
     id: 'PURG-004-a',
     requirement: 'PURG-004',
     file: purgatory,

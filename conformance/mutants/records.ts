@@ -88,6 +88,14 @@ export const recordsMutants: readonly Mutant[] = [
     killedBy: 'records/compressed-parts',
   },
   {
+    id: 'BAT-014-c',
+    requirement: 'BAT-014',
+    file: 'reference/hosts/node/ports/compression-zstd.ts',
+    from: 'parts.push(frame.content);',
+    to: 'if (frame.content.length === 0) break;\n    parts.push(frame.content);',
+    killedBy: 'records/compressed-parts',
+  },
+  {
     id: 'BAT-015-a',
     requirement: 'BAT-015',
     file: 'reference/core/records/record-cursor.ts',

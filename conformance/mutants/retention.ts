@@ -33,6 +33,14 @@ export const retentionMutants: readonly Mutant[] = [
     killedBy: 'retention/uncommitted',
   },
   {
+    id: 'RET-003-b',
+    requirement: 'RET-003',
+    file: retention,
+    from: 'return walk(view, gone, ageRule(',
+    to: 'return walk({ ...view, highWatermark: view.logEndOffset }, gone, ageRule(',
+    killedBy: 'retention/uncommitted',
+  },
+  {
     id: 'RET-004-a',
     requirement: 'RET-004',
     file: retention,
@@ -87,6 +95,14 @@ export const retentionMutants: readonly Mutant[] = [
     file: logStart,
     from: '  state.logStartOffset = to;',
     to: '  state.logStartOffset = state.segments.findLast((one) => one.baseOffset <= to)!.baseOffset;',
+    killedBy: 'retention/delete-records',
+  },
+  {
+    id: 'DRC-001-b',
+    requirement: 'DRC-001',
+    file: 'reference/partitions/fetch/read-partition.ts',
+    from: 'if (read.firstBatchIncomplete) {',
+    to: 'if (read.firstBatchIncomplete || read.firstBatchOffset < result.logStartOffset) {',
     killedBy: 'retention/delete-records',
   },
   {

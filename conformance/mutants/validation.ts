@@ -14,6 +14,14 @@ export const validationMutants: readonly Mutant[] = [
     killedBy: 'validation/keyless',
   },
   {
+    id: 'VAL-001-b',
+    requirement: 'VAL-001',
+    file: validate,
+    from: 'compact: config.compact,',
+    to: 'compact: config.compact && !config.delete,',
+    killedBy: 'compaction/compact-and-delete',
+  },
+  {
     id: 'VAL-002-a',
     requirement: 'VAL-002',
     file: walk,
@@ -38,6 +46,14 @@ export const validationMutants: readonly Mutant[] = [
     killedBy: 'validation/timestamp-bounds',
   },
   {
+    id: 'VAL-002-d',
+    requirement: 'VAL-002',
+    file: validate,
+    from: 'afterMaxMs: config.timestampAfterMaxMs,',
+    to: 'afterMaxMs: config.timestampBeforeMaxMs,',
+    killedBy: 'validation/timestamp-bounds',
+  },
+  {
     id: 'VAL-003-a',
     requirement: 'VAL-003',
     file: validate,
@@ -51,6 +67,14 @@ export const validationMutants: readonly Mutant[] = [
     file: validate,
     from: 'if (count <= 0 || count !== header.lastOffsetDelta(records, 0) + 1) {',
     to: 'if (count <= 0 || header.lastOffsetDelta(records, 0) < 0) {',
+    killedBy: 'validation/counts',
+  },
+  {
+    id: 'VAL-004-b',
+    requirement: 'VAL-004',
+    file: validate,
+    from: 'if (count <= 0 ||',
+    to: 'if (count < 0 ||',
     killedBy: 'validation/counts',
   },
   {

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
@@ -10,7 +11,7 @@ const intervalMs = 200;
 export default defineCase({
   id: 'compaction/compact-and-delete',
   why: 'Retention deletes old records of such a topic even if they are the last of their key.',
-  checks: ['CMP-024'],
+  checks: ['CMP-024', 'VAL-001'],
   waitsFor: ['compaction', 'retention'],
   minEvidence: { deleted: 20, cleaned: 20 },
 
@@ -60,5 +61,8 @@ export default defineCase({
     );
     expect('CMP-024', found, 'remaining offsets of the newer records').equals(wanted);
     evidence('cleaned', table.sent.length - Number(start) - found.length);
+
+    const keyless = batch([{ key: null, value: 'v', timestamp: now }]);
+    await expectRefused(context, 'VAL-001', table.topic, keyless, { what: 'a null key with compact,delete' });
   },
 });

@@ -19,12 +19,18 @@ export default defineCase({
       maxWaitMs: 0,
       isOnce: true,
     };
-    let highest = 0n;
+    const reader = await client.connect(await client.leaderOf(topic));
+    let [highest, stable] = [0n, 0n];
     for (let round = 1; round <= 5; round++) {
       // The leader acknowledges without a look at the high watermark.
       await client.store(topic, 0, batch(records(round, await wallClock(client))), { acks: 1 });
       const from = highest;
-      const result = await client.fetch(topic, 0, from, options);
+      const result = await client.fetch(
+        topic,
+        0,
+        from,
+        round % 2 === 0 ? { ...options, connection: reader } : options,
+      );
       const { logStartOffset, lastStableOffset, highWatermark } = result;
       expect('FET-029', nextOffset(result, from), 'offset after the acknowledged batch').equals(
         highWatermark,
@@ -35,12 +41,16 @@ export default defineCase({
         `${logStartOffset} ≤ ${lastStableOffset} ≤ ${highWatermark}`,
       ).equals(true);
       expect('FET-009', highWatermark, 'high watermark, compared with the previous one').atLeast(highest);
+      expect('FET-009', lastStableOffset, 'last stable offset, compared with the previous one').atLeast(
+        stable,
+      );
+      expect('FET-009', logStartOffset, 'log start offset').equals(0n);
       expect(
         'FET-003',
         offsetsOf(result).every((offset) => offset < highWatermark),
         'every offset is below the high watermark',
       ).equals(true);
-      highest = highWatermark;
+      [highest, stable] = [highWatermark, lastStableOffset];
       evidence('answers');
     }
     expect('FET-029', highest, 'high watermark after fifteen acknowledged records').equals(15n);

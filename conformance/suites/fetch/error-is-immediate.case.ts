@@ -1,10 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'fetch/error-is-immediate',
@@ -41,9 +40,13 @@ export default defineCase({
     const currentLeaderEpoch = (await leaderEpochOf(client, name)) + 1;
     // A broker without leader epochs reports −1, and has none to compare.
     if (currentLeaderEpoch === 0) return;
-    const waiting = { topic: name, id: topicId, partition: 1, offset: 0n, maxWaitMs: longWaitMs };
-    const request = fetchBody(version, { ...waiting, currentLeaderEpoch });
-    const reply = await connection.tryRequest('Fetch', version, request as Tree, { timeoutMs: patienceMs });
-    expect('FET-008', reply, 'reply to a Fetch with a leader epoch that is too high').isAnswer();
+    const [topic] = body.topics!;
+    const [failing, good] = topic!.partitions!;
+    const fenced = { ...failing, fetchOffset: 0n, currentLeaderEpoch };
+    await connection.send('Fetch', version, { ...body, topics: [{ ...topic, partitions: [fenced, good!] }] });
+    const what = 'a Fetch with a leader epoch that is too high';
+    const reply = await connection.receive(patienceMs);
+    const beside = partitionsOf(expectResponse<'Fetch'>(expect, 'FET-008', reply, `reply to ${what}`)).get(0);
+    expect('FET-008', beside?.records?.length, `bytes of the good partition in ${what}`).equals(sent!.length);
   },
 });

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { cutTail, fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { parseBatches } from '../../wire/batch.ts';
 
 export default defineCase({
   id: 'fetch/limits',
@@ -16,27 +17,34 @@ export default defineCase({
     for (const bytes of sent) await client.store(name, 1, bytes);
     const version = versionAt(client, 'Fetch', axis.version);
     const limit = Number(axis.limit);
-    const ask = async (maxBytes: number, partitionMaxBytes: number): Promise<Uint8Array[]> => {
-      const asked = [0, 1].map((index) => ({ index, offset: 0n, maxBytes: partitionMaxBytes }));
+    const ask = async (maxBytes: number, ...partitionMaxBytes: number[]): Promise<Uint8Array[]> => {
+      const asked = partitionMaxBytes.map((own, index) => ({ index, offset: 0n, maxBytes: own }));
       const answer = await client.call(
         'Fetch',
         version,
         fetchMany(version, { name, id: topicId }, asked, { maxBytes }),
       );
-      return [...partitionsOf(answer).values()].map(
-        (one) => (one.records ?? new Uint8Array(0)) as Uint8Array,
-      );
+      return asked.map(({ index }) => partitionsOf(answer).get(index)?.records ?? new Uint8Array(0));
     };
-    for (const records of await ask(1_000_000, limit)) {
+    const each = await ask(1_000_000, limit, limit);
+    for (const records of each) {
       expect('FET-005', records.length, 'bytes of one partition').atMost(limit);
+      if (records.length > 0) evidence('limited');
+    }
+    const [, second] = await ask(1_000_000, 100_000, limit);
+    expect('FET-005', second!.length, 'bytes of a partition after one with a higher limit').atMost(limit);
+    const all = await ask(limit, 1_000_000, 1_000_000);
+    for (const records of [...each, ...all]) {
+      const bases = parseBatches(records, { tolerant: true }).map(({ baseOffset }) => baseOffset);
+      expect('FET-006', bases, 'base offsets of the complete batches').equals(
+        bases.map((_, at) => BigInt(2 * at)),
+      );
       expect(
         'FET-006',
         cutTail(records) < sent[0]!.length,
         'the rest after the last complete batch is an incomplete batch',
       ).equals(true);
-      if (records.length > 0) evidence('limited');
     }
-    const all = await ask(limit, 1_000_000);
     const total = all.reduce((sum, records) => sum + records.length, 0);
     expect('FET-005', total, 'bytes of the whole answer').atMost(limit);
     expect('FET-005', total, 'bytes of the whole answer').atLeast(sent[0]!.length);

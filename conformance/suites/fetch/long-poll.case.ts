@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -7,7 +8,7 @@ export default defineCase({
   id: 'fetch/long-poll',
   why: `The response is delayed until min_bytes are available or max_wait_ms has passed; with 0 for either it is
     not.`,
-  checks: ['FET-007', 'FET-021'],
+  checks: ['FET-007', 'FET-021', 'PURG-002'],
   minEvidence: { woken: 1 },
 
   async run({ client, expect, evidence, topicName }) {
@@ -23,6 +24,7 @@ export default defineCase({
     for (const quick of [
       { minBytes: 0, maxWaitMs: longWaitMs },
       { minBytes: 1, maxWaitMs: 0 },
+      { minBytes: 1, maxWaitMs: -1 },
     ]) {
       const elapsed = await elapsedOf(() => client.fetch(topic, 0, 0n, quick));
       expect(
@@ -32,7 +34,13 @@ export default defineCase({
       ).atMost(patienceMs);
     }
     await client.store(topic, 0, small);
-    const waited = await elapsedOf(() => client.fetch(topic, 0, 0n, { minBytes: 100_000, maxWaitMs: 400 }));
+    const waited = await elapsedOf(async () => {
+      const { errorCode, batches } = await client.fetch(topic, 0, 0n, { minBytes: 100_000, maxWaitMs: 400 });
+      expect('PURG-002', [errorCode, batches.length], 'error code and batches after max_wait_ms').equals([
+        NONE,
+        1,
+      ]);
+    });
     expect('FET-007', waited, 'milliseconds with less than min_bytes').atLeast(399);
 
     await sendFetch(client, connection, {

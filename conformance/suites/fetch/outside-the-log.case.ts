@@ -27,6 +27,8 @@ export default defineCase({
       'error code and bytes at the end',
     ).equals([NONE, 0]);
     expect('FET-009', atTheEnd.highWatermark, 'high watermark').equals(6n);
+    expect('FET-009', atTheEnd.lastStableOffset, 'last stable offset').equals(6n);
+    if (version >= 5) expect('FET-009', atTheEnd.logStartOffset, 'log start offset').equals(0n);
     await client.expectAlive();
   },
 });

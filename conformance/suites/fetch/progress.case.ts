@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
@@ -6,7 +7,7 @@ export default defineCase({
   id: 'fetch/progress',
   why: `One batch larger than the limits must not stop consumers, but only the first partition with data may
     exceed them.`,
-  checks: ['FET-004', 'FET-005'],
+  checks: ['FET-004', 'FET-005', 'FET-042'],
   axes: { version: fewVersions, limit: [0, 1, 61] },
   minEvidence: { wholeBatches: 1 },
 
@@ -33,6 +34,10 @@ export default defineCase({
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
     expect('FET-004', bytesOf(2), 'bytes of the first partition that has data').atLeast(sent!.length);
     expect('FET-005', bytesOf(0), 'bytes of the partition after it').equals(0);
+    const isNull = [...partitions.values()].some((one) => one.errorCode === NONE && one.records === null);
+    expect('FET-042', isNull, 'a partition for which the limits leave no room has null records').equals(
+      false,
+    );
     if (bytesOf(2) >= sent!.length) evidence('wholeBatches');
   },
 });

@@ -1,23 +1,23 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { fill } from '../../testkit/records/fetches.ts';
+import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/sessions-declined',
   why: 'Clients must be able to work without a fetch session.',
   checks: ['FET-025'],
   apis: { Fetch: 7 },
-  axes: { version: { api: 'Fetch', from: 7, to: 12 } },
+  axes: { version: { api: 'Fetch', from: 7 } },
   minEvidence: { answers: 2 },
 
   async run({ client, expect, axis, evidence, topicName }) {
     const topic = topicName();
-    await client.createTopic(topic);
+    const { topicId: id } = await client.createTopic(topic);
     await fill(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const ask = async (sessionId: number, sessionEpoch: number) => {
-      const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0 });
+      const body = fetchBody(version, { topic, id, partition: 0, offset: 0n, maxWaitMs: 0 });
       const answer = await client.call('Fetch', version, { ...body, sessionId, sessionEpoch });
       evidence('answers');
       return answer;
@@ -29,6 +29,16 @@ export default defineCase({
       'error code and session id of a sessionless fetch',
     ).equals([NONE, 0]);
     expect('FET-025', readFetch(sessionless).batches.length, 'batches of a sessionless fetch').equals(1);
+    const asked = [
+      { index: 0, offset: 2n },
+      { index: 1_000, offset: 0n },
+    ];
+    const withoutRecords = fetchMany(version, { name: topic, id }, asked, { maxWaitMs: 0 });
+    for (const sessionEpoch of [-1, 0]) {
+      const answered = partitionsOf(await client.call('Fetch', version, { ...withoutRecords, sessionEpoch }));
+      const what = `partitions without records in the response to session epoch ${sessionEpoch}`;
+      expect('FET-025', [...answered.keys()].sort(), what).equals([0, 1_000]);
+    }
     const opened = await ask(0, 0);
     expect('FET-025', opened.sessionId, 'session id').atLeast(0);
     expect(

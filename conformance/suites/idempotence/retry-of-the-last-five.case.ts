@@ -9,7 +9,7 @@ const firsts = counts.map((_, i) => counts.slice(0, i).reduce((sum, count) => su
 export default defineCase({
   id: 'idempotence/retry-of-the-last-five',
   why: 'After a lost connection a producer sends again all batches in flight, up to five.',
-  checks: ['IDM-001', 'IDM-016'],
+  checks: ['IDM-001', 'IDM-016', 'PRD-020'],
   apis: { InitProducerId: 0 },
   axes: { version: { api: 'Produce', from: 3 } },
   minEvidence: { recognised: 10 },
@@ -34,6 +34,8 @@ export default defineCase({
       expect('IDM-016', retry.logAppendTimeMs, `log append time of batch ${i} sent again`).equals(
         producer.newest,
       );
+      const start = Number(axis.version) >= 5 && retry.errorCode === 0 ? retry.logStartOffset : 0n;
+      expect('PRD-020', start, `log start offset of batch ${i} sent again`).equals(0n);
       if (retry.errorCode === 0) evidence('recognised');
     }
     expect('IDM-001', await endOffset(client, topic), 'log end offset after ten retries').equals(end);

@@ -47,7 +47,7 @@ const named = ({ producerId, first }: Written): string => `${producerId}@${first
 export default defineCase({
   id: 'markers/aborted-list',
   why: 'The broker returns aborted records, and consumers filter them out by the list.',
-  checks: ['MARK-007', 'MARK-008'],
+  checks: ['MARK-007', 'MARK-008', 'FET-027'],
   apis: transactionApis,
   axes: { version: fewVersions, maxBytes: [1, 500, 1_000_000] },
   minEvidence: { listed: 8, reads: 8, aborted: 5 },
@@ -98,5 +98,15 @@ export default defineCase({
     }
     const behind = await readCommitted(context, topic, end, { version });
     expect('MARK-008', behind.aborted, 'aborted transactions listed after the last record').equals([]);
+
+    const { first } = written.findLast(({ aborted }) => aborted) ?? { first: 0n };
+    const { partition } = await client.fetch(topic, 0, first, { version, isolationLevel: 0 });
+    expect('FET-027', partition.abortedTransactions, 'aborted transactions at level 0').oneOf([null, []]);
+
+    const open = await TxnWriter.open(context, topic, 'open');
+    await open.add(1);
+    const { aborted } = await readCommitted(context, topic, written.at(-1)!.marker, { version });
+    const listed = aborted.filter((one) => one.startsWith(`${open.id}@`));
+    expect('MARK-008', listed, 'open transactions that are listed').equals([]);
   },
 });

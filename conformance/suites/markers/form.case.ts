@@ -1,10 +1,32 @@
-import { defineCase } from '../../case.ts';
-import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
 
 const hex = (bytes: Uint8Array | null | undefined): string => Buffer.from(bytes ?? []).toString('hex');
+
+async function expectOneMarkerEach(context: CaseContext, first: string, committed: boolean): Promise<void> {
+  const { client, expect, topicName } = context;
+  const second = topicName('second');
+  await client.createTopic(second);
+  const producer = await openProducer(context, { name: 'two-topics' });
+  for (const topic of [first, second]) {
+    await producer.add(topic);
+    await producer.write(topic, 'record');
+  }
+  await producer.end(committed);
+  for (const topic of [first, second]) {
+    const markers = await client.eventually(
+      async () =>
+        (await client.fetchAll(topic, 0)).filter(
+          (one) => one.control && one.producerId === producer.producerId,
+        ),
+      ({ length }) => length > 0,
+    );
+    expect('MARK-001', markers.length, `markers in ${topic} of a transaction with two topics`).equals(1);
+  }
+}
 
 export default defineCase({
   id: 'markers/form',
@@ -58,5 +80,6 @@ export default defineCase({
       (value: string) => /^0000[0-7][0-9a-f]{7}$/.test(value),
       'the version 0000 and a coordinator epoch of four bytes that is not negative',
     );
+    await expectOneMarkerEach(context, topic, committed);
   },
 });

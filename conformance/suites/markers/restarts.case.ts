@@ -21,6 +21,7 @@ export default defineCase({
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await createInSeveralSegments(context, topic, 900);
+    await TxnWriter.open(context, topic, 'open'); // The next producer of this name gets an epoch above 0.
     const [a, b, open] = [
       await TxnWriter.open(context, topic, 'a'),
       await TxnWriter.open(context, topic, 'b'),
@@ -52,6 +53,18 @@ export default defineCase({
     const after = await views(context, topic, before.lastStableOffset);
     expect('MARK-018', after, 'batches for a read_committed consumer').equals(seen);
     evidence('reads', after.length);
+
+    if (client.versions('DescribeProducers')) {
+      const connection = await client.connect(await client.leaderOf(topic));
+      const asked = { topics: [{ name: topic, partitionIndexes: [0] }] };
+      const { topics } = await connection.call('DescribeProducers', 0, asked);
+      const known = topics[0]?.partitions[0]?.activeProducers.find(
+        ({ producerId }) => producerId === open.id,
+      );
+      // MARK-021 demands that the producer is listed.
+      if (known)
+        expect('MARK-019', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
+    }
 
     await open.reconnect();
     const end = (await open.end(false)).baseOffset + 1n;

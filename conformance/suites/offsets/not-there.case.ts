@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 import { listMany } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
@@ -11,6 +12,7 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
+    if (client.versions('Produce')) await fill(client, topic, { batches: 1, recordsEach: 2 });
     const missing = topicName('missing');
     for (const timestamp of [-1n, 0n]) {
       const wanted = [
@@ -28,6 +30,10 @@ export default defineCase({
         expect('LOF-013', row?.errorCode, `error code of ${what}`).isError('UNKNOWN_TOPIC_OR_PARTITION');
       }
       expect('LOF-013', good?.errorCode, 'error code of the existing partition').equals(NONE);
+      const alone = await client.listOffset(topic, 0, timestamp, { version: Number(axis.version) });
+      expect('LOF-013', good?.offset, 'its offset, compared with a request for it alone').equals(
+        alone.offset,
+      );
     }
     await client.expectAlive();
   },

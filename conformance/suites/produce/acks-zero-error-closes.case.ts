@@ -25,6 +25,14 @@ export default defineCase({
       if (reply.kind === 'closed') evidence('closed');
     }
     expect('PRD-001', await endOffset(client, topic), 'log end offset').equals(0n);
+
+    const connection = await client.connect();
+    const partitionData = [0, 1_000].map((index) => ({ index, records: good }));
+    const topicData = [{ name: topic, partitionData }];
+    const body = { transactionalId: null, acks: 0, timeoutMs: 15_000, topicData };
+    await connection.send('Produce', Number(axis.version), body);
+    const reply = await connection.receiveFrame();
+    expect('PRD-001', reply, 'the connection after acks=0 with a known and an unknown partition').isClosed();
     await client.expectAlive();
   },
 });

@@ -23,10 +23,9 @@ export default defineCase({
       { index: 9, records: good },
     ];
     const named = version >= 13 ? { topicId } : { name: topic };
+    const body = { transactionalId: null, acks: -1, timeoutMs: 15_000 };
     const answer = await client.call('Produce', version, {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 15_000,
+      ...body,
       topicData: [{ ...named, partitionData }],
     });
 
@@ -53,6 +52,14 @@ export default defineCase({
       ).equals(end);
     }
     evidence('appended', [0, 2].filter((index) => codes.get(index) === 0).length);
+
+    const unknown = version >= 13 ? { topicId: 'S6fzKX5hQ0eYdGkzcnV0dw' } : { name: topicName('missing') };
+    const topicData = [unknown, named].map((name) => ({ ...name, partitionData: partitionData.slice(0, 1) }));
+    const leader = await client.connect(await client.leaderOf(topic));
+    const { responses } = await leader.call('Produce', version, { ...body, topicData });
+    const results = responses.flatMap(({ partitionResponses }) => partitionResponses);
+    expect('PRD-008', results.length, 'results for an unknown and a known topic').equals(2);
+    expect('PRD-008', await endOffset(client, topic), 'log end offset of the known topic').equals(4n);
     await client.expectAlive();
   },
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { produceBody } from '../../driver/data-requests.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -9,16 +10,30 @@ export default defineCase({
   axes: { version: { api: 'Produce', from: 3 } },
 
   async run({ client, expect, axis, topicName }) {
-    const topic = topicName();
-    await client.createTopic(topic);
+    const [topic, other] = [topicName(), topicName('other')];
+    const { topicId } = await client.createTopic(topic);
+    const version = Number(axis.version);
     const bytes = batch(records(1, await wallClock(client)));
     for (const acks of [2, -2, 32_767, -32_768]) {
-      const result = await client.produce(topic, 0, bytes, { acks, version: Number(axis.version) });
+      const result = await client.produce(topic, 0, bytes, { acks, version });
       expect('PRD-002', result.errorCode, `error code for acks=${acks}`).isError('INVALID_REQUIRED_ACKS');
       expect('PRD-029', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
       expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`).equals(-1n);
     }
     expect('PRD-002', await endOffset(client, topic), 'log end offset').equals(0n);
+
+    const { topicId: otherId } = await client.createTopic(other);
+    if ((await client.leaderOf(other)) === (await client.leaderOf(topic))) {
+      const asked = { partition: 0, records: bytes, acks: 2 };
+      const first = produceBody(version, { ...asked, topic, id: topicId });
+      const second = produceBody(version, { ...asked, topic: other, id: otherId });
+      const topicData = [...first.topicData!, ...second.topicData!];
+      const { responses } = await client.call('Produce', version, { ...first, topicData });
+      for (const at of [0, 1]) {
+        const code = responses[at]?.partitionResponses[0]?.errorCode;
+        expect('PRD-002', code, `error code of topic ${at + 1} of 2`).isError('INVALID_REQUIRED_ACKS');
+      }
+    }
     await client.expectAlive();
   },
 });

@@ -22,6 +22,7 @@ export default defineCase({
     });
     expect('PRD-017', refused.errorCode, 'error code for one byte more').isError('MESSAGE_TOO_LARGE');
     expect('PRD-029', refused.baseOffset, 'base offset for one byte more').equals(-1n);
+    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more').equals(-1n);
     await client.expectAlive();
   },
 });

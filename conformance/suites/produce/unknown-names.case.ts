@@ -42,6 +42,7 @@ export default defineCase({
         byId && Object.values(name)[0] === nobodysId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION';
       expect('PRD-025', partition?.errorCode, `error code of ${what}`).isError(code);
       expect('PRD-029', partition?.baseOffset, `base offset of ${what}`).equals(-1n);
+      expect('PRD-029', partition?.logAppendTimeMs, `log append time of ${what}`).equals(-1n);
       evidence('refused');
     }
     const metadata = client.version('Metadata', 8);

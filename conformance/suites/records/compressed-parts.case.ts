@@ -6,6 +6,8 @@ import { encodeRecords } from '../../wire/build-batch.ts';
 import { compress } from '../../wire/compression.ts';
 
 const count = 40;
+/** A skippable zstd frame of three bytes (RFC 8878). */
+const skippable = Uint8Array.of(0x50, 0x2a, 0x4d, 0x18, 3, 0, 0, 0, 1, 2, 3);
 
 export default defineCase({
   id: 'records/compressed-parts',
@@ -21,7 +23,12 @@ export default defineCase({
     const sent = records(count, now, 'some text to compress ');
     const plain = encodeRecords(sent, sent[0]!.timestamp!);
     const cut = plain.length >> 1; // Inside a record.
-    const payload = concat(compress(codec, plain.slice(0, cut)), compress(codec, plain.slice(cut)));
+    const between = codec === 'zstd' ? [skippable] : [];
+    const payload = concat(
+      compress(codec, plain.slice(0, cut)),
+      ...between,
+      compress(codec, plain.slice(cut)),
+    );
 
     for (const compressionType of ['producer', 'uncompressed']) {
       const topic = topicName(compressionType);

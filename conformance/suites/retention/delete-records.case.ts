@@ -3,6 +3,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import { offsetsOf } from '../../testkit/records/fetches.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const maxInt64 = 2n ** 63n - 1n;
@@ -31,14 +32,16 @@ export default defineCase({
       expect('DRC-001', below.errorCode, `error code of a fetch at ${target - 1n}`).equals(
         OFFSET_OUT_OF_RANGE,
       );
-      const at = await client.fetch(topic, 0, target, { maxWaitMs: 0 });
+      const at = await client.eventually(
+        async () => await client.fetch(topic, 0, target, { maxWaitMs: 0 }),
+        (result) => target === 12n || result.errorCode !== NONE || result.batches.length > 0,
+      );
       expect(
         'DRC-001',
         [at.errorCode, at.logStartOffset],
         `error code and log start of a fetch at ${target}`,
       ).equals([NONE, target]);
-      const first = at.batches[0]?.baseOffset ?? target;
-      expect('DRC-001', first, 'base offset of the batch with the target offset').atMost(target);
+      expect('DRC-001', offsetsOf(at).includes(target), `it returns record ${target}`).equals(target < 12n);
       for (const again of target === 7n ? [7n, 0n] : []) {
         const repeated = await deleteRecords(client, topic, again, { version });
         const answer = [repeated.errorCode, repeated.lowWatermark, await earliest(context, topic)];

@@ -5,7 +5,13 @@ import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { afterRetention, batchBytesOf, createSegmented, earliest } from '../../testkit/records/retention.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  dayMs,
+  earliest,
+} from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/uncommitted',
@@ -24,15 +30,13 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName, untestable } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = topicName();
-    const limits = { 'retention.ms': '-1', 'retention.bytes': '0' };
+    const limits = { 'retention.ms': String(dayMs), 'retention.bytes': '0' };
     await createSegmented(context, topic, limits, { replicas: [leader] });
     await errorOfReassignment(client, topic, [leader, follower]);
     await untilInSync(client, topic, [leader, follower]);
     await cluster.cut(leader, follower);
-    for (let written = 0; written < 3; written++)
-      await client.store(topic, 0, sizedBatch(await batchBytesOf(context), await wallClock(client)), {
-        acks: 1,
-      });
+    const expired = sizedBatch(await batchBytesOf(context), (await wallClock(client)) - 2n * dayMs);
+    for (let written = 0; written < 3; written++) await client.store(topic, 0, expired, { acks: 1 });
     if ((await client.listOffset(topic, 0, special.latest)).offset !== 0n)
       untestable('the records are committed without the follower');
     await afterRetention(context);

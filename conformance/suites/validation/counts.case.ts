@@ -30,6 +30,10 @@ export default defineCase({
       const result = await expectRefused(context, 'VAL-004', topic, bytes, { what: lie });
       expect('VAL-015', result.errorCode, `error code for ${lie}`).isError('INVALID_RECORD');
     }
+    const now = await wallClock(client);
+    const header = { recordsCount: 0, lastOffsetDelta: -1, baseTimestamp: now, maxTimestamp: now };
+    const empty = batch([], { ...header, codec: axis.codec as Codec });
+    await expectRefused(context, 'VAL-004', topic, empty, { what: 'a batch without records' });
     await client.expectAlive();
   },
 });

@@ -2,7 +2,8 @@ import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 
-const hourMs = 3_600_000n;
+/** They differ from each other, and from the default of one hour. */
+const [beforeMs, afterMs] = [7_200_000n, 1_800_000n];
 const marginMs = 60_000n;
 
 export default defineCase({
@@ -17,20 +18,22 @@ export default defineCase({
   async run(context) {
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
-    const bound = String(hourMs);
-    const configs = { 'message.timestamp.before.max.ms': bound, 'message.timestamp.after.max.ms': bound };
+    const configs = {
+      'message.timestamp.before.max.ms': String(beforeMs),
+      'message.timestamp.after.max.ms': String(afterMs),
+    };
     await client.createTopic(topic, { configs });
     const codec = axis.codec as Codec;
     const now = await wallClock(client);
     const at = (timestamp: bigint) =>
       batch([...records(1, now), { ...records(1, timestamp)[0]! }], { codec });
 
-    for (const timestamp of [now - hourMs - marginMs, now + hourMs + marginMs]) {
+    for (const timestamp of [now - beforeMs - marginMs, now + afterMs + marginMs]) {
       const what = `a record ${timestamp - now} ms from now`;
       const result = await expectRefused(context, 'VAL-002', topic, at(timestamp), { what });
       expect('VAL-002', result.errorCode, `error code for ${what}`).isError('INVALID_TIMESTAMP');
     }
-    for (const timestamp of [now - hourMs + marginMs, now + hourMs - marginMs, -1n]) {
+    for (const timestamp of [now - beforeMs + marginMs, now + afterMs - marginMs, -1n]) {
       const what = timestamp < 0n ? 'a record without timestamp' : `a record ${timestamp - now} ms from now`;
       await expectAppended(context, 'VAL-002', topic, at(timestamp), { what });
     }

@@ -7,7 +7,7 @@ export default defineCase({
   id: 'validation/wrong-deltas',
   why: 'Old clients left the offset deltas in compressed batches at 0.',
   checks: ['VAL-019'],
-  axes: { codec: ['gzip', 'snappy', 'lz4'], deltas: ['all zero', 'gap'] },
+  axes: { codec: ['gzip', 'snappy', 'lz4', 'zstd'], deltas: ['all zero', 'gap'] },
   minEvidence: { records: 3 },
 
   async run({ client, expect, axis, evidence, topicName }) {
