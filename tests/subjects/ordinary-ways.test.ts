@@ -37,7 +37,7 @@ const limitations = [
         request: ({ memberId, groupId }) => memberId === '' && { groupId: `${groupId}-refused` },
       },
     ],
-    /^committed-offsets\/(after-a-kill|last-commit|what-is-fetched|deleted)$|^transactions\/offsets$/,
+    /^committed-offsets\/(after-a-kill|last-commit|what-is-fetched|deleted|unknown-topic-id)$|^transactions\/offsets$/,
   ],
   [
     'returns one batch for each Fetch',

@@ -80,3 +80,26 @@ test.each([
   const { results } = await simRun(subject, cases, {}, { seed });
   expect(results.map(({ verdict }) => verdict)).toEqual(['pass']);
 });
+
+/** After a restart each connection that the case opens reaches another broker, as if the coordinator had just moved. */
+const withMovedCoordinators = (definition) => ({
+  ...definition,
+  async run(context) {
+    const { client, cluster } = context;
+    const [connect, restart] = [client.connect.bind(client), cluster.restart.bind(cluster)];
+    cluster.restart = async (...restarted) => {
+      await restart(...restarted);
+      client.connect = async (node) => await connect(cluster.nodes.find((other) => other !== node));
+    };
+    await definition.run(context);
+  },
+});
+
+test('cases follow a coordinator that moves after a restart', limits, async () => {
+  const cases = suite
+    .filter(({ id }) => aboutCoordinators.test(id) && id.endsWith('after-a-kill'))
+    .map(withMovedCoordinators);
+  const { results } = await simRun(await open('?brokers=3'), cases);
+  expect(results.filter(({ verdict }) => verdict !== 'pass').map(lineOf), command).toEqual([]);
+  expect(results.length).toBeGreaterThan(0);
+});

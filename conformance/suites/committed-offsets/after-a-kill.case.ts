@@ -47,7 +47,6 @@ export default defineCase({
     const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
     const group = await findGroup(context);
     const [member] = await group.stable(times);
-    const { id: memberId, generation } = member!;
     for (let offset = 0n; offset < 40n; offset++) await member!.storeOffset(topic, offset);
     const simple = await findGroup(context, 'simple');
     const last = { topic, offset: 70n, metadata: 'seventy', leaderEpoch: 0 };
@@ -73,13 +72,11 @@ export default defineCase({
       'seventy',
     ]);
 
-    const again = await findGroup(context);
-    const back = await again.member(times);
-    Object.assign(back, { id: memberId, generation, joined: member!.joined });
+    const back = member!.followCoordinator();
     expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').equals(0);
     const { errorCode, assignment } = await back.sync();
     expect('GRP-017', [errorCode, text(assignment)], 'its assignment').equals([0, 'm0']);
-    const { committedOffset } = await fetchOffset(client, again.id, topic);
+    const { committedOffset } = await fetchOffset(client, group.id, topic);
     expect('GOF-001', committedOffset, 'last offset of the member').equals(39n);
     evidence('restarts');
   },

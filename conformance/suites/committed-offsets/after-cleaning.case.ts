@@ -47,14 +47,13 @@ export default defineCase({
     const topics = [{ name: other, partitions: [{ partitionIndex: 0 }] }];
     await client.call('OffsetDelete', 0, { groupId: kept.id, topics });
     await cluster.restart(await client.coordinatorOf('group', kept.id), 'kill');
-    const again = await findGroup(context, 'kept');
-    const last = await fetchOffset(client, again.id, topic);
+    const last = await fetchOffset(client, kept.id, topic);
     expect('GOF-013', last.committedOffset, 'last committed offset').equals(BigInt(commits));
-    const none = await fetchOffset(client, again.id, other);
+    const none = await fetchOffset(client, kept.id, other);
     expect('GOF-013', none.committedOffset, 'deleted offset').equals(-1n);
     const gone = await fetchOffset(client, deleted.id, topic);
     expect('GOF-013', gone.committedOffset, 'offset of the deleted group').equals(-1n);
-    const { groupState } = await (await findGroup(context, 'deleted')).describe();
+    const { groupState } = await deleted.describe();
     expect('GOF-013', groupState, 'state of the deleted group').equals('Dead');
   },
 });

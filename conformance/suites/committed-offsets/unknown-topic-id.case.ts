@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
-import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { commitOrJoin, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -20,19 +20,9 @@ export default defineCase({
     const inOrder = (topics: unknown): Tree[] =>
       ids.map((id) => rowsOf(rowsOf(topics).find((row) => row.topicId === id)?.partitions)[0] ?? {});
 
-    const partitions = [{ partitionIndex: 0, committedOffset: 4n, committedMetadata: '' }];
-    const topics = ids.map((id) => ({ topicId: id, partitions }));
-    const committed = await client.call('OffsetCommit', 10, {
-      groupId,
-      generationIdOrMemberEpoch: -1,
-      memberId: '',
-      topics,
-    });
-    expect(
-      'GOF-007',
-      inOrder(committed.topics).map(({ errorCode }) => errorCode),
-      'error codes for an unknown and a known id',
-    ).equals([100, 0]);
+    const offsets = ids.map((id) => ({ topic: id, topicId: id, offset: 4n }));
+    const codes = await commitOrJoin(client, groupId, offsets, 10);
+    expect('GOF-007', codes, 'error codes for an unknown and a known id').equals([100, 0]);
 
     const groups = [{ groupId, topics: ids.map((id) => ({ topicId: id, partitionIndexes: [0] })) }];
     const fetched = inOrder(rowsOf((await client.call('OffsetFetch', 10, { groups })).groups)[0]?.topics);

@@ -1,6 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
@@ -43,14 +41,9 @@ export default defineCase({
     await untilToldToRevoke(context, [slow, waiting], 3);
 
     await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
-    // Waits until the coordinators have loaded the groups.
-    for (const name of ['group', 'deleted', 'revoking']) await findGroup(context, name);
-    const connection = await client.connect(await client.coordinatorOf('group', groupId));
+    for (const member of [...members, slow]) member.followCoordinator();
     const codes: unknown[] = [];
-    for (const member of members) {
-      member.connection = connection;
-      codes.push((await member.beat()).errorCode);
-    }
+    for (const member of members) codes.push((await member.beat()).errorCode);
     expect('CGP-014', codes, 'error codes of the first heartbeats').equals([0, 0]);
     await settle(context, members, 3);
     const after = members.map((member) => [member.epoch, member.has()]);
@@ -66,11 +59,10 @@ export default defineCase({
       (await describeConsumers(client, deleted.groupId)).errorCode,
       'ConsumerGroupDescribe for the deleted group',
     ).isError('GROUP_ID_NOT_FOUND');
-    slow.connection = await client.connect(await client.coordinatorOf('group', slow.groupId));
     const unconfirmed = async (): Promise<unknown> => (await slow.beat({ topicPartitions: null })).errorCode;
     expect(
       'CGP-007',
-      await client.eventually(unconfirmed, (code) => code !== 0 && !coordinatorErrors.has(code)),
+      await client.eventually(unconfirmed, (code) => code !== 0),
       'heartbeat of a member that has kept its partitions since before the restart',
     ).isError('UNKNOWN_MEMBER_ID');
   },

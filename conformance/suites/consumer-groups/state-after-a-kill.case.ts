@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
   consumerApis,
@@ -38,9 +37,7 @@ export default defineCase({
     const before = await describeConsumers(client, groupId);
 
     await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
-    await findGroup(context); // Waits until the coordinator has loaded the group.
-    const connection = await client.connect(await client.coordinatorOf('group', groupId));
-    for (const member of [a, b, gone]) member.connection = connection;
+    for (const member of [a, b, gone]) member.followCoordinator();
     expect(
       'CGP-026',
       await describeConsumers(client, groupId),

@@ -1,12 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import {
-  findGroup,
-  type Group,
-  groupApis,
-  type Member,
-  subscription,
-} from '../../testkit/groups/classic-member.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
@@ -37,79 +31,72 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const names = ['static', 'empty', 'silent', 'slow'] as const;
-    const findAll = async (): Promise<[Group, Group, Group, Group]> => [
-      await findGroup(context, names[0]),
-      await findGroup(context, names[1]),
-      await findGroup(context, names[2]),
-      await findGroup(context, names[3]),
-    ];
-    const before = await findAll();
+    const groups = {
+      static: await findGroup(context, 'static'),
+      empty: await findGroup(context, 'empty'),
+      silent: await findGroup(context, 'silent'),
+      slow: await findGroup(context, 'slow'),
+    };
     const protocols = [{ name: 'sticky', metadata: subscription(topic) }];
-    const [first] = await before[0].stable(
+    const [first] = await groups.static.stable(
       { instanceId: 'first', protocols },
       { instanceId: 'second', protocols },
     );
-    const replacement = await before[0].member(first!.options);
+    const replacement = await groups.static.member(first!.options);
     await replacement.join();
     await replacement.sync();
-    await storeOffsets(client, before[1].id, [{ topic, offset: 5n, metadata: 'five', leaderEpoch: 3 }]);
-    const [visitor] = await before[1].stable({ protocolType: 'connect' });
+    await storeOffsets(client, groups.empty.id, [{ topic, offset: 5n, metadata: 'five', leaderEpoch: 3 }]);
+    const [visitor] = await groups.empty.stable({ protocolType: 'connect' });
     await visitor!.leave();
     await replacement.storeOffset(topic, 1n);
-    await before[3].stable(slow);
-    await before[2].stable({ sessionTimeoutMs: silentMs });
-    const describe = async (groups: readonly Group[]): Promise<unknown> => [
-      await describeSorted(groups[0]!),
-      await describeSorted(groups[1]!),
-    ];
-    const described = await describe(before);
+    await groups.slow.stable(slow);
+    await groups.silent.stable({ sessionTimeoutMs: silentMs });
+    const describe = async (): Promise<unknown> => [await describeSorted(groups.static), await describeSorted(groups.empty)];
+    const described = await describe();
 
     const coordinators = new Set<number>();
-    for (const { id } of before) coordinators.add(await client.coordinatorOf('group', id));
+    for (const { id } of Object.values(groups)) coordinators.add(await client.coordinatorOf('group', id));
     for (const node of coordinators) await cluster.restart(node, 'kill');
-    const after = await findAll();
-    const again = async (group: Group, { id, generation, joined, options }: Member): Promise<Member> =>
-      Object.assign(await group.member(options), { id, generation, joined });
+    
 
-    expect('GRP-034', await describe(after), 'DescribeGroups after the kill').equals(described);
-    const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(client, after[1].id, topic);
+    expect('GRP-034', await describe(), 'DescribeGroups after the kill').equals(described);
+    const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(client, groups.empty.id, topic);
     expect(
       'GOF-001',
       [committedOffset, metadata, committedLeaderEpoch],
       'offset, metadata and leader epoch',
     ).equals([5n, 'five', 3]);
-    const leader = await again(after[0], replacement);
+    const leader = replacement.followCoordinator();
     expect('GRP-034', await leader.heartbeat(), 'Heartbeat of a static member')
       .equals(0)
       .orStop();
-    expect(
-      'GRP-034',
-      await (await again(after[0], first!)).heartbeat(),
+    // A coordinator that is loading may answer Heartbeat without an error.
+    expect('GRP-034', await first!.followCoordinator().heartbeatUntilError(),
       'Heartbeat of the member that it has replaced',
     ).isError('FENCED_INSTANCE_ID');
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
-    const deleted = await client.call('OffsetDelete', 0, { groupId: after[0].id, topics });
+    const deleted = await client.call('OffsetDelete', 0, { groupId: groups.static.id, topics });
     expect(
       'GRP-034',
       onlyRow(deleted.topics)?.errorCode,
       'OffsetDelete for the topic of the members',
     ).isError('GROUP_SUBSCRIBED_TO_TOPIC');
-    const second = await after[0].member({ instanceId: 'second', protocols });
-    const joined = await second.join();
+    const second = await groups.static.member({ instanceId: 'second', protocols });
+    const joined = await second.followCoordinator().join();
     expect(
       'GRP-034',
       [joined.generationId, joined.leader],
       'generation and leader for a static member that restarts',
     ).equals([leader.generation, leader.id]);
-    const next = await after[1].member();
-    await next.join();
+    // New members are static, because a coordinator that moves forgets an id from MEMBER_ID_REQUIRED.
+    const next = await groups.empty.member({ instanceId: 'next' });
+    await next.followCoordinator().join();
     expect('GRP-034', next.generation, 'next generation of the group that was empty').atLeast(
       visitor!.generation + 1,
     );
 
-    const newcomer = await after[3].member(slow);
-    await newcomer.sendJoin();
+    const newcomer = await groups.slow.member({ ...slow, instanceId: 'newcomer' });
+    await newcomer.followCoordinator().sendJoin();
     const alone = await newcomer.poll(40_000);
     await client.expectAlive();
     expect(
@@ -118,9 +105,8 @@ export default defineCase({
       'error code and number of members when a stored member does not join again',
     ).equals([0, 1]);
 
-    // The group can move back to the broker that was killed.
     const { groupState: state } = await client.eventually(
-      async () => await (await findGroup(context, names[2])).describe(),
+      async () => await groups.silent.describe(),
       ({ errorCode, groupState }) => errorCode === 0 && groupState !== 'Stable',
     );
     expect('GRP-034', state, 'state of a group whose only member stays silent').oneOf(['Empty', 'Dead']);

@@ -66,7 +66,7 @@ export default defineCase({
         expect('MARK-019', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
     }
 
-    await open.reconnect();
+    open.followCoordinator();
     const end = (await open.end(false)).baseOffset + 1n;
     const ended = await endsOnceStable(context, topic, end);
     expect('MARK-019', ended.lastStableOffset, 'last stable offset after its marker').atLeast(end);

@@ -12,9 +12,7 @@ import {
   endedWith,
   findCoordinator,
   fixedCoordinator,
-  newProducer,
-  openProducer,
-  transactionApis,
+  newProducer, openProducer, transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -58,9 +56,8 @@ async function commitWithoutFollower(
   await cluster.start(follower);
   await untilInSync(client, topic, cluster.nodes);
 
-  const again = await newProducer(context, { timeoutMs });
-  again.goOnAs(producer);
-  expect('TXN-041', await endedWith(client, again, true), 'error code of the repeated EndTxn')
+  producer.followCoordinator();
+  expect('TXN-041', await endedWith(client, producer, true), 'error code of the repeated EndTxn')
     .equals(0)
     .orStop();
   expect('TXN-041', await committedValues(client, topic, 1), 'committed records')
@@ -79,7 +76,8 @@ async function groupBeside(context: CaseContext, node: number): Promise<readonly
 
 async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   const { client, cluster, expect, topicName } = context;
-  const producer = await openProducer(context, { name: 'writer', timeoutMs });
+  const producer = (await newProducer(context, { name: 'writer', timeoutMs })).followCoordinator();
+  await producer.init();
   const { transactionalId, producerId, producerEpoch } = producer;
   const coordinator = await findCoordinator(client, transactionalId);
   const leader = cluster.nodes.find((node) => node !== coordinator)!;

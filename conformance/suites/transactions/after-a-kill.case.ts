@@ -3,7 +3,6 @@ import {
   endedWith,
   findCoordinator,
   fixedCoordinator,
-  newProducer,
   openProducer,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
@@ -28,7 +27,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
-    let producer = await openProducer(context, { timeoutMs });
+    const producer = (await openProducer(context, { timeoutMs })).followCoordinator();
     const coordinator = await findCoordinator(client, producer.transactionalId);
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
@@ -36,9 +35,6 @@ export default defineCase({
     const crash = async (): Promise<void> => {
       await cluster.restart(await client.coordinatorOf('transaction', producer.transactionalId), 'kill');
       await untilServed(client, topic);
-      const next = await newProducer(context, { timeoutMs });
-      next.goOnAs(producer);
-      producer = next;
       evidence('restarts');
     };
     // A marker for a partition without a leader is the subject of TXN-020, and Apache Kafka loses it (AMB-TXN-1).

@@ -63,7 +63,7 @@ export default defineCase({
     const reopen = async (name: string): Promise<TransactionalProducer> => {
       const producer = await newProducer(context, { name });
       producer.take(identities.get(name)!);
-      return producer;
+      return producer.followCoordinator();
     };
     const expectNewId = (before: ProducerId, after: ProducerId, what: string): void => {
       const isNew = after.producerId >= 0n && after.producerId !== before.producerId;

@@ -47,7 +47,7 @@ export default defineCase({
 
     const stateNow = async (): Promise<unknown> => {
       const body = { transactionalIds: [producer.transactionalId] };
-      const answer = await producer.connection.call('DescribeTransactions', 0, body);
+      const answer = await client.call('DescribeTransactions', 0, body);
       return answer.transactionStates[0]!.transactionState;
     };
     const state = await client.eventually(stateNow, (now) => now === 'CompleteCommit');

@@ -9,7 +9,6 @@ import {
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
   endedWith,
-  newProducer,
   openProducer,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
@@ -63,12 +62,7 @@ export default defineCase({
       for (const partition of [0, 1]) await untilServed(client, topic, partition);
 
     expect('TXN-027', await describe(), 'DescribeTransactions after the kill').equals(described);
-    const after: TransactionalProducer[] = [];
-    for (const [index, name] of names.entries()) {
-      after.push(await newProducer(context, { name, timeoutMs }));
-      after[index]!.goOnAs(before[index]!);
-    }
-    const [fenced, open, committed, aborted] = after as [
+    const [fenced, open, committed, aborted] = before.map((producer) => producer.followCoordinator()) as [
       TransactionalProducer,
       TransactionalProducer,
       TransactionalProducer,

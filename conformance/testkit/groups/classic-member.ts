@@ -15,6 +15,7 @@ import { MEMBER_ID_REQUIRED, NONE, UNKNOWN_MEMBER_ID } from '../../../spec/proto
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
+import type { Reply } from '../../driver/replies.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
@@ -59,11 +60,22 @@ export class Member extends ClassicRequests {
   joined: Partial<Joined> = {};
   readonly connection: Connection;
   readonly #client: Client;
+  #followsCoordinator = false;
+  #unsent: Request<'JoinGroup' | 'SyncGroup'> | undefined;
 
   constructor(client: Client, connection: Connection, groupId: string, options: MemberOptions) {
     super(groupId, options);
     this.#client = client;
     this.connection = connection;
+  }
+
+  /**
+   * For the steps after a restart, when the coordinator can move at any time. From now on the client routes and repeats the requests,
+   * so a JoinGroup or SyncGroup is sent only when the case waits for its response.
+   */
+  followCoordinator(): this {
+    this.#followsCoordinator = true;
+    return this;
   }
 
   get #joinVersion(): number {
@@ -86,7 +98,7 @@ export class Member extends ClassicRequests {
   async sendJoin(): Promise<void> {
     const isDynamic = this.options.instanceId === undefined;
     if (this.id === '' && isDynamic && this.#joinVersion >= 4) await this.takeId();
-    await this.connection.send(...this.joinRequest(this.#joinVersion));
+    await this.#send(this.joinRequest(this.#joinVersion));
   }
 
   async receiveJoin(): Promise<Joined> {
@@ -113,14 +125,12 @@ export class Member extends ClassicRequests {
   async sendSync(byMember: Assignments = {}, changes: RequestOf<'SyncGroup'> = {}): Promise<void> {
     const version = this.#client.version('SyncGroup');
     const assignments = Object.entries(byMember).map(([memberId, assignment]) => ({ memberId, assignment }));
-    await this.connection.send(
-      ...this.syncRequest(version, this.joined.protocolName ?? null, { assignments, ...changes }),
-    );
+    await this.#send(this.syncRequest(version, this.joined.protocolName ?? null, { assignments, ...changes }));
   }
 
   /** The response to the request that waits, if it comes within this time. */
   async poll(timeoutMs: number): Promise<Tree | undefined> {
-    const reply = await this.connection.receive(timeoutMs);
+    const reply = await this.#reply(timeoutMs);
     if (reply.kind === 'closed')
       unexpected('closed', `the connection of a member of ${this.groupId} was closed`);
     return reply.kind === 'answer' ? reply.body : undefined;
@@ -163,11 +173,23 @@ export class Member extends ClassicRequests {
   }
 
   async #call<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
-    return await this.connection.call(...request, { timeoutMs: responseTimeoutMs });
+    const requester = this.#followsCoordinator ? this.#client : this.connection;
+    return await requester.call(...request, { timeoutMs: responseTimeoutMs });
+  }
+
+  async #send(request: Request<'JoinGroup' | 'SyncGroup'>): Promise<void> {
+    if (this.#followsCoordinator) this.#unsent = request;
+    else await this.connection.send(...request);
+  }
+
+  async #reply(timeoutMs: number): Promise<Reply> {
+    const request = this.#unsent;
+    this.#unsent = undefined;
+    return await (request ? this.#client.tryRequest(...request, { timeoutMs }) : this.connection.receive(timeoutMs));
   }
 
   async #receive<Name extends Api>(api: Name, version: number): Promise<ResponseOf<Name>> {
-    const reply = await this.connection.receive(responseTimeoutMs);
+    const reply = await this.#reply(responseTimeoutMs);
     if (reply.kind === 'answer') return reply.body as ResponseOf<Name>;
     if (reply.kind === 'closed')
       unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
@@ -224,11 +246,7 @@ export class Group {
 
   /** The group in DescribeGroups. */
   async describe(): Promise<ResponseOf<'DescribeGroups'>['groups'][number]> {
-    const version = this.#client.version('DescribeGroups');
-    const connection = await this.#client.connect(this.#node);
-    const answer = await connection.call('DescribeGroups', version, { groups: [this.id] });
-    await connection.close();
-    return answer.groups[0]!;
+    return (await this.#client.call('DescribeGroups', { groups: [this.id] })).groups[0]!;
   }
 }
 

@@ -16,13 +16,15 @@ const lastWithOneGroup = 7;
 
 export interface Offset {
   readonly topic: string;
+  /** Replaces the id of the topic from version 10 on. */
+  readonly topicId?: string;
   readonly partition?: number;
   readonly offset: bigint;
   readonly metadata?: string;
   readonly leaderEpoch?: number;
 }
 
-/** The error codes in the order of the offsets; version 10 for one topic only. `changes` replace fields of the request. */
+/** The error codes in the order of the offsets. `changes` replace fields of the request. */
 export async function commit(
   client: Client,
   groupId: string,
@@ -31,21 +33,22 @@ export async function commit(
   changes: RequestOf<'OffsetCommit'> = {},
 ): Promise<(number | undefined)[]> {
   const topics = [];
+  const keys = new Map<string, string>();
   for (const topic of new Set(offsets.map((each) => each.topic))) {
-    const name = version >= 10 ? { topicId: await client.topicId(topic) } : { name: topic };
-    const partitions = offsets.filter((each) => each.topic === topic).map((each) => entry(each, version));
-    topics.push({ ...name, partitions });
+    const own = offsets.filter((each) => each.topic === topic);
+    const key = version >= 10 ? (own[0]!.topicId ?? (await client.topicId(topic))) : topic;
+    keys.set(topic, key);
+    const partitions = own.map((each) => entry(each, version));
+    topics.push({ ...(version >= 10 ? { topicId: key } : { name: key }), partitions });
   }
   const body = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics, ...changes };
   const answers = (await client.call('OffsetCommit', version, body)).topics;
   const codes = new Map<string, number>();
-  for (const { name, partitions } of answers) {
+  for (const { name, topicId, partitions } of answers) {
     for (const { partitionIndex, errorCode } of partitions)
-      codes.set(version >= 10 ? `${partitionIndex}` : `${partitionIndex} ${name}`, errorCode);
+      codes.set(`${partitionIndex} ${version >= 10 ? topicId : name}`, errorCode);
   }
-  return offsets.map(({ topic, partition = 0 }) =>
-    codes.get(version >= 10 ? `${partition}` : `${partition} ${topic}`),
-  );
+  return offsets.map(({ topic, partition = 0 }) => codes.get(`${partition} ${keys.get(topic)}`));
 }
 
 /** Like `commit`. If the broker takes commits only from members, which GOF-006 reports, a member joins, commits and leaves. */

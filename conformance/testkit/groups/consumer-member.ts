@@ -46,6 +46,7 @@ export class Consumer {
   connection: Connection;
   readonly #client: Client;
   readonly #names: Map<string, string>;
+  #followsCoordinator = false;
 
   constructor(
     client: Client,
@@ -63,11 +64,17 @@ export class Consumer {
     this.options = options;
   }
 
+  /** For the steps after a restart, when the coordinator can move at any time: from now on the client routes and repeats the heartbeats. */
+  followCoordinator(): void {
+    this.#followsCoordinator = true;
+  }
+
   /** One heartbeat. Returns the answer. */
   async beat(changes: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<Heartbeat> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
-    const answer = await this.connection.call('ConsumerGroupHeartbeat', version, {
+    const requester = this.#followsCoordinator ? this.#client : this.connection;
+    const answer = await requester.call('ConsumerGroupHeartbeat', version, {
       groupId: this.groupId,
       memberId: this.id,
       memberEpoch: this.epoch,

@@ -68,7 +68,7 @@ export class TransactionalProducer implements ProducerId {
   producerId = -1n;
   producerEpoch = -1;
   readonly #client: Client;
-  readonly #options: TransactionOptions;
+  #options: TransactionOptions;
   /** The next sequence, by `topic-partition`. */
   readonly #sequences = new Map<string, number>();
 
@@ -85,6 +85,13 @@ export class TransactionalProducer implements ProducerId {
 
   get identity(): string {
     return `producer id ${this.producerId}, epoch ${this.producerEpoch}`;
+  }
+
+  /** For the steps after a restart, when the coordinator can move at any time: from now on the client routes and repeats the requests. */
+  followCoordinator(): this {
+    const { connection: _, ...options } = this.#options;
+    this.#options = options;
+    return this;
   }
 
   /** Continues with this producer id and epoch, from sequence 0. */

@@ -14,7 +14,7 @@ import { endOffset, wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 import { type Ends, endsOf } from './markers.ts';
 import type { TransactionalProducer } from './transactional-producer.ts';
-import { newProducer, openProducer } from './transactions.ts';
+import { openProducer } from './transactions.ts';
 
 /** Longer than any case, so that the coordinator aborts no transaction. */
 const timeoutMs = 600_000;
@@ -33,21 +33,19 @@ const contentOf = (sequence: number, now: bigint, { count = 1, valueBytes = 1 }:
 export class TxnWriter {
   readonly #context: CaseContext;
   readonly #topic: string;
-  readonly #name: string;
-  #producer: TransactionalProducer;
+  readonly #producer: TransactionalProducer;
   #sequence = 0;
   #isOpen = false;
 
-  private constructor(context: CaseContext, topic: string, name: string, producer: TransactionalProducer) {
+  private constructor(context: CaseContext, topic: string, producer: TransactionalProducer) {
     this.#context = context;
     this.#topic = topic;
-    this.#name = name;
     this.#producer = producer;
   }
 
   /** A second writer of the same name has the same transactional id, and fences the first. */
   static async open(context: CaseContext, topic: string, name: string): Promise<TxnWriter> {
-    return new TxnWriter(context, topic, name, await openProducer(context, { name, timeoutMs }));
+    return new TxnWriter(context, topic, await openProducer(context, { name, timeoutMs }));
   }
 
   get id(): bigint {
@@ -58,11 +56,9 @@ export class TxnWriter {
     return this.#producer.producerEpoch;
   }
 
-  /** Finds the coordinator again, after a broker was restarted. */
-  async reconnect(): Promise<void> {
-    const before = this.#producer;
-    this.#producer = await newProducer(this.#context, { name: this.#name, timeoutMs });
-    this.#producer.take(before);
+  /** For the steps after a restart. */
+  followCoordinator(): void {
+    this.#producer.followCoordinator();
   }
 
   /** Adds the partition to the transaction, unless it is in it already. */
