@@ -535,4 +535,28 @@ export const consumerGroupMutants: readonly Mutant[] = [
     to: 'refuse(errorCodes.NONE);',
     killedBy: 'consumer-groups/too-large',
   },
+  {
+    id: 'CGP-013-c',
+    requirement: 'CGP-013',
+    file: 'reference/coordinators/apis/consumer-group-describe.ts',
+    from: 'subscribedTopicRegex: member.expression,',
+    to: 'subscribedTopicRegex: null,',
+    killedBy: 'consumer-groups/administration',
+  },
+  {
+    id: 'CGP-031-b',
+    requirement: 'CGP-031',
+    file: `${folder}/offset-rules.ts`,
+    from: 'if (memberId === null && memberEpoch < 0) return errorCodes.NONE;',
+    to: '',
+    killedBy: 'consumer-groups/offsets-of-others',
+  },
+  {
+    id: 'ASG-005-b',
+    requirement: 'ASG-005',
+    file: assignors,
+    from: '  for (const { id, topicIds, target } of sorted)\n',
+    to: '  const hasFree = sorted.flatMap(({ target }) => [...target.values()].flatMap((part) => [...part])).length < Math.max(...topics.values());\n  for (const { id, topicIds, target } of sorted.map((one) => hasFree ? { ...one, target: new Map() } : one))\n',
+    killedBy: 'consumer-groups/few-moves',
+  },
 ];

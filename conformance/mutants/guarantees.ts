@@ -408,4 +408,12 @@ export const guaranteeMutants: readonly Mutant[] = [
     killedBy: 'guarantees/paused-controller',
     mode: 'zk',
   },
+  {
+    id: 'GUA-020-b',
+    requirement: 'GUA-020',
+    file: 'reference/storage/idempotence/producer-entry.ts',
+    from: 'REMEMBERED_BATCHES = 5;',
+    to: 'REMEMBERED_BATCHES = 3;',
+    killedBy: 'guarantees/killed-leader',
+  },
 ];

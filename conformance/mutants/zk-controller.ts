@@ -335,6 +335,14 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     killedBy: 'state-machines/configurations-of-a-deleted-topic',
   },
   {
+    id: 'STM-016-b',
+    requirement: 'STM-016',
+    file: 'reference/node/zookeeper/stored-settings.ts',
+    from: 'for (const entity of read) put(this.#options.image, entity);',
+    to: "for (const entity of read) if (!(this.plain ??= {})[entity.name]) { put(this.#options.image, entity); this.plain[entity.name] = entity.type === 'topics' && entity.settings.size === 0; }",
+    killedBy: 'state-machines/configurations-of-a-deleted-topic',
+  },
+  {
     id: 'STM-017-a',
     requirement: 'STM-017',
     file: 'reference/node/broker/isr-changes.ts',

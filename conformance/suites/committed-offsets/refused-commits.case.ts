@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import {
   commit,
@@ -34,6 +35,10 @@ export default defineCase({
       unknown,
       'AMB-GOF-1',
     );
+    if (version >= 9 && client.versions('OffsetCommit')!.min <= 8) {
+      const [older] = await commit(client, group.id, [{ topic, offset: 9n }], 8, stray);
+      expect('GOF-006', older, 'the same in version 8').isError('ILLEGAL_GENERATION');
+    }
     const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
     expect('GOF-006', simple, 'OffsetCommit without a membership').equals([0]);
     const { committedOffset } = await fetchOffset(client, group.id, topic);
@@ -48,8 +53,9 @@ export default defineCase({
       3, 3, 0,
     ]);
     await kept('GOF-007', 2n);
+    const limit = Number(await brokerSetting(context, 'offset.metadata.max.bytes'));
     const long = [
-      { topic, offset: 3n, metadata: 'x'.repeat(32_000) },
+      { topic, offset: 3n, metadata: 'x'.repeat(limit > 0 && limit < 32_000 ? limit + 1 : 32_000) },
       { topic: other, offset: 3n },
     ];
     expect('GOF-008', await commitOrJoin(client, group.id, long), 'codes with long metadata').equals([12, 0]);

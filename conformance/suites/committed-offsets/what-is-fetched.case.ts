@@ -34,6 +34,8 @@ export default defineCase({
     const { id } = await findGroup(context);
     const unused = await findGroup(context, 'unused');
     await storeOffsets(client, id, [{ topic, partition: 1, offset: 8n }]);
+    const besideId = topicName('beside');
+    if (version >= 8) await storeOffsets(client, besideId, [{ topic: other, offset: 3n }]);
     const name = async (each: string) =>
       version >= 10 ? { topicId: await client.topicId(each) } : { name: each };
     const keys = version >= 10 ? [await client.topicId(topic), await client.topicId(other)] : [topic, other];
@@ -43,15 +45,25 @@ export default defineCase({
     ];
     const fetch = async (groupId: string, topics: readonly Tree[] | null): Promise<unknown> => {
       evidence('answers');
-      if (version < 8) return shown((await client.call('OffsetFetch', version, { groupId, topics })).topics);
       const groups = [
         { groupId, topics },
-        { groupId: `${groupId}-other`, topics: null },
+        { groupId: besideId, topics: null },
       ];
-      const answers = (await client.call('OffsetFetch', version, { groups })).groups!;
-      const beside = answers.find((one) => one.groupId === `${groupId}-other`);
-      expect('GOF-002', [beside?.errorCode, beside?.topics], 'answer for another group').equals([0, []]);
-      return shown(answers.find((one) => one.groupId === groupId)?.topics);
+      const answer = await client.call('OffsetFetch', version, version < 8 ? groups[0]! : { groups });
+      const [own, beside] = groups.map((asked) =>
+        answer.groups?.find((one) => one.groupId === asked.groupId),
+      );
+      if (version >= 2)
+        expect('GOF-002', (version < 8 ? answer : own)?.errorCode, 'error code of the group')
+          .isError('NONE')
+          .orStop();
+      if (version < 8) return shown(answer.topics);
+      expect(
+        'GOF-002',
+        beside && [beside.errorCode, shown(beside.topics)],
+        'answer for another group',
+      ).equals([0, { [keys[1]!]: [[0, 3n, 0, '']] }]);
+      return shown(own?.topics);
     };
     const none = [-1n, 0, ''] as const;
     const wanted = {
@@ -71,6 +83,7 @@ export default defineCase({
     };
     expect('GOF-002', await fetch(unused.id, some), 'offsets of an unknown group').equals(nothing);
     if (version < 2) return;
+    expect('GOF-002', await fetch(unused.id, null), 'all offsets of an unknown group').equals({});
     expect('GOF-002', await fetch(id, null), 'all offsets').equals({ [keys[0]!]: [[1, 8n, 0, '']] });
   },
 });

@@ -60,6 +60,15 @@ export default defineCase({
       String(one.id) < String(other.id) ? -1 : 1;
     expect('CGP-013', shown.sort(byId), 'members').equals(wanted.sort(byId));
 
+    if (
+      client.version('ConsumerGroupHeartbeat') >= 1 &&
+      (await a!.beat({ subscribedTopicRegex: 'none-.*' })).errorCode === 0
+    ) {
+      const rows = (await describe(client, a!.groupId)).members as readonly Tree[];
+      const expression = rows.find(({ memberId }) => memberId === a!.id)?.subscribedTopicRegex;
+      expect('CGP-013', expression, 'regular expression of a member').equals('none-.*');
+    }
+
     const classic = await findGroup(context, 'classic');
     await classic.stable({});
     for (const [what, groupId] of [

@@ -33,5 +33,22 @@ export default defineCase({
     ).equals([2, 2, 2]);
     const kept = present.map((member, i) => member.has().filter((each) => before[i]!.includes(each)).length);
     expect('ASG-005', kept, 'numbers of partitions that stay with the first two').equals([2, 2]);
+
+    const [leaving, ...staying] = members;
+    const had = staying.map((member) => member.has());
+    await leaving!.leave();
+    await settle(context, staying, 6);
+    const counts = staying.map((member, i) => [
+      member.has().length,
+      member.has().filter((each) => had[i]!.includes(each)).length,
+    ]);
+    expect(
+      'ASG-005',
+      counts,
+      'numbers of partitions, and of those that stay, after a member has left',
+    ).equals([
+      [3, 2],
+      [3, 2],
+    ]);
   },
 });

@@ -41,6 +41,8 @@ export default defineCase({
         context.untestable('the offsets that the case needs are refused');
 
     expect('CGP-031', await offsetOf(), 'offset for a client outside of the group').equals(5n);
+    const withoutMember = await fetchAs({ memberId: null, memberEpoch: -1 });
+    expect('CGP-031', withoutMember, 'error code of OffsetFetch v9 without a member').isError('NONE');
     const unknown = 'UNKNOWN_MEMBER_ID';
     await expectNoEffect(context, offsetOf, [
       { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },

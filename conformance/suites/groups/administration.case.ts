@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  subscription,
+  text,
+} from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -27,17 +33,24 @@ export default defineCase({
       const { results } = await client.call('DeleteGroups', version, { groupsNames });
       return Object.fromEntries(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
     };
-    const state = async (wanted: string): Promise<Tree> => {
+    const state = async (wanted: string, ...members: readonly Member[]): Promise<Tree> => {
       const described = await group.describe();
       expect('GRP-022', described.groupState, 'state').equals(wanted);
+      // A member has no id before its first response to JoinGroup v0 to v3.
+      const ids = described.members.map(({ memberId }) => memberId);
+      const missing = members.filter(({ id }) => id !== '' && !ids.includes(id)).length;
+      expect(
+        'GRP-022',
+        [ids.length, missing],
+        `numbers of members and of missing ones in state ${wanted}`,
+      ).equals([members.length, 0]);
       evidence('states');
       return described;
     };
 
-    const stable = await state('Stable');
+    const stable = await state('Stable', a!);
     expect('GRP-022', [stable.protocolType, stable.protocolData], 'protocol').equals(['consumer', 'range']);
     const [member] = stable.members as readonly Tree[];
-    expect('GRP-022', member?.memberId, 'member id').equals(a!.id);
     expect('GRP-022', member?.memberMetadata, 'metadata of the member').equals(metadata);
     expect('GRP-022', text(member?.memberAssignment), 'assignment of the member').equals('m0');
     expect('GRP-023', (await list())?.protocolType, 'protocol type in the list').equals('consumer');
@@ -56,12 +69,12 @@ export default defineCase({
     const b = await group.member();
     await b.sendJoin();
     await a!.heartbeatUntilError();
-    await state('PreparingRebalance');
+    await state('PreparingRebalance', a!, b);
     expect('GRP-021', await remove(group.id), 'DeleteGroups while members join').equals({ [group.id]: 68 });
     await a!.storeOffset(topic, 7n);
     await a!.leave();
     await b.receiveJoin();
-    await state('CompletingRebalance');
+    await state('CompletingRebalance', b);
     expect('GRP-021', await remove(group.id), 'DeleteGroups before SyncGroup').equals({ [group.id]: 68 });
     if (listVersion >= 4) {
       const listed = await list({ statesFilter: ['Empty', 'CompletingRebalance'] });
@@ -84,7 +97,7 @@ export default defineCase({
 
     await storeOffsets(client, group.id, [{ topic, offset: 8n }]);
     expect('GRP-023', (await list())?.groupId, 'a group that only has offsets in the list').equals(group.id);
-    expect('GRP-022', (await state('Empty')).members, 'its members').equals([]);
+    await state('Empty');
     expect('GRP-021', await remove(group.id), 'DeleteGroups for it').equals({ [group.id]: 0 });
     expect(
       'GRP-021',

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -22,7 +23,11 @@ export default defineCase({
     };
     expect('GRP-020', await ask('', 10_000), 'error code for an empty group id').isError('INVALID_GROUP_ID');
     evidence('refused');
-    for (const timeout of [0, -1, 2_147_483_647]) {
+    const beyondLimits = [
+      Number(await brokerSetting(context, 'group.min.session.timeout.ms')) - 1,
+      Number(await brokerSetting(context, 'group.max.session.timeout.ms')) + 1,
+    ].filter((timeout) => timeout > 1 && timeout < 2_147_483_647);
+    for (const timeout of [0, -1, 2_147_483_647, ...beyondLimits]) {
       const what = `error code for a session timeout of ${timeout}`;
       expect('GRP-020', await ask(group.id, timeout), what).isError('INVALID_SESSION_TIMEOUT');
       evidence('refused');

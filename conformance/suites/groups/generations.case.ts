@@ -54,8 +54,10 @@ export default defineCase({
         'range',
         first.leader,
       ]);
-      const names = (told as readonly Tree[]).map(({ metadata }) => text(metadata).slice(8, 9)).sort();
-      const wanted = answer.memberId === leader ? ['a', 'b', 'c'] : [];
+      const names = (told as readonly Tree[])
+        .map(({ memberId, metadata }) => `${text(metadata).slice(8, 9)} ${memberId}`)
+        .sort();
+      const wanted = answer.memberId === leader ? members.map(({ id }, at) => `${'abc'[at]} ${id}`) : [];
       expect('GRP-004', names, `what member ${index} is told about the others`).equals(wanted);
       evidence('joined');
     }
@@ -69,5 +71,7 @@ export default defineCase({
     expect('GRP-015', text(other.assignment), 'assignment of a follower').equals('\0\xff');
     const none = await forgotten!.receiveSync();
     expect('GRP-015', text(none.assignment), 'assignment of a member that the leader left out').equals('');
+    const later = [text((await follower!.sync()).assignment), text((await forgotten!.sync()).assignment)];
+    expect('GRP-015', later, 'assignments of both after the SyncGroup of the leader').equals(['\0\xff', '']);
   },
 });

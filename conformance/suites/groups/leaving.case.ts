@@ -18,7 +18,8 @@ export default defineCase({
       const members = ids.map((memberId) => ({ memberId }));
       const body = version >= 3 ? { members } : { memberId: ids[0]! };
       const answer = await a!.connection.call('LeaveGroup', version, { groupId: group.id, ...body });
-      return version >= 3 ? answer.members!.map(({ errorCode }) => errorCode) : [answer.errorCode];
+      if (version < 3) return [answer.errorCode];
+      return ids.map((id) => answer.members!.find(({ memberId }) => memberId === id)?.errorCode);
     };
     expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of nobody').equals([25]);
     expect('GRP-016', await a!.heartbeat(), 'Heartbeat after it').equals(0);

@@ -8,6 +8,7 @@ import {
   endedWith,
   newProducer,
   openProducer,
+  settled,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -71,7 +72,10 @@ export default defineCase({
       id: member!.id,
       generation: member!.generation,
     });
-    await moved.storeOffset(topic, 2n);
+    const committed = await settled(client, async () => ({ errorCode: await moved.commit(topic, 2n) }));
+    expect('GRP-035', committed.errorCode, 'error code of OffsetCommit of the member at the next coordinator')
+      .equals(0)
+      .orStop();
     // A coordinator may have stored the member that waited, and would wait for it in the next rebalance.
     await Object.assign(await (await findGroup(context)).member(long), { id: waiting.id }).leave();
     const newcomer = await (await findGroup(context)).member(long);

@@ -1,11 +1,12 @@
 import { defineCase } from '../../case.ts';
+import { elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** Each API, the highest version that has this form, and a request about the group. */
-function requestsAbout(groupId: string, name: string): readonly (readonly [string, number, Tree])[] {
+function requestsAbout(groupId: string, name: string): (readonly [string, number, Tree])[] {
   const member = { groupId, memberId: 'member', generationId: 1 };
   const protocols = [{ name: 'range', metadata: subscription(name) }];
   const asked = [{ name, partitionIndexes: [0] }];
@@ -13,9 +14,16 @@ function requestsAbout(groupId: string, name: string): readonly (readonly [strin
     { name, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
   ];
   const newcomer = { groupId, memberId: '' };
+  const joining = {
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicNames: [name],
+    topicPartitions: [],
+  };
   return [
     ['JoinGroup', 9, { ...newcomer, sessionTimeoutMs: 60_000, protocolType: 'consumer', protocols }],
     ['SyncGroup', 4, { ...member, assignments: [] }],
+    ['Heartbeat', 4, member],
     ['LeaveGroup', 2, { groupId, memberId: 'member' }],
     ['DescribeGroups', 6, { groups: [groupId] }],
     ['DeleteGroups', 2, { groupsNames: [groupId] }],
@@ -23,8 +31,17 @@ function requestsAbout(groupId: string, name: string): readonly (readonly [strin
     ['OffsetFetch', 1, { groupId, topics: asked }],
     ['OffsetFetch', 7, { groupId, topics: asked }],
     ['OffsetDelete', 0, { groupId, topics: [{ name, partitions: [{ partitionIndex: 0 }] }] }],
+    ['ConsumerGroupHeartbeat', 1, { groupId, memberId: 'member', ...joining }],
+    ['ConsumerGroupDescribe', 1, { groupIds: [groupId] }],
   ];
 }
+
+/** A broker that has the consumer protocol switched off may still advertise its APIs. */
+const alsoPermitted: Readonly<Record<string, readonly string[]>> = {
+  Heartbeat: ['NONE'],
+  ConsumerGroupHeartbeat: ['UNSUPPORTED_VERSION'],
+  ConsumerGroupDescribe: ['UNSUPPORTED_VERSION'],
+};
 
 export default defineCase({
   id: 'groups/other-broker',
@@ -44,12 +61,15 @@ export default defineCase({
     const find = await other.call('FindCoordinator', client.version('FindCoordinator', 3), { key: id });
     if (find.nodeId !== coordinator) untestable('the brokers name different coordinators');
 
-    const refusals = requestsAbout(id, topic)
+    const requests = requestsAbout(id, topic);
+    const groups = [{ groupId: id, topics: null }];
+    if (client.version('OffsetFetch') >= 8) requests.push(['OffsetFetch', 10, { groups }]);
+    const refusals = requests
       .filter(([api, atMost]) => (client.versions(api)?.min ?? atMost + 1) <= atMost)
       .map(([api, atMost, body]) => ({
         id: 'GRP-002' as const,
         what: `${api} v${client.version(api, atMost)} at another broker`,
-        error: ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS'],
+        error: [...elsewhere, ...(alsoPermitted[api] ?? [])],
         send: async () => firstErrorIn(await other.request(api, client.version(api, atMost), body)),
       }));
     await expectNoEffect(

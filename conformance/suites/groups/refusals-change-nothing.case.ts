@@ -74,6 +74,11 @@ export default defineCase({
         send: async () => await joinAs(nobody, {}, unknown),
       },
       {
+        what: 'JoinGroup with a session timeout of 1 ms for an unknown group',
+        error: 'INVALID_SESSION_TIMEOUT',
+        send: async () => await joinAs('', { sessionTimeoutMs: 1 }, unknown),
+      },
+      {
         what: 'SyncGroup for an unknown group',
         error,
         send: async () => (await unknownMember.sync()).errorCode,

@@ -17,27 +17,37 @@ export default defineCase({
     const joinVersion = Number(axis.version);
     const group = await findGroup(context);
     const [range, other] = ['range', 'other'].map((name) => ({ name, metadata: subscription('ktck') }));
-    const options = { instanceId: 'leader', joinVersion, protocols: [range!, other!] };
-    const [former] = await group.stable(options);
+    const protocols = [range!, other!];
+    const stable = await group.stable(
+      ...['one', 'two'].map((instanceId) => ({ instanceId, joinVersion, protocols })),
+    );
+    const former = stable.find(({ id, joined }) => joined.leader === id)!;
+    const follower = stable.find((member) => member !== former)!;
+    const { options } = former;
 
     const again = await group.member(options);
     const { leader, skipAssignment, members } = await again.join();
-    const ids = rowsOf(members).map(({ memberId }) => memberId);
+    const ids = rowsOf(members)
+      .map(({ memberId }) => memberId)
+      .sort();
     if (joinVersion >= skipsSince)
       expect('GRP-033', [leader, skipAssignment, ids], 'leader, skip_assignment and members').equals([
         again.id,
         true,
-        [again.id],
+        [again.id, follower.id].sort(),
       ]);
     else expect('GRP-033', [leader === again.id, ids], 'it is the leader, and members').equals([false, []]);
     await again.sync();
 
     const changed = await group.member({ ...options, protocols: [other!] });
-    const { generationId, protocolName } = await changed.join();
+    await changed.sendJoin();
+    await follower.heartbeatUntilError();
+    await follower.sendJoin();
+    const { generationId, protocolName } = await changed.receiveJoin();
     expect(
       'GRP-033',
       [generationId, protocolName],
       'generation and protocol after a restart with another protocol',
-    ).equals([former!.generation + 1, 'other']);
+    ).equals([former.generation + 1, 'other']);
   },
 });

@@ -14,13 +14,15 @@ export default defineCase({
     const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 4_000 };
     const group = await findGroup(context);
     const [a, slow] = await group.stable(times, times);
+    const { generation } = a!;
     const c = await group.member(times);
     await c.sendJoin();
     await a!.heartbeatUntilError();
     await a!.sendJoin();
     for (const member of [a!, c]) {
-      const { errorCode } = await member.receiveJoin();
+      const { errorCode, generationId } = await member.receiveJoin();
       expect('GRP-010', errorCode, 'JoinGroup while another member does not join').equals(0).orStop();
+      expect('GRP-010', generationId, 'its generation').equals(generation + 1);
     }
     const left =
       (a!.joined.members as readonly unknown[]).length + (c.joined.members as readonly unknown[]).length;
@@ -56,5 +58,10 @@ export default defineCase({
       (found) => found !== 0,
     );
     expect('GRP-011', ended, 'Heartbeat of a follower without SyncGroup').isError('UNKNOWN_MEMBER_ID');
+    // The leader is removed too if it has not joined again in time.
+    expect('GRP-011', await assigning.heartbeat(), 'Heartbeat of the leader after it').isOneOfErrors([
+      'REBALANCE_IN_PROGRESS',
+      'UNKNOWN_MEMBER_ID',
+    ]);
   },
 });

@@ -51,16 +51,22 @@ export default defineCase({
     await replacement.storeOffset(topic, 1n);
     await groups.slow.stable(slow);
     await groups.silent.stable({ sessionTimeoutMs: silentMs });
-    const describe = async (): Promise<unknown> => [await describeSorted(groups.static), await describeSorted(groups.empty)];
+    const describe = async (): Promise<unknown> => [
+      await describeSorted(groups.static),
+      await describeSorted(groups.empty),
+    ];
     const described = await describe();
 
     const coordinators = new Set<number>();
     for (const { id } of Object.values(groups)) coordinators.add(await client.coordinatorOf('group', id));
     for (const node of coordinators) await cluster.restart(node, 'kill');
-    
 
     expect('GRP-034', await describe(), 'DescribeGroups after the kill').equals(described);
-    const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(client, groups.empty.id, topic);
+    const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(
+      client,
+      groups.empty.id,
+      topic,
+    );
     expect(
       'GOF-001',
       [committedOffset, metadata, committedLeaderEpoch],
@@ -71,7 +77,9 @@ export default defineCase({
       .equals(0)
       .orStop();
     // A coordinator that is loading may answer Heartbeat without an error.
-    expect('GRP-034', await first!.followCoordinator().heartbeatUntilError(),
+    expect(
+      'GRP-034',
+      await first!.followCoordinator().heartbeatUntilError(),
       'Heartbeat of the member that it has replaced',
     ).isError('FENCED_INSTANCE_ID');
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];

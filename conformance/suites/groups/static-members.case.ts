@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { findGroup, groupApis, type MemberOptions, text } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -14,6 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const commitsWithInstance = (client.versions('OffsetCommit')?.max ?? 0) >= 7;
+    const leavesWithInstance = client.version('LeaveGroup') >= 3;
     const joinVersion = Number(axis.version);
     const group = await findGroup(context);
     const rebalanceTimeoutMs = 10_000;
@@ -40,6 +42,12 @@ export default defineCase({
         expect('GRP-012', await former.commit(topic, 1n), 'OffsetCommit of the former process').isError(
           'FENCED_INSTANCE_ID',
         );
+      if (leavesWithInstance) {
+        const leave = former.leaveRequest(client.version('LeaveGroup'), { byInstanceId: true });
+        expect('GRP-012', firstErrorIn(await client.call(...leave)), 'LeaveGroup of the former process')
+          .isError('FENCED_INSTANCE_ID')
+          .orStop();
+      }
       members[index] = again;
       evidence('restarts');
     }

@@ -48,7 +48,7 @@ export default defineCase({
       return row?.offset;
     };
 
-    for (let count = 0; count < 3; count++) mustSucceed('Produce', await deliver(await nextBatch()));
+    for (let count = 0; count < 4; count++) mustSucceed('Produce', await deliver(await nextBatch()));
     const latestBefore = await brokers.waitFor(preparation('the latest offset'), latest);
     // The producer never learns what became of this batch.
     const unanswered = await client.connect(traffic.leader);
@@ -63,7 +63,7 @@ export default defineCase({
     evidence('elections');
     expect('GUA-022', latestAfter, 'first latest offset of the new leader').atLeast(latestBefore);
 
-    for (const batch of batches.slice(-3))
+    for (const batch of batches)
       expect('GUA-020', await deliver(batch), 'error code of a batch that is sent again').isError('NONE');
     const next = await deliver(await nextBatch());
     expect('GUA-021', next, 'error code of the next batch').isError('NONE');

@@ -15,16 +15,27 @@ export default defineCase({
 
   async run({ client, expect, topicName }) {
     const topic = topicName();
-    await client.createTopic(topic, { configs: smallLimit });
-    await client.deleteTopic(topic);
-    await client.createTopic(topic);
     const bytes = batch(records(10, await wallClock(client), 'record-'));
-    const { errorCode } = await client.eventually(
-      async () => await client.produce(topic, 0, bytes),
-      (answer) => !isRetriable(answer.errorCode),
-    );
-    expect('STM-016', errorCode, 'error code of a batch above max.message.bytes of the deleted topic').equals(
-      NONE,
-    );
+    const errorInNewTopic = async (configs: Readonly<Record<string, string>>): Promise<number> => {
+      await client.createTopic(topic, { configs });
+      const { errorCode } = await client.eventually(
+        async () => await client.produce(topic, 0, bytes),
+        (answer) => !isRetriable(answer.errorCode),
+      );
+      return errorCode;
+    };
+    const first = await errorInNewTopic(smallLimit);
+    await client.deleteTopic(topic);
+    expect(
+      'STM-016',
+      await errorInNewTopic({}),
+      'error code of a batch above max.message.bytes of the deleted topic',
+    ).equals(NONE);
+    await client.deleteTopic(topic);
+    expect(
+      'STM-016',
+      await errorInNewTopic(smallLimit),
+      'error code of a batch above max.message.bytes of the new topic',
+    ).equals(first);
   },
 });

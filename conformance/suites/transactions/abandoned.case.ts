@@ -1,12 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { endsOf } from '../../testkit/producers/markers.ts';
 import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/abandoned',
   why: 'An application that starts again must not wait until the transaction that it left open has timed out.',
-  checks: ['TXN-004', 'TXN-002'],
+  checks: ['TXN-004', 'TXN-002', 'TXN-003'],
   apis: transactionApis,
 
   async run(context) {
@@ -26,6 +27,14 @@ export default defineCase({
     expect('TXN-004', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,
     );
+    const { errorCode } = await before.tryWrite(topic, 'fenced ');
+    expect(
+      'TXN-003',
+      errorCode,
+      'error code of Produce with the older epoch, before the new producer has written',
+    ).isError('INVALID_PRODUCER_EPOCH');
+    expect('TXN-003', await endOffset(client, topic), 'log end offset after it').equals(highWatermark);
+
     after.take(next);
     await after.add(topic);
     await after.write(topic, 'after ');

@@ -12,7 +12,9 @@ import {
   endedWith,
   findCoordinator,
   fixedCoordinator,
-  newProducer, openProducer, transactionApis,
+  newProducer,
+  openProducer,
+  transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';

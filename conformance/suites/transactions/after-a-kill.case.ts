@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
 import {
   endedWith,
   findCoordinator,
@@ -65,8 +66,18 @@ export default defineCase({
     await producer.add(topic, ...partitions);
     await writeAll('c');
     await crash();
-    await writeAll('d');
-    await producer.finish(true);
+    for (const partition of partitions) {
+      const { errorCode } = await client.eventually(
+        async () => await producer.tryWrite(topic, 'd', { partition }),
+        (result) => !protocolRetriableErrors.has(result.errorCode),
+      );
+      expect('TXN-011', errorCode, 'error code of Produce in the transaction that was open')
+        .equals(0)
+        .orStop();
+    }
+    expect('TXN-011', await endedWith(client, producer, true), 'error code of its commit')
+      .equals(0)
+      .orStop();
 
     for (const partition of partitions) {
       const values = await committedValues(client, topic, 3, partition);

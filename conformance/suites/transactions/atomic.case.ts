@@ -52,5 +52,11 @@ export default defineCase({
       const markers = batches.filter(({ control }) => control).map(({ records }) => records[0]!.key![3]);
       expect('TXN-005', markers, `types of the markers in partition ${partition}`).equals([1, 0, 1]);
     }
+
+    await producer.init();
+    const { errorCode } = await producer.tryEnd(true);
+    expect('TXN-006', errorCode, 'error code of a commit right after the next InitProducerId').isError(
+      'INVALID_TXN_STATE',
+    );
   },
 });

@@ -14,7 +14,7 @@ import type { Tree } from '../../wire/tree.ts';
 export default defineCase({
   id: 'transactions/offsets-without-a-transaction',
   why: 'An offset that no marker follows would make the group wait for a stable offset for ever.',
-  checks: ['TXN-030', 'TXN-013'],
+  checks: ['TXN-030', 'TXN-013', 'GRP-012'],
   since: '3.7',
   apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5 },
 
@@ -88,6 +88,13 @@ export default defineCase({
         send: async () => await send(producer, { ...own, memberId: 'nobody' }),
       },
     ]);
+
+    await (await group.member(member!.options)).join();
+    expect(
+      'GRP-012',
+      await send(producer, own),
+      'error code of TxnOffsetCommit of a member that was replaced',
+    ).isError('FENCED_INSTANCE_ID');
 
     // A producer that names no member is accepted, also for a group that has members.
     await commitOffset(client, producer, { groupId, topic, offset: 5n });

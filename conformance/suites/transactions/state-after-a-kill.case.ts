@@ -7,11 +7,7 @@ import {
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
 import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
-import {
-  endedWith,
-  openProducer,
-  transactionApis,
-} from '../../testkit/producers/transactions.ts';
+import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -125,7 +125,9 @@ export class Member extends ClassicRequests {
   async sendSync(byMember: Assignments = {}, changes: RequestOf<'SyncGroup'> = {}): Promise<void> {
     const version = this.#client.version('SyncGroup');
     const assignments = Object.entries(byMember).map(([memberId, assignment]) => ({ memberId, assignment }));
-    await this.#send(this.syncRequest(version, this.joined.protocolName ?? null, { assignments, ...changes }));
+    await this.#send(
+      this.syncRequest(version, this.joined.protocolName ?? null, { assignments, ...changes }),
+    );
   }
 
   /** The response to the request that waits, if it comes within this time. */
@@ -185,7 +187,9 @@ export class Member extends ClassicRequests {
   async #reply(timeoutMs: number): Promise<Reply> {
     const request = this.#unsent;
     this.#unsent = undefined;
-    return await (request ? this.#client.tryRequest(...request, { timeoutMs }) : this.connection.receive(timeoutMs));
+    return await (request
+      ? this.#client.tryRequest(...request, { timeoutMs })
+      : this.connection.receive(timeoutMs));
   }
 
   async #receive<Name extends Api>(api: Name, version: number): Promise<ResponseOf<Name>> {
