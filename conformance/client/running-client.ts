@@ -21,7 +21,7 @@ import type { BrokerProxy } from './proxy/proxy.ts';
 const lookMs = 50;
 /** A client that has not done what is awaited after this time has stalled. The longest pause of a tested library is 10 s. */
 const patienceMs = 20_000;
-/** After an error, which already decides a MUST, or after very many equal requests, the client gets this long. */
+/** After an error, which already decides a MUST, or after very many equal requests of a consumer, the client gets this long. */
 const shortPatienceMs = 6_000;
 /** A wait ends after this time, however much of it the runner has taken itself. */
 const longestWaitMs = 3 * patienceMs;
@@ -45,6 +45,8 @@ export class RunningClient {
   readonly #source: string;
   readonly proxy: BrokerProxy;
   readonly #timeoutScale: number;
+  /** A producer may repeat its requests as often as it likes until the delivery timeout. */
+  #isProducer = false;
 
   constructor(subject: ClientSubject, proxy: BrokerProxy, timeoutScale: number) {
     this.process = subject.newProcess();
@@ -55,6 +57,7 @@ export class RunningClient {
   }
 
   async call<Name extends ClientOperation>(operation: Name, args: ClientArgs<Name>): Promise<object> {
+    this.#isProducer ||= operation === 'producer.open';
     const answer = (await this.process.call(operation, args)) as Answer;
     requireForm(operation, clientOperations[operation].ok, answer, this.#source);
     if ('ok' in answer) return answer.ok;
@@ -114,7 +117,7 @@ export class RunningClient {
   ): string | undefined {
     if (waitedMs < shortPatienceMs) return undefined;
     if (this.#errors.length > before.errors) return `it reported "${this.allErrors.at(-1)}"`;
-    const repeated = this.#repeatedSince(before.requests);
+    const repeated = this.#isProducer ? undefined : this.#repeatedSince(before.requests);
     if (repeated !== undefined) return `it sent the same ${repeated} ${manyEqualRequests} times or more`;
     return waitedMs > patienceMs
       ? `it did not within ${(patienceMs * this.#timeoutScale) / 1_000} s`

@@ -51,8 +51,10 @@ const withTimestamps = (): RecordContent[] =>
     timestamp: Date.now() - ageMs,
   }));
 
-/** It fills several blocks of snappy and lz4. */
-const large: RecordContent = { value: Array.from({ length: 30_000 }, (_, at) => at).join() };
+/** It fills several blocks of snappy and lz4, and each codec makes it smaller. */
+const large: RecordContent = {
+  value: Array.from({ length: 7_000 }, (_, at) => `part ${at} of a large value`).join(),
+};
 
 /** Records with all parts that the adapter knows, and the names of these parts. */
 function withAllParts({ subject }: ClientContext): { records: RecordContent[]; fields: Field[] } {
