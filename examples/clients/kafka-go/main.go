@@ -99,9 +99,11 @@ var producer *kafka.Writer
 var codecs = map[string]kafka.Compression{"gzip": kafka.Gzip, "snappy": kafka.Snappy, "lz4": kafka.Lz4, "zstd": kafka.Zstd}
 
 func openProducer(args arguments) {
+	// The library renews its metadata only by age, never after an error. So the age stays within its default.
+	metadataTTL := min(args.MetadataMaxAgeMs*ms, 6*time.Second)
 	producer = &kafka.Writer{
 		Addr:            kafka.TCP(strings.Split(args.Bootstrap, ",")...),
-		Transport:       &kafka.Transport{MetadataTTL: args.MetadataMaxAgeMs * ms},
+		Transport:       &kafka.Transport{MetadataTTL: metadataTTL},
 		Balancer:        kafka.BalancerFunc(func(record kafka.Message, _ ...int) int { return record.Partition }),
 		RequiredAcks:    kafka.RequireAll,
 		Compression:     codecs[args.Compression],
