@@ -40,7 +40,7 @@ export default defineCase({
     await brokers.kill(lost);
     await commits.collect();
 
-    const served = async () => await ofOffsets.tryAsk(commits.fetchRequest);
+    const served = async () => await commits.tryFetch();
     const fetched =
       (await ofOffsets.trySuccessor()) === undefined ? undefined : await brokers.eventually(served);
     expect(

@@ -50,10 +50,7 @@ export default defineCase({
       await bringBack();
       if (hasPromised) {
         // The cluster may wait for the broker that has the commits.
-        await brokers.within(
-          2 * brokers.failoverMs,
-          async () => await coordinator.tryAsk(commits.fetchRequest),
-        );
+        await brokers.within(2 * brokers.failoverMs, async () => await commits.tryFetch());
         await brokers.start(node);
       }
     }

@@ -4,7 +4,7 @@
  * Shape   a partition has one commit at a time. A commit that got an error or no answer may take effect at any later time.
  */
 
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Connection } from '../../driver/client.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
@@ -112,7 +112,14 @@ export class Commits {
 
   /** The same for what the coordinator returns now. */
   async wrongAtCoordinator(): Promise<string[]> {
-    return this.wrongIn(await this.#coordinator.ask(this.fetchRequest));
+    const awaited = this.#coordinator.awaited('a coordinator that answers OffsetFetch');
+    return this.wrongIn(await this.#brokers.waitFor(awaited, async () => await this.tryFetch()));
+  }
+
+  /** One OffsetFetch at the coordinator. `undefined` also while a commit waits for its replicas: a consumer asks again then. */
+  async tryFetch(): Promise<ResponseOf<'OffsetFetch'> | undefined> {
+    const answer = await this.#coordinator.tryAsk(this.fetchRequest);
+    return answer && errorCodeOf('OffsetFetch', answer) !== UNSTABLE_OFFSET_COMMIT ? answer : undefined;
   }
 
   #next(partition: number): Commit {
