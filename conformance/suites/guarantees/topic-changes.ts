@@ -19,13 +19,13 @@ const configs = { [setting]: '987654000' };
 
 export const topicChangeApis = { DeleteTopics: 0, DescribeConfigs: 0 };
 
-const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: partitions.length });
-
 export class TopicChanges {
   readonly #context: CaseContext;
   readonly #brokers: Brokers;
   /** The topics that were created and deleted, each as a broker has to describe it. */
   readonly #topics = new Map<string, unknown>();
+  /** The topics whose creation had an attempt without an answer. A new controller may have put a partition on the lost node. */
+  readonly #retried = new Set<string>();
   #last: string | undefined;
 
   constructor(context: CaseContext, brokers: Brokers) {
@@ -36,7 +36,7 @@ export class TopicChanges {
   /** A topic that stays. */
   async createDurable(name: string): Promise<void> {
     const view = await createDurableTopic(this.#brokers, name, { configs });
-    this.#topics.set(name, { ...shapeOf(view), ...configs });
+    this.#topics.set(name, { ...this.#shapeOf(name, view), ...configs });
   }
 
   /** Creates a topic, and deletes the one of the call before. */
@@ -53,16 +53,12 @@ export class TopicChanges {
   async #create(): Promise<string | undefined> {
     const brokers = this.#brokers;
     const name = this.#context.topicName(`change-${this.#topics.size}`);
-    let isSettled = true;
-    const onOpenAttempt = (): void => {
-      isSettled = false;
-    };
     const errorCode = await tryCreateTopic(brokers, {
       name,
       partitions: 2,
       replicationFactor: 1,
       configs,
-      onOpenAttempt,
+      onOpenAttempt: () => void this.#retried.add(name),
     });
     this.#context
       .expect('GUA-061', errorCode, 'error code of CreateTopics while one node is lost')
@@ -70,10 +66,11 @@ export class TopicChanges {
       .orStop();
     const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
       const found = await viewOf(brokers, name);
-      return found?.partitions.length === 2 ? found : undefined;
+      const least = this.#retried.has(name) ? 1 : 2;
+      return found !== undefined && found.partitions.length >= least ? found : undefined;
     });
-    this.#topics.set(name, { ...shapeOf(view), ...configs });
-    return isSettled ? name : undefined;
+    this.#topics.set(name, { ...this.#shapeOf(name, view), ...configs });
+    return this.#retried.has(name) ? undefined : name;
   }
 
   async expectAtEveryBroker(requirement: RequirementId): Promise<void> {
@@ -88,10 +85,15 @@ export class TopicChanges {
     }
   }
 
+  /** In ZooKeeper mode, Metadata lacks a partition until it has had a leader. */
+  #shapeOf(name: string, { topicId: id, partitions }: View): object {
+    return this.#retried.has(name) ? { id } : { id, partitions: partitions.length };
+  }
+
   async #described(node: number, topic: string): Promise<unknown> {
     const view = await viewOf(this.#brokers, topic, node);
     if (view === undefined) return undefined;
     if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return 'unknown';
-    return { ...shapeOf(view), [setting]: await settingOf(this.#brokers, node, topic, setting) };
+    return { ...this.#shapeOf(topic, view), [setting]: await settingOf(this.#brokers, node, topic, setting) };
   }
 }
