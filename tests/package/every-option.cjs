@@ -1,19 +1,36 @@
-/** A test for Jest, in the folder of the installation: a record goes through a cluster with each option of `startCluster()`. */
+/**
+ * Tests for any test runner, in the folder of the installation: a record goes through a cluster with each option of `startCluster()`, and
+ * nothing stays open. The caller passes the runner's `test`, and the package as that runner has loaded it.
+ */
+const assert = require('node:assert/strict');
 const { randomBytes } = require('node:crypto');
-const { resolve } = require('node:path');
+const { mkdtempSync } = require('node:fs');
+const { join, resolve } = require('node:path');
+const { setTimeout: sleep } = require('node:timers/promises');
 const { Kafka, logLevel } = require('kafkajs');
-const { startCluster } = require('kafka-tck');
 
 const users = { ann: 'secret' };
 const acls = [
   { user: 'ann', operations: ['All'], topic: 'orders' },
   { user: 'ann', operations: ['Read'], group: 'billing' },
 ];
+const folder = mkdtempSync(resolve('cluster-'));
+const everyOption = [
+  { users, acls, tls: true },
+  { brokers: 2, controllers: 3, release: '3.9', host: '127.0.0.1', port: 0 },
+  {
+    dataDirectory: join(folder, 'data'),
+    nodeId: 7,
+    clusterId: 'MkU3OEVBNTcwNTJENDM2Qg',
+    config: { 'num.partitions': 2 },
+  },
+  { remote: join(folder, 'remote'), topics: [{ name: 'orders', config: { 'remote.storage.enable': true } }] },
+];
 const compressed = (codec) => ({ topics: [{ name: 'orders', config: { 'compression.type': codec } }] });
 /** Long enough for the native checksum. */
 const value = randomBytes(1_000).toString('hex');
 
-async function withRecord(options, use) {
+async function withRecord(startCluster, options, use) {
   const cluster = await startCluster({ topics: ['orders'], ...options });
   try {
     const settings = cluster.clientSettings(options.users && 'ann', 'SCRAM-SHA-512').kafkajs;
@@ -22,7 +39,7 @@ async function withRecord(options, use) {
     await producer.connect();
     const [sent] = await producer.send({ topic: 'orders', messages: [{ value }] });
     await producer.disconnect();
-    expect(sent.baseOffset).toBe('0');
+    assert.equal(sent.baseOffset, '0');
     await use?.(kafka);
   } finally {
     await cluster.stop();
@@ -36,22 +53,31 @@ async function consume(kafka) {
     consumer.run({ eachMessage: async ({ message }) => got(String(message.value)) }).catch(failed);
   });
   await consumer.disconnect();
-  expect(received).toBe(value);
+  assert.equal(received, value);
 }
 
-jest.setTimeout(60_000);
+/** What keeps the process alive, after closing sockets have had a moment. vitest ends its workers, and so would hide it. */
+const openHandles = () => sleep(20).then(() => process.getActiveResourcesInfo());
 
-test.each([
-  { users, acls, tls: true },
-  { brokers: 2, controllers: 3, release: '3.9', host: '127.0.0.1', port: 0 },
-  {
-    dataDirectory: resolve('jest-data'),
-    nodeId: 7,
-    clusterId: 'MkU3OEVBNTcwNTJENDM2Qg',
-    config: { 'num.partitions': 2 },
-  },
-  { remote: resolve('jest-remote'), topics: [{ name: 'orders', config: { 'remote.storage.enable': true } }] },
-])('produces and consumes with %j', (options) => withRecord(options, consume));
+async function handlesBeyond(ofRunner) {
+  const handles = await openHandles();
+  for (const handle of ofRunner) if (handles.includes(handle)) handles.splice(handles.indexOf(handle), 1);
+  return handles;
+}
 
-// kafkajs cannot read these codecs.
-test.each(['lz4', 'snappy', 'zstd'])('compresses with %s', (codec) => withRecord(compressed(codec)));
+async function leavesNothingOpen(use) {
+  const ofRunner = await openHandles();
+  await use();
+  let left = await handlesBeyond(ofRunner);
+  for (let tries = 0; tries < 50 && left.length > 0; tries++) left = await handlesBeyond(ofRunner);
+  assert.equal(left.join(', '), '');
+}
+
+module.exports = (test, { startCluster }) => {
+  const add = (title, options, use) =>
+    test(title, () => leavesNothingOpen(() => withRecord(startCluster, options, use)));
+  for (const options of everyOption)
+    add(`produces and consumes with ${Object.keys(options).join(', ')}`, options, consume);
+  // kafkajs cannot read these codecs.
+  for (const codec of ['lz4', 'snappy', 'zstd']) add(`compresses with ${codec}`, compressed(codec));
+};

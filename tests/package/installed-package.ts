@@ -2,7 +2,7 @@
  * Installs the package with npm into a folder outside the clone, and uses it there.
  *
  * Shape   `packClone` builds the tarball. `tryPackage` installs it, or another npm source, with one Node version, and runs a cluster, the
- *         command, an adapter, the type checker and Jest. Both remove their files.
+ *         command, an adapter, the type checker and three test runners. Both remove their files.
  * Errors  a failed step throws with the end of its output.
  */
 import { spawnSync } from 'node:child_process';
@@ -22,6 +22,7 @@ import { delimiter, dirname, join } from 'node:path';
 
 const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
+const vitest = join(clone, 'node_modules/vitest/vitest.mjs');
 const install = ['install', '--no-audit', '--no-fund', '--prefer-offline'];
 /** Of `dist` and the dependencies, and of the documentation with the sources that it links to. */
 const maxCodeBytes = 30_000_000;
@@ -58,7 +59,7 @@ function environment(node: string): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(kept), PATH: `${dirname(node)}${delimiter}${process.env.PATH}` };
 }
 
-function run(cwd: string, node: string, command: string, args: readonly string[]): string {
+export function run(cwd: string, node: string, command: string, args: readonly string[]): string {
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     cwd,
     env: environment(node),
@@ -89,7 +90,7 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
     copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));
     run(folder, node, node, ['every-command.mjs']);
-    runJest(folder, node);
+    runTestRunners(folder, node);
     return installedBytes;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -121,16 +122,27 @@ function compileAndRun(folder: string, node: string): void {
   for (const name of ['use.js', 'use.cjs']) run(folder, node, node, [name]);
 }
 
-function runJest(folder: string, node: string): void {
+/** Each runs the tests of every-option.cjs. Jest loads the CommonJS build, the others the ES module. */
+const testFiles = {
+  'jest.test.cjs': "require('./every-option.cjs')(test, require('kafka-tck'));",
+  'vitest.test.mjs': `import * as kit from 'kafka-tck';
+import addTests from './every-option.cjs';
+addTests(test, kit);`,
+  'node.test.mjs': `import { test } from 'node:test';
+import * as kit from 'kafka-tck';
+import addTests from './every-option.cjs';
+addTests(test, kit);`,
+};
+
+function runTestRunners(folder: string, node: string): void {
   run(folder, node, 'npm', [...install, 'jest@29.7.0', 'kafkajs@2.2.4']);
-  copyFileSync(join(import.meta.dirname, 'every-option.cjs'), join(folder, 'every-option.test.cjs'));
-  const jest = [
-    'node_modules/jest/bin/jest.js',
-    '--testRegex',
-    'every-option',
-    '--detectOpenHandles',
-    '--json',
-  ];
+  copyFileSync(join(import.meta.dirname, 'every-option.cjs'), join(folder, 'every-option.cjs'));
+  for (const [name, text] of Object.entries(testFiles)) writeFileSync(join(folder, name), text);
+  const timeout = '--testTimeout=60000';
+  // vitest needs Node.js 22.
+  run(folder, process.execPath, process.execPath, [vitest, 'run', '--globals', timeout, 'vitest.test']);
+  run(folder, node, node, ['--test', '--test-timeout=120000', 'node.test.mjs']);
+  const jest = ['node_modules/jest/bin/jest.js', '--testRegex=jest.test', timeout, '--detectOpenHandles', '--json'];
   const { openHandles } = JSON.parse(run(folder, node, node, jest)) as { openHandles: unknown[] };
   if (openHandles.length > 0) throw new Error(`Jest reports open handles: ${JSON.stringify(openHandles)}`);
 }
