@@ -1,0 +1,111 @@
+/** Public bugs of client libraries from which no case was written. `public-bugs-page.ts` says how they were picked. */
+
+export interface PublicBug {
+  /** The number of the issue or pull request, or the key in Apache's JIRA. */
+  readonly report: string;
+  /** A key of `clientLibraries`. */
+  readonly library: string;
+  readonly affected: string;
+  readonly fixed: string;
+  readonly symptom: string;
+  /** The cases of its area, without `clients/`. `mixed-faults` runs with several seeds. */
+  readonly cases: readonly string[];
+  /** Matches the message of a failed check that shows the symptom. */
+  readonly sign: RegExp;
+  readonly whyMissed?: string;
+}
+
+const stalls = /had to deliver/;
+
+export const publicBugs: readonly PublicBug[] = [
+  {
+    report: '1134', library: 'aiokafka', affected: '0.12.0', fixed: '0.13.0',
+    symptom: 'A transactional producer keeps sending to a coordinator that is down.',
+    cases: ['commit-while-loading', 'producer-id-later', 'outage-under-producer', 'mixed-faults'],
+    sign: /had to.*(begin|commit|abort|transaction)/,
+  },
+  {
+    report: '1115', library: 'aiokafka', affected: '0.12.0', fixed: '0.13.0',
+    symptom: 'A producer does not retry after KAFKA_STORAGE_ERROR.',
+    cases: ['retriable-produce-error', 'mixed-faults'],
+    sign: /KafkaStorageError/,
+  },
+  {
+    report: '1312', library: 'franz-go', affected: '1.21.0', fixed: '1.21.1',
+    symptom: 'A consumer gets UNKNOWN_TOPIC_OR_PARTITION from a broker with OffsetFetch 8 and Metadata 9.',
+    cases: ['older-broker', 'rolling-upgrade', 'api-versions-refused'],
+    sign: /UNKNOWN_TOPIC_OR_PARTITION/,
+  },
+  {
+    report: '1217', library: 'franz-go', affected: '1.20.6', fixed: '1.20.7',
+    symptom: 'A producer gives up a batch that may be stored, and the next record is dropped as its duplicate.',
+    cases: ['stored-without-answer', 'sequence-after-a-failure', 'delivery-timeout', 'mixed-faults'],
+    sign: /as sent, and the log does not have it|not at the reported offset/,
+  },
+  {
+    report: 'KAFKA-8350', library: 'java', affected: '4.1.0', fixed: '4.2.0',
+    symptom: 'A producer splits a batch endlessly after MESSAGE_TOO_LARGE.',
+    cases: ['refused-record'],
+    sign: /had to/,
+  },
+  {
+    report: '3106', library: 'kafka-python', affected: '3.0.5', fixed: '3.0.6',
+    symptom: 'A consumer stalls after a batch whose leader epoch is older than the current one.',
+    cases: ['new-leader-epoch', 'leader-moves-under-consumer', 'truncated-log', 'mixed-faults'],
+    sign: stalls,
+  },
+  {
+    report: '2717', library: 'kafka-python', affected: '2.3.0', fixed: '2.3.1',
+    symptom: 'A consumer cannot read a zstd batch of several frames.',
+    cases: ['compressed-batches', 'compressed-records-read'],
+    sign: /zstd/i,
+  },
+  {
+    report: '1466', library: 'kafkajs', affected: '2.2.3', fixed: '2.2.4',
+    symptom: 'A consumer stops after ILLEGAL_GENERATION.',
+    cases: ['member-removed', 'commit-refused-in-rebalance', 'sync-during-rebalance', 'mixed-faults'],
+    sign: /generation id is not valid/,
+  },
+  {
+    report: '1408', library: 'kafkajs', affected: '2.2.3', fixed: '2.2.4',
+    symptom: 'A consumer crashes or loops endlessly when it cannot reach a broker.',
+    cases: ['outage-under-consumer', 'fetch-connection-closed', 'new-address', 'mixed-faults'],
+    sign: stalls,
+  },
+  {
+    report: '5088', library: 'librdkafka', affected: '2.10.0', fixed: '2.10.1',
+    symptom: 'After all brokers were down, a client connects only to its bootstrap addresses, in a loop.',
+    cases: ['outage-under-consumer', 'outage-under-producer', 'new-address', 'mixed-faults'],
+    sign: /had to|gave up/,
+  },
+  {
+    report: '4212', library: 'librdkafka', affected: '2.8.0', fixed: '2.10.0',
+    symptom: 'A client takes brokers with the same host and port for one broker.',
+    cases: ['new-address', 'bootstrap-list'],
+    sign: stalls,
+  },
+  {
+    report: '379', library: 'platformatic', affected: '2.9.0', fixed: '2.10.0',
+    symptom: 'After a network error a client retries the same broker without new metadata.',
+    cases: ['new-address', 'fetch-connection-closed', 'outage-under-*', 'mixed-faults'],
+    sign: /had to deliver|gave up/,
+  },
+  {
+    report: '368', library: 'platformatic', affected: '2.9.0', fixed: '2.10.0',
+    symptom: 'A consumer ignores its committed offsets, or stalls, when it joins again while it loads them.',
+    cases: ['committed-offset', 'offset-fetch-while-loading', 'second-member', 'sync-during-rebalance', 'member-removed', 'mixed-faults'],
+    sign: /went back|is not for this consumer|before|had to deliver/,
+  },
+  {
+    report: '3689', library: 'sarama', affected: '1.60.0', fixed: '1.60.1',
+    symptom: 'A producer without idempotence deadlocks after a connection error.',
+    cases: ['unanswered-produce', 'outage-under-producer', 'leader-moves-under-producer', 'mixed-faults'],
+    sign: /had to report/,
+  },
+  {
+    report: '3639', library: 'sarama', affected: '1.50.3', fixed: '1.60.0',
+    symptom: 'A producer without idempotence reorders records after a connection error, also with one request in flight.',
+    cases: ['unanswered-produce', 'refused-batch-before-others', 'mixed-faults'],
+    sign: /has sent to offset/,
+  },
+];
