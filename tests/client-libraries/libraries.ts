@@ -2,44 +2,56 @@
  * The client libraries whose verdicts are committed, in their pinned versions.
  *
  * Shape   each installs or compiles what it needs on its first use, and returns the command of its adapter from `examples/clients`.
+ *         Given a release, it uses that one.
  * Errors  a missing tool is `SubjectUnavailable`.
  */
 import { spawnSync } from 'node:child_process';
-import { globSync } from 'node:fs';
+import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { cached, runTool } from '../support/tool-cache.ts';
 
 const here = import.meta.dirname;
 const examples = join(here, '../../examples/clients');
 
-type Command = () => readonly string[];
+type Command = (release?: string) => readonly string[];
 
 const inJavaScript =
-  (file: string): Command =>
-  () => [process.execPath, join(examples, file)];
+  (file: string, name: string): Command =>
+  (release) => {
+    if (release === undefined) return [process.execPath, join(examples, file)];
+    const folder = cached(`${file}-${release}`, [join(examples, file)], (target) => {
+      copyFileSync(join(examples, file), join(target, file));
+      runTool('npm', ['install', '--prefix', target, '--no-audit', `${name}@${release}`], target);
+    });
+    return [process.execPath, join(folder, file)];
+  };
 
 const inPython =
-  (file: string): Command =>
-  () => {
+  (file: string, name: string): Command =>
+  (release) => {
     const requirements = join(here, 'requirements.txt');
-    const folder = cached('python-adapters', [requirements], (target) => {
+    const packages = release === undefined ? ['-r', requirements] : [`${name}==${release}`];
+    const folder = cached(release ? `${file}-${release}` : 'python-adapters', [requirements], (target) => {
       runTool('python3', ['-m', 'venv', target], here);
-      runTool(join(target, 'bin/pip'), ['install', '-q', '-r', requirements], here);
+      runTool(join(target, 'bin/pip'), ['install', '-q', ...packages], here);
     });
     return [join(folder, 'bin/python'), join(examples, file)];
   };
 
 const inGo =
-  (name: string): Command =>
-  () => {
+  (name: string, module: string): Command =>
+  (release) => {
     const sources = ['go.mod', `${name}/main.go`].map((file) => join(examples, file));
-    const folder = cached(name, sources, (target) =>
-      runTool('go', ['build', '-o', `${target}/`, `./${name}`], examples),
-    );
+    const folder = cached(release ? `${name}-${release}` : name, sources, (target) => {
+      const modfile = `-modfile=${join(target, 'go.mod')}`;
+      for (const file of ['go.mod', 'go.sum']) copyFileSync(join(examples, file), join(target, file));
+      if (release !== undefined) runTool('go', ['get', modfile, `${module}@v${release}`], examples);
+      runTool('go', ['build', modfile, '-o', `${target}/`, `./${name}`], examples);
+    });
     return [join(folder, name)];
   };
 
-const inJava: Command = () => {
+const inJava: Command = (release) => {
   const [pom, source] = [join(examples, 'pom.xml'), join(examples, 'ClientAdapter.java')];
   const tool = (name: string): string =>
     process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', name) : name;
@@ -47,14 +59,16 @@ const inJava: Command = () => {
     ...['-Xmx64m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xlog:disable'],
     ...['-cp', globSync(join(folder, '*.jar')).sort().join(delimiter), 'ClientAdapter'],
   ];
-  const folder = cached('java-adapter', [pom, source], (target) => {
+  const folder = cached(release ? `java-${release}` : 'java-adapter', [pom, source], (target) => {
+    const version = /(?<=kafka-clients<\/artifactId><version>)[^<]+/;
+    writeFileSync(join(target, 'pom.xml'), readFileSync(pom, 'utf8').replace(version, (pinned) => release ?? pinned));
     runTool(
       'mvn',
       [
         '-q',
         '-B',
         '-f',
-        pom,
+        join(target, 'pom.xml'),
         'dependency:copy-dependencies',
         '-DincludeScope=runtime',
         `-DoutputDirectory=${target}`,
@@ -97,12 +111,12 @@ const inJava: Command = () => {
 /** By the name of their verdict file, and of `ktck init --client`. */
 export const clientLibraries: Readonly<Record<string, Command>> = {
   java: inJava,
-  librdkafka: inPython('librdkafka_adapter.py'),
-  'franz-go': inGo('franz-go'),
-  sarama: inGo('sarama'),
-  'kafka-go': inGo('kafka-go'),
-  kafkajs: inJavaScript('kafkajs-adapter.mjs'),
-  platformatic: inJavaScript('platformatic-adapter.mjs'),
-  'kafka-python': inPython('kafka_python_adapter.py'),
-  aiokafka: inPython('aiokafka_adapter.py'),
+  librdkafka: inPython('librdkafka_adapter.py', 'confluent-kafka'),
+  'franz-go': inGo('franz-go', 'github.com/twmb/franz-go'),
+  sarama: inGo('sarama', 'github.com/IBM/sarama'),
+  'kafka-go': inGo('kafka-go', 'github.com/segmentio/kafka-go'),
+  kafkajs: inJavaScript('kafkajs-adapter.mjs', 'kafkajs'),
+  platformatic: inJavaScript('platformatic-adapter.mjs', '@platformatic/kafka'),
+  'kafka-python': inPython('kafka_python_adapter.py', 'kafka-python[snappy,lz4,zstd]'),
+  aiokafka: inPython('aiokafka_adapter.py', 'aiokafka[snappy,lz4,zstd]'),
 };
