@@ -61,7 +61,10 @@ const inJava: Command = (release) => {
   ];
   const folder = cached(release ? `java-${release}` : 'java-adapter', [pom, source], (target) => {
     const version = /(?<=kafka-clients<\/artifactId><version>)[^<]+/;
-    writeFileSync(join(target, 'pom.xml'), readFileSync(pom, 'utf8').replace(version, (pinned) => release ?? pinned));
+    writeFileSync(
+      join(target, 'pom.xml'),
+      readFileSync(pom, 'utf8').replace(version, (pinned) => release ?? pinned),
+    );
     runTool(
       'mvn',
       [

@@ -14,7 +14,13 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';
 import { type PublicBug, publicBugs } from '../client-libraries/public-bugs.ts';
-import { fuzzSeeds, nameOf, publicBugsPage, type Sighting, type Sightings } from '../client-libraries/public-bugs-page.ts';
+import {
+  fuzzSeeds,
+  nameOf,
+  publicBugsPage,
+  type Sighting,
+  type Sightings,
+} from '../client-libraries/public-bugs-page.ts';
 import { conclude } from '../support/external-session.ts';
 
 const results = join(import.meta.dirname, '../../docs/generated/client-bugs');
@@ -23,7 +29,12 @@ const { values } = parseArgs({
   options: { write: { type: 'boolean', default: false }, only: { type: 'string', multiple: true } },
 });
 
-async function failedChecks(library: string, release: string, select: string, seed: number): Promise<Sighting[]> {
+async function failedChecks(
+  library: string,
+  release: string,
+  select: string,
+  seed: number,
+): Promise<Sighting[]> {
   const address = `client:${clientLibraries[library]!(release).map(quoted).join(' ')}`;
   const { report } = await runSubject({
     address,
@@ -43,7 +54,12 @@ async function failedChecks(library: string, release: string, select: string, se
 /** Bugs of one release share its runs. */
 const runs = new Map<string, Sighting[]>();
 
-async function sightingIn(bug: PublicBug, release: string, name: string, seed: number): Promise<Sighting | undefined> {
+async function sightingIn(
+  bug: PublicBug,
+  release: string,
+  name: string,
+  seed: number,
+): Promise<Sighting | undefined> {
   const key = [bug.library, release, name, seed].join(' ');
   if (!runs.has(key)) runs.set(key, await failedChecks(bug.library, release, `clients/${name}`, seed));
   return runs.get(key)!.find(({ message }) => bug.sign.test(message));
@@ -69,7 +85,8 @@ await conclude(async () => {
   const bugs = publicBugs
     .filter((bug) => values.only?.some((word) => nameOf(bug).includes(word)) ?? true)
     .filter((bug) => values.write || committed()[nameOf(bug)]);
-  if (bugs.length === 0) throw new Error('--only takes a part of the name of a bug; of a missed one only with --write');
+  if (bugs.length === 0)
+    throw new Error('--only takes a part of the name of a bug; of a missed one only with --write');
   const missed: string[] = [];
   for (const bug of bugs) {
     const sighting = await search(bug);

@@ -142,7 +142,13 @@ function runTestRunners(folder: string, node: string): void {
   // vitest needs Node.js 22.
   run(folder, process.execPath, process.execPath, [vitest, 'run', '--globals', timeout, 'vitest.test']);
   run(folder, node, node, ['--test', '--test-timeout=120000', 'node.test.mjs']);
-  const jest = ['node_modules/jest/bin/jest.js', '--testRegex=jest.test', timeout, '--detectOpenHandles', '--json'];
+  const jest = [
+    'node_modules/jest/bin/jest.js',
+    '--testRegex=jest.test',
+    timeout,
+    '--detectOpenHandles',
+    '--json',
+  ];
   const { openHandles } = JSON.parse(run(folder, node, node, jest)) as { openHandles: unknown[] };
   if (openHandles.length > 0) throw new Error(`Jest reports open handles: ${JSON.stringify(openHandles)}`);
 }
