@@ -34,9 +34,9 @@ const addressOf = ({ library, report }: PublicBug): string =>
 const row = (bug: PublicBug, result: string): string =>
   `| [${nameOf(bug)}](${addressOf(bug)}) | ${bug.affected} | ${bug.fixed} | ${bug.symptom} | ${result} |`;
 
-function foundBy({ caseId, seed, requirement }: Sighting): string {
+function foundBy({ onlySometimes }: PublicBug, { caseId, seed, requirement }: Sighting): string {
   const name = caseId === 'clients/mixed-faults' ? `\`${caseId}\` with seed ${seed}` : `\`${caseId}\``;
-  return `${name}, [${requirement}](../../spec/text/41-clients.md#${requirement})`;
+  return `${name}, [${requirement}](../../spec/text/41-clients.md#${requirement})${onlySometimes ? `, in ${onlySometimes}` : ''}`;
 }
 
 export function publicBugsPage(sightings: Sightings): string {
@@ -44,12 +44,12 @@ export function publicBugsPage(sightings: Sightings): string {
   const missed = publicBugs.filter((bug) => !found.includes(bug));
   return `# Public bugs of client libraries
 
-The [cases for clients](../guides/test-your-client.md) find **${found.length} of ${publicBugs.length}** public bugs from which no case was written.
+The [cases for clients](../guides/test-your-client.md) find **${found.length} of ${publicBugs.length}** public bugs from which no case was written; ${found.filter((bug) => bug.onlySometimes).length} of these only in some runs.
 Written by \`npx node tests/external/client-bugs.external.ts --write\`.
 
 ## Method
-The sample is the two latest fixes of each of seven libraries up to August 2026, and the latest of the Java client, that meet these conditions. It was fixed before
-the first run, and no case was changed for it. The choice, the symptoms and the causes of misses are model-labelled.
+The sample comes from the changelogs and commits of the libraries: for each of seven the two latest fixes that meet these conditions, and for the Java client one, up to 4.2. The other histories
+end between 2024 and August 2026. It was fixed before the first run, whether or not a case was near a bug, and no case was changed for it. The choice, the symptoms and the causes of misses are model-labelled.
 
 - The fix answers an issue, or is the pull request of a user.
 - A producer, or a consumer with the classic protocol, gives a wrong result, fails or stalls because of something that a broker does. Data races and delays do not count.
@@ -57,12 +57,12 @@ the first run, and no case was changed for it. The choice, the symptoms and the 
 
 The affected release runs the cases of the bug's area. If the faults of \`ktck fuzz\` are near that area, it also runs ${fuzzSeeds.length} rounds of \`clients/mixed-faults\`. A bug is found if a check
 of a MUST or a SHOULD fails with the reported symptom, and the fixed release runs the same case with the same seed without that symptom. A seed does not repeat
-the timing of a library, so the result of a round can vary.
+the timing of a library: a case that has shown a bug only in some runs is repeated until it does, and a bug that was missed may show in another run.
 
 ## Found
 | report | affected | fixed | symptom | found by |
 |---|---|---|---|---|
-${found.map((bug) => row(bug, foundBy(sightings[nameOf(bug)]!))).join('\n')}
+${found.map((bug) => row(bug, foundBy(bug, sightings[nameOf(bug)]!))).join('\n')}
 
 ## Missed
 | report | affected | fixed | symptom | cause |

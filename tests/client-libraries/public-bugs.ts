@@ -12,6 +12,9 @@ export interface PublicBug {
   readonly cases: readonly string[];
   /** Matches the message of a failed check that shows the symptom. */
   readonly sign: RegExp;
+  /** For a bug whose case fails by timing: how often it has. The case is repeated until it fails. */
+  readonly onlySometimes?: string;
+  /** For a bug that no check has shown. */
   readonly whyMissed?: string;
 }
 
@@ -26,6 +29,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A transactional producer keeps sending to a coordinator that is down.',
     cases: ['commit-while-loading', 'producer-id-later', 'outage-under-producer', 'mixed-faults'],
     sign: /had to.*(begin|commit|abort|transaction)/,
+    whyMissed: 'No case and no round keeps one broker down while another takes over its work.',
   },
   {
     report: '1115',
@@ -35,6 +39,8 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A producer does not retry after KAFKA_STORAGE_ERROR.',
     cases: ['retriable-produce-error', 'mixed-faults'],
     sign: /KafkaStorageError/,
+    whyMissed:
+      'No case answers Produce with this error. The rounds do, but they accept a failed record while faults last; they report only the OUT_OF_ORDER_SEQUENCE_NUMBER of a later record.',
   },
   {
     report: '1312',
@@ -44,6 +50,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A consumer gets UNKNOWN_TOPIC_OR_PARTITION from a broker with OffsetFetch 8 and Metadata 9.',
     cases: ['older-broker', 'rolling-upgrade', 'api-versions-refused'],
     sign: /UNKNOWN_TOPIC_OR_PARTITION/,
+    whyMissed: 'The cases advertise the versions of Apache Kafka releases, and none has this combination.',
   },
   {
     report: '1217',
@@ -54,6 +61,8 @@ export const publicBugs: readonly PublicBug[] = [
       'A producer gives up a batch that may be stored, and the next record is dropped as its duplicate.',
     cases: ['stored-without-answer', 'sequence-after-a-failure', 'delivery-timeout', 'mixed-faults'],
     sign: /as sent, and the log does not have it|not at the reported offset/,
+    whyMissed:
+      '`clients/sequence-after-a-failure` loses a record in the same way, but after an error that is not retriable, which the fixed release does too. No case lets retriable errors outlast the delivery timeout of a stored batch.',
   },
   {
     report: 'KAFKA-8350',
@@ -63,6 +72,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A producer splits a batch endlessly after MESSAGE_TOO_LARGE.',
     cases: ['refused-record'],
     sign: /had to/,
+    whyMissed: 'No case and no round answers with MESSAGE_TOO_LARGE.',
   },
   {
     report: '3106',
@@ -70,8 +80,9 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '3.0.5',
     fixed: '3.0.6',
     symptom: 'A consumer stalls after a batch whose leader epoch is older than the current one.',
-    cases: ['new-leader-epoch', 'leader-moves-under-consumer', 'truncated-log', 'mixed-faults'],
-    sign: stalls,
+    cases: ['leader-moves-under-consumer'],
+    sign: /sent the same OffsetForLeaderEpoch/,
+    onlySometimes: '1 of 6 runs',
   },
   {
     report: '2717',
@@ -81,6 +92,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A consumer cannot read a zstd batch of several frames.',
     cases: ['compressed-batches', 'compressed-records-read'],
     sign: /zstd/i,
+    whyMissed: 'Each zstd batch of the cases has one frame.',
   },
   {
     report: '1466',
@@ -99,6 +111,8 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A consumer crashes or loops endlessly when it cannot reach a broker.',
     cases: ['outage-under-consumer', 'fetch-connection-closed', 'new-address', 'mixed-faults'],
     sign: stalls,
+    whyMissed:
+      'The release recovers from the outages and lost connections of the cases, or reports an error.',
   },
   {
     report: '5088',
@@ -106,8 +120,10 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '2.10.0',
     fixed: '2.10.1',
     symptom: 'After all brokers were down, a client connects only to its bootstrap addresses, in a loop.',
-    cases: ['outage-under-consumer', 'outage-under-producer', 'new-address', 'mixed-faults'],
+    cases: ['outage-under-consumer', 'outage-under-producer', 'new-address'],
     sign: /had to|gave up/,
+    whyMissed:
+      'The release recovers from the outages of the cases, and no rule limits its connections to bootstrap addresses.',
   },
   {
     report: '4212',
@@ -117,21 +133,23 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A client takes brokers with the same host and port for one broker.',
     cases: ['new-address', 'bootstrap-list'],
     sign: stalls,
+    whyMissed: 'Each broker of the proxy has a port of its own.',
   },
   {
-    report: '379',
+    report: '377',
     library: 'platformatic',
-    affected: '2.9.0',
-    fixed: '2.10.0',
-    symptom: 'After a network error a client retries the same broker without new metadata.',
-    cases: ['new-address', 'fetch-connection-closed', 'outage-under-*', 'mixed-faults'],
-    sign: /had to deliver|gave up/,
+    affected: '2.7.0',
+    fixed: '2.11.0',
+    symptom: 'A producer retries a leader that is down, and asks for no new metadata.',
+    cases: ['leader-moves-under-producer', 'unanswered-produce', 'outage-under-producer'],
+    sign: /gave up a record/,
+    whyMissed: 'No case and no round keeps one broker down while another takes over its work.',
   },
   {
     report: '368',
     library: 'platformatic',
-    affected: '2.9.0',
-    fixed: '2.10.0',
+    affected: '2.7.0',
+    fixed: '2.11.0',
     symptom: 'A consumer ignores its committed offsets, or stalls, when it joins again while it loads them.',
     cases: [
       'committed-offset',
@@ -142,15 +160,17 @@ export const publicBugs: readonly PublicBug[] = [
       'mixed-faults',
     ],
     sign: /went back|is not for this consumer|before|had to deliver/,
+    whyMissed: 'No case lets a rebalance overtake a pending OffsetFetch, and no round showed the symptom.',
   },
   {
     report: '3689',
     library: 'sarama',
     affected: '1.60.0',
     fixed: '1.60.1',
-    symptom: 'A producer without idempotence deadlocks after a connection error.',
-    cases: ['unanswered-produce', 'outage-under-producer', 'leader-moves-under-producer', 'mixed-faults'],
-    sign: /had to report/,
+    symptom: 'A producer deadlocks after a connection error.',
+    cases: ['mixed-faults'],
+    sign: /had to report the result/,
+    onlySometimes: '2 of 7 runs',
   },
   {
     report: '3639',
@@ -161,5 +181,6 @@ export const publicBugs: readonly PublicBug[] = [
       'A producer without idempotence reorders records after a connection error, also with one request in flight.',
     cases: ['unanswered-produce', 'refused-batch-before-others', 'mixed-faults'],
     sign: /has sent to offset/,
+    whyMissed: 'The rules ask for order only of an idempotent producer.',
   },
 ];

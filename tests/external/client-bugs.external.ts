@@ -2,8 +2,8 @@
  * Public bugs of client libraries: the cases find those that docs/generated/client-bugs.md lists as found.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all are found again, 1 one is not, 69 a
- *         tool is missing. `--write` also tries the missed ones, and renews the page. `--only kafkajs` (repeatable) takes the bugs whose
- *         name contains the word. The reports are in .ktck/client-bugs.
+ *         tool is missing. `--write` also tries the missed ones, and renews the page. `--only kafkajs` (repeatable) takes the bugs of
+ *         a library, `--only 1466` one. The reports are in .ktck/client-bugs.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { caseName } from '../../conformance/runner/case-result.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';
 import { type PublicBug, publicBugs } from '../client-libraries/public-bugs.ts';
@@ -24,53 +25,46 @@ import {
 import { conclude } from '../support/external-session.ts';
 
 const results = join(import.meta.dirname, '../../docs/generated/client-bugs');
+const mostRepetitions = 30;
 const screen = standardScreen();
 const { values } = parseArgs({
   options: { write: { type: 'boolean', default: false }, only: { type: 'string', multiple: true } },
 });
 
-async function failedChecks(
-  library: string,
+async function sightingsIn(
+  { library, sign }: PublicBug,
   release: string,
-  select: string,
+  name: string,
   seed: number,
 ): Promise<Sighting[]> {
   const address = `client:${clientLibraries[library]!(release).map(quoted).join(' ')}`;
   const { report } = await runSubject({
     address,
     seed,
-    selection: { select: [select], skip: [], reqs: [], levels: [] },
-    out: join('.ktck/client-bugs', `${library}-${release}`, `${select.replace('clients/', '')}-${seed}`),
+    selection: { select: [`clients/${name}`], skip: [], reqs: [], levels: [] },
+    out: join('.ktck/client-bugs', `${library}-${release}`, `${name}-${seed}`),
     progress: new Progress(screen),
     argv: ['run', address],
   });
-  return report!.cases.flatMap(({ caseId, checks }) =>
+  return report!.cases.flatMap(({ caseId, axes, checks }) =>
     checks
-      .filter(({ verdict }) => verdict === 'fail' || verdict === 'warn')
-      .map(({ req, message }) => ({ caseId, seed, requirement: req, message })),
+      .filter(({ verdict, message }) => ['fail', 'warn'].includes(verdict) && sign.test(message))
+      .map(({ req, message }) => ({ caseId: caseName(caseId, axes), seed, requirement: req, message })),
   );
 }
 
-/** Bugs of one release share its runs. */
-const runs = new Map<string, Sighting[]>();
-
-async function sightingIn(
-  bug: PublicBug,
-  release: string,
-  name: string,
-  seed: number,
-): Promise<Sighting | undefined> {
-  const key = [bug.library, release, name, seed].join(' ');
-  if (!runs.has(key)) runs.set(key, await failedChecks(bug.library, release, `clients/${name}`, seed));
-  return runs.get(key)!.find(({ message }) => bug.sign.test(message));
+function seedsOf(bug: PublicBug, name: string): readonly number[] {
+  if (bug.onlySometimes) return new Array(mostRepetitions).fill(1);
+  return name === 'mixed-faults' ? fuzzSeeds : [1];
 }
 
 async function search(bug: PublicBug): Promise<Sighting | null> {
   for (const name of bug.cases)
-    for (const seed of name === 'mixed-faults' ? fuzzSeeds : [1]) {
-      const sighting = await sightingIn(bug, bug.affected, name, seed);
-      if (sighting && !(await sightingIn(bug, bug.fixed, name, seed))) return sighting;
-    }
+    for (const seed of seedsOf(bug, name))
+      for (const sighting of await sightingsIn(bug, bug.affected, name, seed)) {
+        const afterFix = await sightingsIn(bug, bug.fixed, name, seed);
+        if (!afterFix.some(({ caseId }) => caseId === sighting.caseId)) return sighting;
+      }
   return null;
 }
 
@@ -83,10 +77,10 @@ function write(sightings: Sightings): void {
 
 await conclude(async () => {
   const bugs = publicBugs
-    .filter((bug) => values.only?.some((word) => nameOf(bug).includes(word)) ?? true)
+    .filter((bug) => values.only?.some((word) => word === bug.library || word === bug.report) ?? true)
     .filter((bug) => values.write || committed()[nameOf(bug)]);
   if (bugs.length === 0)
-    throw new Error('--only takes a part of the name of a bug; of a missed one only with --write');
+    throw new Error('--only takes a library or the number of a report; a missed bug runs only with --write');
   const missed: string[] = [];
   for (const bug of bugs) {
     const sighting = await search(bug);
