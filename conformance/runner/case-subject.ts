@@ -4,7 +4,7 @@
  * Units   `restartMs` is real milliseconds.
  * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit cannot disturb the next one.
  */
-import { CaseEnded } from '../driver/endings.ts';
+import { CaseEnded, type Ending } from '../driver/endings.ts';
 import type { Subject } from '../driver/operations.ts';
 
 const disturbances: readonly string[] = [
@@ -25,10 +25,13 @@ export class CaseSubject {
   #restartMs = 0;
   #hasDisturbed = false;
 
-  constructor(subject: Subject, notStarted: readonly number[] = []) {
+  /** `loss`: what another case has found out about the cluster. A case that retries would notice it only after its timeouts. */
+  constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
     this.#down = new Set(notStarted);
     const call: Subject['call'] = async (operation, args) => {
       if (!this.#isOpen) throw new CaseEnded({ kind: 'inconclusive', reason: 'the case has already ended' });
+      const lost = operation === 'time.advance' ? loss?.() : undefined;
+      if (lost) throw new CaseEnded(lost);
       const node = (args as { readonly node?: number }).node;
       const isControl = operation === 'node.stop' || operation === 'node.start';
       if (isControl || operation === 'node.pause') this.#down.add(node!);

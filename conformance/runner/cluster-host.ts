@@ -5,7 +5,7 @@
  * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
  */
 import { deadlinesOf } from '../driver/deadlines.ts';
-import { CaseEnded, OperationFailed } from '../driver/endings.ts';
+import { CaseEnded, type Ending, OperationFailed } from '../driver/endings.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { perform } from '../driver/perform.ts';
@@ -27,6 +27,8 @@ interface HostOptions {
 /** A subject with at most one running cluster. */
 export class ClusterHost {
   readonly subject: Subject;
+  /** The ending of the first case that has found this cluster crashed or no longer serving. */
+  loss: Ending | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
   #config: Config = {};
@@ -59,6 +61,7 @@ export class ClusterHost {
     const { clock } = this.subject;
     if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
     await this.stop();
+    this.loss = undefined;
     this.#config = config;
     this.#brokers = brokers;
     this.#controllers = wanted;

@@ -41,6 +41,8 @@ export interface Execution {
   readonly limitMs: number;
   /** Without them every requirement counts. */
   readonly claims?: Claims;
+  /** If it returns an ending, the case ends so at its next pause. */
+  readonly loss?: () => Ending | undefined;
 }
 
 /** The observations and the transcript of one execution. */
@@ -62,7 +64,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const { definition, axis } = execution;
   const { controllers = [], zookeeper, subject } = execution.session;
   // In ZooKeeper mode a case starts the controllers.
-  const caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers);
+  const caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers, execution.loss);
   const watched = { ...execution.session, isStopped: caseSubject.isStopped };
   const session = { ...watched, subject: caseSubject.subject };
   const transcript = new Transcript();

@@ -292,11 +292,14 @@ export class CaseRunner {
       seed,
       claims,
       ...naming,
+      loss: () => host.loss,
       limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
     });
+    const { ending } = executed.trace;
+    if (ending?.kind === 'gone' && !definition.destructive) host.loss ??= ending;
     listener.ended?.(definition, axis);
     for (const topic of executed.leftovers) record.leftovers.add(topic);
-    const instead = existingTopic ? undefined : this.#topicInPlaceOf(executed.trace.ending);
+    const instead = existingTopic ? undefined : this.#topicInPlaceOf(ending);
     if (instead) return await this.#runOnce(host, { definition, axis }, place, instead);
     const judgement = await judgeExecution(
       { definition, axis, claims, seed },

@@ -2,6 +2,7 @@
  * Goal    cases share faults, waits overlap, and several clusters run at once, without a change of any verdict.
  * Method  a subject that notes its operations, and cases that can only end if they run at the same time.
  */
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
@@ -207,6 +208,22 @@ test('a case that ends the subject is found among cases that wait', async () => 
   const cases = [make('a', waits), make('b', waits), make('c', ends)];
   const verdicts = await verdictsOf(noting([], gate), cases, { hasRoom: () => true });
   expect(verdicts).toEqual(['a pass', 'b pass', 'c crash']);
+});
+
+test('a case that keeps retrying ends as soon as another one has found the subject gone', async () => {
+  let runs = 0;
+  const retries = async ({ client }: CaseContext) => {
+    const isFirst = ++runs === 1;
+    while (isFirst) await Promise.all([client.sleep(1), setImmediate()]);
+    return 'right';
+  };
+  const ends = async ({ client }: CaseContext) => {
+    const connection = await client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+    await connection.receiveFrame();
+    return await client.expectAlive();
+  };
+  expect(await verdictsOf(noting([]), [make('a', retries), make('b', ends)])).toEqual(['a pass', 'b crash']);
 });
 
 test('more clusters than jobs run while the machine has room', async () => {
