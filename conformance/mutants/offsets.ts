@@ -29,7 +29,7 @@ export const offsetsMutants: readonly Mutant[] = [
     file: list,
     from: 'offset: logStartOffset, leaderEpoch: earliestEpoch',
     to: 'offset: partition.log.segments[0]!.baseOffset, leaderEpoch: earliestEpoch',
-    killedBy: 'offsets/both-ends',
+    killedBy: 'retention/delete-records',
   },
   {
     id: 'LOF-003-a',

@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 
@@ -47,13 +46,5 @@ export default defineCase({
       expect('LOF-002', fetched.errorCode, 'error code of a fetch at earliest').equals(NONE);
       evidence('compared');
     }
-
-    if (!client.versions('DeleteRecords') || (await deleteRecords(client, topic, 3n)).lowWatermark !== 3n)
-      return;
-    const { offset, timestamp } = await client.listOffset(topic, 0, special.earliest, { version });
-    expect('LOF-002', [offset, timestamp], 'offset and timestamp of −2 after DeleteRecords').equals([
-      3n,
-      -1n,
-    ]);
   },
 });

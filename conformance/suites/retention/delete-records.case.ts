@@ -4,6 +4,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { offsetsOf } from '../../testkit/records/fetches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { earliest } from '../../testkit/records/retention.ts';
 
 const maxInt64 = 2n ** 63n - 1n;
@@ -11,7 +12,7 @@ const maxInt64 = 2n ** 63n - 1n;
 export default defineCase({
   id: 'retention/delete-records',
   why: 'Deleted records can no longer be read, and the request can be repeated.',
-  checks: ['DRC-001', 'DRC-003', 'DRC-004', 'WIRE-021'],
+  checks: ['DRC-001', 'DRC-003', 'DRC-004', 'WIRE-021', 'LOF-002'],
   axes: { version: { api: 'DeleteRecords' } },
   minEvidence: { unchanged: 2, refused: 4 },
 
@@ -28,6 +29,9 @@ export default defineCase({
       expect('DRC-001', errorCode, `error code of a deletion up to ${target}`).equals(NONE);
       expect('DRC-001', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
       expect('DRC-001', await earliest(context, topic), 'earliest offset').equals(target);
+      const { offset, timestamp } = await client.listOffset(topic, 0, special.earliest);
+      if (lowWatermark >= target)
+        expect('LOF-002', [offset, timestamp], 'offset and timestamp of −2').equals([target, -1n]);
       const below = await client.fetch(topic, 0, target - 1n);
       expect('DRC-001', below.errorCode, `error code of a fetch at ${target - 1n}`).equals(
         OFFSET_OUT_OF_RANGE,
