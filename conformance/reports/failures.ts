@@ -5,7 +5,14 @@
  */
 import { playedClients } from '../played-clients/clients.ts';
 import { caseName } from '../runner/case-result.ts';
-import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
+import {
+  type CaseResult,
+  type CheckResult,
+  type ClientCell,
+  type Exchange,
+  notAlone,
+  type Verdict,
+} from '../runner/result.ts';
 import type { Senders } from './affected-clients.ts';
 import {
   commonReason,
@@ -112,7 +119,8 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
     isCutShort: !tookTooLong(reason),
   };
   if (verdict === 'crash' || verdict === 'timeout') {
-    const own = hasFaults(caseId) ? [] : (result.reqs ?? []).map(triggerOf);
+    // A crash that no case causes alone needs a race, whatever the blamed case sends.
+    const own = hasFaults(caseId) || reason.includes(notAlone) ? [] : (result.reqs ?? []).map(triggerOf);
     const trigger = triggers.findLast((each) => own.includes(each)) ?? 'fault';
     const key = `${verdict} ${lastWords(reason) ?? caseId}`;
     // Whoever sends the request, all clients lose their broker.

@@ -186,6 +186,24 @@ test('what needs a rare or an invalid request comes after a duplicate that a ret
   expect(order(negative, crash, rare, appended)).toEqual(['IDM-001', 'FET-004', 'produce/b', 'FET-001']);
 });
 
+test('missing versions are one cause, and so are missing markers and the aborted records that follow', () => {
+  const versions = ['META-028', 'META-034'].map((req) => failed(req, 'lowest version of Produce', '10', '3'));
+  const marker = ended('MARK-001', 'timed out waiting for the marker after EndTxn after 90 s', {
+    diag: 'timed-out',
+  });
+  const aborted = failed('MARK-007', 'aborted transactions', '[]', '["1@0"]');
+  expect([order(...versions), order(marker, aborted)]).toEqual([['META-028'], ['MARK-007']]);
+});
+
+test('a crash that no case causes alone needs a race', () => {
+  const triggerOf = (reason) =>
+    findings({ ...result('a/b', 'crash', [], reason), reqs: ['META-002'] })[0].trigger;
+  expect(['gone', 'gone; these cases were running and did not end it alone: a/b'].map(triggerOf)).toEqual([
+    'ordinary',
+    'fault',
+  ]);
+});
+
 test('crashes with the same last words are one cause', () => {
   const reason = (id: string) => `after ${id} node 0 is gone: ended with code 2 (panic: no such key)`;
   const crash = (id: string) => result(id, 'crash', [], reason(id));

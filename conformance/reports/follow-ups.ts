@@ -18,6 +18,7 @@ interface Rule {
 
 /** The most basic come first. */
 const rules: readonly Rule[] = [
+  { cause: 'META-028', requirements: ['META-034'] },
   {
     cause: 'PRD-007',
     shows: /base offset/,
@@ -54,7 +55,7 @@ const rules: readonly Rule[] = [
     cause: 'LOF-003',
     requirements: ['BAT-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'MARK-005', 'IDX-008', 'VAL-021'],
   },
-  { cause: 'MARK-007', checks: /aborted transactions|committed records/ },
+  { cause: 'MARK-007', checks: /aborted transactions|committed records|the marker after EndTxn/ },
   { cause: 'TXN-002', shows: /producer ?id/i, requirements: ['TXN-003', 'TXN-004', 'TXN-014'] },
   { cause: 'IDM-001', shows: /log end offset/, requirements: ['IDM-002', 'IDM-003', 'IDM-014'] },
   { cause: 'GOF-005', shows: /stored offset/, requirements: ['GOF-021'] },

@@ -291,3 +291,6 @@ export interface Report {
   readonly summary: Summary;
   readonly footer: Footer;
 }
+
+/** In the reason of a crash that none of the running cases caused when they were repeated. */
+export const notAlone = 'did not end it alone';

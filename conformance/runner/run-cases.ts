@@ -21,7 +21,7 @@ import { Job, type Jobs } from './jobs.ts';
 import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
 import { type AxisValues, isSecured } from './plan.ts';
 import { LastRequests, RequestKinds } from './request-kinds.ts';
-import type { CaseResult } from './result.ts';
+import { type CaseResult, notAlone } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
 import type { Participant } from './shared-faults.ts';
@@ -242,7 +242,7 @@ export class CaseRunner {
     const blamed = mostLikely(suspects);
     const outcome = isOutage(blamed.result)
       ? 'did not stop a new cluster, so the cause may be an earlier request'
-      : 'did not end it alone';
+      : notAlone;
     for (const { definition, axis, result } of again) {
       const isBlamed = definition === blamed.definition && axis === blamed.axis;
       record.keep(isBlamed ? explained(blamed, suspects, outcome) : result);
