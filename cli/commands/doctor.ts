@@ -60,13 +60,13 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   if (isClientAddress(named)) return await examineClient(named!);
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
-  const claims = claimsOf({ address, ...choice.described?.file.claims });
+  const claimed = { address, ...choice.described?.file.claims };
   const sizes = choice.described?.file.topology?.nodes ?? [];
   const isSingle = /^(exec|tcp|file):/.test(address) && sizes.every((size) => size === 1);
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
   const options: AdapterOptions = {
     seed: 1,
-    release: claims.release,
+    release: claimsOf(claimed).release,
     allowRemote: flags.allowRemote,
     workDirectory,
     progress: tell,
@@ -76,7 +76,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
     try {
       const isSound = await ('operations' in subject
         ? examineLibrary(subject)
-        : examineBroker(subject, { claims, isSingle }));
+        : examineBroker(subject, { claims: claimsOf(claimed, subject), isSingle }));
       sayNext(isSound);
     } finally {
       await subject.stop();

@@ -32,6 +32,7 @@ import type { RunListener, RunOptions } from '../../conformance/runner/run-optio
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
+import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { defaultJobs, idleJobs, watchRoom } from './default-jobs.ts';
@@ -45,18 +46,22 @@ export type { RunRequest };
 /** The newest release that the specification covers. Subjects are tested as this release unless they name another. */
 export const newestRelease = '4.3.1';
 
-/** The last release with ZooKeeper mode. */
-const lastZooKeeperRelease = '3.9.2';
-
-/** The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. */
-export function claimsOf(request: Pick<RunRequest, 'address' | 'profiles' | 'release'>): Claims {
+/**
+ * The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. Only the opened `subject` shows the mode
+ * of a subject file or an adapter.
+ */
+export function claimsOf(
+  request: Pick<RunRequest, 'address' | 'profiles' | 'release'>,
+  subject?: Pick<Subject, 'capabilities'>,
+): Claims {
   const { address } = request;
   const known = /^(apache-kafka@|builtin:reference|builtin:mutant\/|reference-process|dir:)/.test(address);
   const ofBrokers = known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const);
   const profiles = request.profiles ?? (isClientAddress(address) ? (['client'] as const) : ofBrokers);
   const apache = parseApacheAddress(address);
   const named = typeof apache === 'string' ? undefined : apache;
-  const isZk = named?.mode === 'zk' || named?.mode === 'mixed' || address.endsWith('?mode=zk');
+  const isNamedZk = named?.mode === 'zk' || named?.mode === 'mixed' || address.endsWith('?mode=zk');
+  const isZk = isNamedZk || subject?.capabilities.has('zookeeper');
   const release = request.release ?? named?.release ?? (isZk ? lastZooKeeperRelease : newestRelease);
   return { profiles, release, ...(isZk ? { mode: 'zk' } : {}) };
 }
@@ -105,7 +110,7 @@ async function runOnBroker(
   const { selection, budget, durations = recordedDurations } = request;
   const { seed } = opening;
   const stop = stopSignal(request.signal, budget);
-  const claims = claimsOf(request);
+  const claims = claimsOf(request, subject);
   const suite = await (request.few ? loadCases(request.few) : loadSuite());
   const { cases: selected, facts } = chosenCases(suite, request);
   const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
@@ -135,7 +140,7 @@ async function runOnBroker(
     failFast: request.failFast ?? false,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),
-    listener: listenerOf({ ...request, stop }, report, suite, { seed, jobs, ...facts }),
+    listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
     ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,
   };
@@ -174,14 +179,14 @@ async function withClients(
 }
 
 function listenerOf(
-  request: RunRequest & { readonly stop: StopSignal },
+  request: RunRequest & { readonly stop: StopSignal; readonly claims: Claims },
   report: RunReport,
   suite: readonly CaseDefinition[],
   plan: Parameters<RunReport['opened']>[3],
 ): RunListener {
-  const { progress, stop, evidence, keepEveryFrame = false } = request;
+  const { progress, stop, claims, evidence, keepEveryFrame = false } = request;
   return {
-    opened: (session, rtt) => report.opened(brokerFacts(session, rtt), suite, claimsOf(request), plan),
+    opened: (session, rtt) => report.opened(brokerFacts(session, rtt), suite, claims, plan),
     expanded: (caseId, results) => progress.tally.plan(caseId, results),
     started: (definition, axis) => {
       stop.check();

@@ -15,6 +15,9 @@ const minorVersions: readonly (readonly [first: number, last: number])[] = [
   [0, 4],
 ];
 
+/** The last release with ZooKeeper mode. Subjects in that mode are tested as this release unless they name another. */
+export const lastZooKeeperRelease = '3.9.2';
+
 /** Why this is not a release of Kafka, with the next step. */
 export function unknownRelease(release: string): string | undefined {
   if (!/^\d+(\.\d+){0,3}$/.test(release))

@@ -15,6 +15,7 @@ import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
 import { parseYaml, refusalAt } from '../io/yaml-file.ts';
 import { withoutDeprecated } from './deprecated-settings.ts';
+import { lastZooKeeperRelease } from './releases.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { settingFault } from './subject-settings.ts';
 
@@ -50,7 +51,13 @@ export function parseSubjectFile(
   if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
   for (const { place, reason } of leftOut)
     warn(`${path}:${lineOf(document, place, lines)}: this setting is deprecated and is not used; ${reason}.`);
-  return withResolvedDirectory(path, file);
+  return withResolvedDirectory(path, withReleaseOfMode(file));
+}
+
+/** The default release has no ZooKeeper mode, so that the requirements of that mode would not apply. */
+function withReleaseOfMode(file: SubjectFile): SubjectFile {
+  if (file.zookeeper === undefined) return file;
+  return { ...file, claims: { profiles: ['protocol'], release: lastZooKeeperRelease, ...file.claims } };
 }
 
 function withResolvedDirectory(path: string, file: SubjectFile): SubjectFile {

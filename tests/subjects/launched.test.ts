@@ -43,3 +43,26 @@ test('a run kills and restarts the broker that the subject file starts', async (
   expect(report.header.subject).toMatchObject({ name: 'my-broker', version: '0.3.0', kind: 'started' });
   await expect(connected('127.0.0.1', port!)).rejects.toThrow('ECONNREFUSED');
 }, 180_000);
+
+test('a subject file with ZooKeeper is tested by the requirements of that mode, without naming a release', async () => {
+  const file = join(folder, 'zookeeper.subject.yaml');
+  const inZkMode = script.replace(';', ' --mode zk --zookeeper "$KTCK_ZOOKEEPER";');
+  const subject = {
+    schemaVersion: 1,
+    name: 'my-broker',
+    version: '0.3.0',
+    kind: 'broker',
+    zookeeper: 'builtin',
+    launch: { argv: ['sh', '-c', inZkMode], readyTimeoutMs: 60_000 },
+    claims: { profiles: ['protocol', 'apache'] },
+  };
+  writeFileSync(file, JSON.stringify(subject));
+  // The case also checks TOP-035, which holds only in KRaft mode.
+  const cases = ['--select', 'controller/partitions-rehearsed[version=3]'];
+  const out = join(folder, 'zookeeper-report');
+  const { status, stderr } = await start(['run', '--subject', file, ...cases, '--out', out]).ended;
+  expect(status, stderr).toBe(0);
+  const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as Report;
+  expect(report.cases.map(({ verdict }) => verdict)).toEqual(['pass']);
+  expect(report.header.subject.claims).toMatchObject({ mode: 'zk', release: '3.9.2' });
+}, 180_000);
