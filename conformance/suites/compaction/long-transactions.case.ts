@@ -14,8 +14,8 @@ export default defineCase({
   id: 'compaction/long-transactions',
   why: 'The marker of a transaction can be many segments after its records, and is no record with a key.',
   checks: ['CMP-006', 'CMP-001', 'CMP-002'],
-  // Apache Kafka 2.8.2 removes these commit markers too early, and 3.9.2 has lost committed records in one run of four.
-  since: '4.3',
+  // Apache Kafka 2.8.2 removes these commit markers too early.
+  since: '3.9',
   apis: transactionApis,
   waitsFor: ['compaction'],
 
