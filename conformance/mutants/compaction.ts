@@ -381,4 +381,22 @@ export const compactionMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'compaction/tombstones',
   },
+  {
+    // The time index of a cleaned segment gets the wrong timestamps.
+    id: 'LOF-003-d',
+    requirement: 'LOF-003',
+    file: 'reference/storage/compaction/clean-log.ts',
+    from: 'maxTimestampMs: header.maxTimestamp(bytes, 0),',
+    to: 'maxTimestampMs: header.baseTimestamp(bytes, 0),',
+    killedBy: 'compaction/search-by-time',
+  },
+  {
+    // An empty segment counts with its modification time, as in Apache Kafka (FAULT-8).
+    id: 'LOF-003-e',
+    requirement: 'LOF-003',
+    file: 'reference/storage/log/timestamp-lookup.ts',
+    from: 'segments.find((one) => one.maxTimestampMs >= targetMs)',
+    to: 'segments.find((one) => one.largestTimestampMs >= targetMs)',
+    killedBy: 'compaction/search-past-empty-segment',
+  },
 ];

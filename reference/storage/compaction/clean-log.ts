@@ -146,7 +146,7 @@ function appendOf(bytes: Uint8Array): AppendedBatch {
     return {
       bytes,
       lastOffset: offset(header.lastOffset(bytes, 0)),
-      maxTimestampMs: header.maxTimestamp(bytes, 0),
+      maxTimestampMs: header.maxTimestamp(bytes, 0), // LOF-003
     };
   }
   const lastOffset = offset(header.baseOffset(bytes, 0));

@@ -1,0 +1,24 @@
+import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { Table } from '../../testkit/records/compacted-topic.ts';
+import { expectFoundByTime } from './found-by-time.ts';
+
+export default defineCase({
+  id: 'compaction/search-past-empty-segment',
+  why: 'Cleaning can remove all records of a segment. A lookup by time must continue in the next one.',
+  checks: ['LOF-003', 'CMP-019'],
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const table = await Table.create(context, context.topicName());
+    const first = (await wallClock(context.client)) - 60_000n;
+    // The records that close a segment have one key, and fill a segment each: the second replaces the first.
+    await table.sendRecords([{ key: 'a', value: 'before', timestamp: first }]);
+    await table.close(first);
+    await table.sendRecords([{ key: 'b', value: 'after', timestamp: first + 10n }]);
+    await table.close(first + 10n);
+    await table.close(first + 10n);
+    await table.cleaned('CMP-019');
+    await expectFoundByTime(context, table, first + 5n, 'a time after the removed segment');
+  },
+});
