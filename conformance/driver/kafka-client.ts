@@ -180,9 +180,9 @@ export class KafkaClient implements Client {
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<{ topicId: string }> {
-    // A broker that still has the deleted topic would answer for it as if it were the new one.
-    if (this.#deleted.delete(name) && this.#session.nodes.length > 1)
-      await this.#untilEverywhere(name, 'unknown');
+    // A broker that still has the deleted topic would answer for it as if it were the new one. A single broker can lag
+    // behind its controller too.
+    if (this.#deleted.delete(name)) await this.#untilEverywhere(name, 'unknown');
     const topicId = await createTopic(this.#session, this, name, options);
     this.#created.add(name);
     this.#router.topicIds.set(name, topicId);
@@ -374,13 +374,17 @@ export class KafkaClient implements Client {
 
   /** Waits for a limited time until the topic is in this state in the Metadata of each running broker. */
   async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<void> {
+    // Asked for by name, some brokers would create a deleted topic again.
+    const names = state === 'known' ? [topic] : null;
     for (const { id } of runningNodes(this.#session)) {
-      const read = async () =>
-        await describeTopics(this.#session, await this.#connections.shared(id), [topic]);
+      const read = async () => {
+        const topics = await describeTopics(this.#session, await this.#connections.shared(id), names);
+        return names === null ? topics.find(({ name }) => name === topic) : topics[0];
+      };
       await this.within(
         metadataTimeoutMs,
         read,
-        ([found]) => found === undefined || (found.errorCode === NONE) === (state === 'known'),
+        (found) => found === undefined || (found.errorCode === NONE) === (state === 'known'),
         { intervalMs },
       );
     }

@@ -1,4 +1,4 @@
-/** A broker that has forwarded a request to a paused controller answers only after its own timeout, and is not failed for that. */
+/** A broker is not failed for what its controller delays: the answer to a forwarded request, or the metadata of a deletion. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
@@ -40,4 +40,28 @@ test.each([
   });
   const { results } = await simRun(withLateAnswer(await openSimulated(allProfiles)), [asking]);
   expect(results.map((result) => result.verdict)).toEqual([verdict]);
+});
+
+test('a single broker is asked whether it still has a deleted topic, before that is created again', async () => {
+  const inner = await openSimulated(allProfiles);
+  const sent = [];
+  const call = async (name, args) => {
+    if (name === 'wire.send') sent.push(Buffer.from(args.bytes, 'base64').readInt16BE(4));
+    return await inner.call(name, args);
+  };
+  const recreating = defineCase({
+    id: 'own/recreated',
+    why: 'It creates a topic twice.',
+    checks: ['STM-016'],
+    async run({ client, expect: check, topicName }) {
+      const first = await client.createTopic(topicName());
+      await client.deleteTopic(topicName());
+      const second = await client.createTopic(topicName());
+      check('STM-016', second.topicId, 'topic id').notEquals(first.topicId);
+    },
+  });
+  const { results } = await simRun({ ...inner, call }, [recreating]);
+  expect(results.map((result) => result.verdict)).toEqual(['pass']);
+  const afterDeletion = sent.slice(sent.indexOf(apiKeys.DeleteTopics));
+  expect(afterDeletion.slice(0, afterDeletion.indexOf(apiKeys.CreateTopics))).toContain(apiKeys.Metadata);
 });
