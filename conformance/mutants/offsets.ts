@@ -130,6 +130,14 @@ export const offsetsMutants: readonly Mutant[] = [
     killedBy: 'offsets/without-remote-storage',
   },
   {
+    id: 'LOF-012-b',
+    requirement: 'LOF-012',
+    file: list,
+    from: 'return offsetAnswer(partition, localLogStartOffset);',
+    to: 'return offsetAnswer(partition, partition.log.config.tiered ? localLogStartOffset : 0);',
+    killedBy: 'offsets/without-remote-storage',
+  },
+  {
     id: 'LOF-013-a',
     requirement: 'LOF-013',
     file: list,

@@ -374,8 +374,8 @@ export const grp = area('GRP', {
   'GRP-030': must({
     title: 'A refused request leaves the group as it is',
     text: `JoinGroup with an unknown member id MUST return UNKNOWN_MEMBER_ID (25), and so MUST SyncGroup, Heartbeat and LeaveGroup for an
-      unknown group. A request that is refused in this way, or for its protocol, session timeout or generation, MUST NOT create a
-      group or change its state, members or assignments.`,
+      unknown group. A request that is refused in this way, or for its protocol, session timeout or generation, MUST NOT change
+      the state, members or assignments of a group. Unless it is refused for its protocol, it MUST NOT create a group.`,
     why: 'One misconfigured consumer would otherwise stop all others, each time that it tries.',
     profile: 'protocol',
     harm: 'client',

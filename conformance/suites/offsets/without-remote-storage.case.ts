@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 
@@ -14,20 +15,18 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
-    for (const records of [0, 3]) {
-      if (records > 0) await fill(client, topic, { batches: 1, recordsEach: records });
+    const compare = async (when: string): Promise<void> => {
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const local = await client.listOffset(topic, 0, special.earliestLocal, { version });
-      expect('LOF-012', local.partition, `the answer to −4, with ${records} records, against −2`).equals(
-        earliest.partition,
-      );
-      if (version >= 9) {
-        const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
-        expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([
-          NONE,
-          -1n,
-        ]);
-      }
-    }
+      expect('LOF-012', local.partition, `the answer to −4, ${when}, against −2`).equals(earliest.partition);
+      if (version < 9) return;
+      const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
+      expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([NONE, -1n]);
+    };
+    await compare('with 0 records');
+    await fill(client, topic, { batches: 1, recordsEach: 3 });
+    await compare('with 3 records');
+    if (client.versions('DeleteRecords') && (await deleteRecords(client, topic, 2n)).errorCode === NONE)
+      await compare('after DeleteRecords');
   },
 });

@@ -143,7 +143,7 @@ Fetch:
   SnapshotId.Epoch: The epoch of the last record that the snapshot covers.
 ListOffsets:
   purpose: Finds an offset in a partition, either the earliest, the latest, or the first at or after a timestamp. A consumer uses it when it has no committed offset, or seeks.
-  Request Timestamp: A time in milliseconds, or -1 latest, -2 earliest, -3 the record with the highest timestamp, -4 earliest local, -5 latest in the remote tier.
+  Request Timestamp: A time in milliseconds, or -1 latest, -2 earliest, -3 the record with the highest timestamp, -4 earliest local, -5 latest in the remote tier, -6 the first that is not yet copied there.
   MaxNumOffsets: How many offsets to return at most.
   TimeoutMs: How long the broker may wait for a lookup in the remote tier.
   OldStyleOffsets: Offsets at segment boundaries, in descending order.
