@@ -12,6 +12,7 @@ import { publish } from './lib/page.ts';
 import { table } from './lib/report.ts';
 
 const help = `Records how long whole runs have taken on this machine. Make their reports first, with default options and nothing else running.
+Subjects whose runs mostly wait may run side by side: name their reports in one call, and the table says so.
 
   npm run bench:runs -- .ktck/apache-kafka-4.3.1             prints the row of this report
   npm run bench:runs -- --start                              measures npm start
@@ -25,22 +26,30 @@ if (paths.length === 0 && !flags.start) refuse(help, 'Name a report, or --start.
 
 const root = join(import.meta.dirname, '..');
 
-function rowOf(name: string, { header, cases }: Report, ms: number): string[] {
+function rowOf(name: string, { header, cases }: Report, ms: number, beside = 0): string[] {
   const ran = cases.filter(({ verdict }) => verdict !== 'inapplicable' && verdict !== 'untestable');
   const seconds = Math.round(ms / 1000);
   const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-  return [name, ran.length.toLocaleString('en-US'), String(header.invocation.jobs), time];
+  return [name, ran.length.toLocaleString('en-US'), String(header.invocation.jobs), String(beside), time];
 }
 
-function rowOfReport(path: string): string[] {
+function wholeReport(path: string): Report {
   const report = readReport(path);
   const { header, summary, footer } = report;
   const { select, skip, shard } = header.invocation;
   if (!footer.complete || summary.leftOut || summary.notRun || shard || select.length + skip.length > 0)
     refuse(help, `${path} is not the report of a whole run.`);
-  const { name, version, claims } = header.subject;
-  const ms = Date.parse(footer.finishedAt) - Date.parse(header.startedAt);
-  return rowOf(`${name}, ${version} (${claims.profiles.join(', ')})`, report, ms);
+  return report;
+}
+
+const startOf = ({ header }: Report): number => Date.parse(header.startedAt);
+const endOf = ({ footer }: Report): number => Date.parse(footer.finishedAt);
+
+function rowOfReport(report: Report, all: readonly Report[]): string[] {
+  const { name, version, claims } = report.header.subject;
+  const [start, end] = [startOf(report), endOf(report)];
+  const beside = all.filter((other) => other !== report && startOf(other) < end && endOf(other) > start);
+  return rowOf(`${name}, ${version} (${claims.profiles.join(', ')})`, report, end - start, beside.length);
 }
 
 function rowOfStart(): string[] {
@@ -51,9 +60,13 @@ function rowOfStart(): string[] {
   return rowOf('`npm start`', readReport(join(root, '.ktck/builtin-reference')), ms);
 }
 
-const rows = [...paths.map(rowOfReport), ...(flags.start ? [rowOfStart()] : [])];
+const reports = paths.map(wholeReport);
+const rows = [
+  ...reports.map((report) => rowOfReport(report, reports)),
+  ...(flags.start ? [rowOfStart()] : []),
+];
 const text = `\`ktck run\` with all cases and default options, from the first answer of the subject to the last result; \`npm start\` from the start to the end
 of its process. Results are those of cases that ran, one for each value of their axes.
 
-${table(['subject (profiles)', 'results', 'jobs', 'minutes:seconds'], rows)}`;
+${table(['subject (profiles)', 'results', 'jobs', 'other runs at the same time', 'minutes:seconds'], rows)}`;
 publish('bench:runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);
