@@ -29,21 +29,23 @@ export default defineCase({
     await untilInSync(client, topic, [first, absent]);
     // Metadata can name any broker as the controller, also the one that is paused.
     const running = await client.connect(first);
-    const untilListed = async (isListed: boolean) =>
+    // Metadata may list a fenced broker during a migration. Only the ISR shows that it is fenced.
+    const untilInIsr = async (isInIsr: boolean) =>
       await client.eventually(
-        async () => await running.call('Metadata', client.version('Metadata', 12), { topics: [] }),
-        ({ brokers }) => brokers.some(({ nodeId }) => nodeId === absent) === isListed,
+        async () => await partitionState(client, kept, { connection: running }),
+        ({ isr }) => isr.includes(absent) === isInIsr,
       );
+    await untilInIsr(true);
 
     await cluster.pause(absent);
-    await untilListed(false);
+    await untilInIsr(false);
     const deletion = await running.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: [topic],
       timeoutMs: 30_000,
     });
     expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').equals(NONE).orStop();
     await cluster.resume(absent);
-    await untilListed(true);
+    await untilInIsr(true);
     await cluster.restart(kraft, 'clean');
     const connection = await client.connect(absent);
     const { replicas } = await client.eventually(
