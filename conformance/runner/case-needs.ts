@@ -43,6 +43,8 @@ const brokers: Lack = (definition, subject) => {
 const controllers: Lack = ({ controllers: count, needs = [] }, subject) => {
   const { capabilities, controllerCounts, hasOwnControllers } = subject;
   if (count === undefined) return undefined;
+  if (capabilities.has('zookeeper') && !capabilities.has('controllers') && !needs.includes('migration'))
+    return 'the case needs a node that is only a controller, and in ZooKeeper mode a broker is the controller';
   if (hasOwnControllers && !needs.includes('controllers'))
     return 'the case sends requests to a controller; if the controllers serve the APIs of KRaft, add topology.kraft: true to the subject file';
   const isOffered = capabilities.has(needs.includes('migration') ? 'migration' : 'controllers');

@@ -189,6 +189,13 @@ describe('what a case needs', () => {
     );
   });
 
+  test('a cluster in ZooKeeper mode is not told to add a controller, except for a migration', () => {
+    const on = (extra: Partial<CaseDefinition>) =>
+      reasonOn(make('a/b', { controllers: 1, ...extra }), 'lifecycle zookeeper');
+    expect(on({})).toContain('in ZooKeeper mode a broker is the controller');
+    expect(on({ needs: ['migration'] })).toContain('add 1 to topology.controllers');
+  });
+
   test('a running broker gets the reason that starting it would not remove', () => {
     const killing = { needs: ['crash'], destructive: true } as const;
     const on = (extra: Partial<CaseDefinition>) => reasonOn(make('a/b', extra), 'nodes', { mostBrokers: 1 });
