@@ -22,8 +22,9 @@ import { metadataTopicSettings } from '../common/remote-tier.ts';
 import { accountHandlers, authorizerSettings, mechanismOf, saslSettings } from '../common/secured-cluster.ts';
 import { type Handlers, Refused, Unsupported } from '../common/subject.ts';
 import type { ReferenceAddress } from './reference-address.ts';
+import { awaitKnown } from './sim-readiness.ts';
 import { simRemoteHandlers } from './sim-remote.ts';
-import { awaitKnown, endedItself, startAgain } from './sim-zookeeper.ts';
+import { endedItself, startAgain } from './sim-zookeeper.ts';
 
 /** Every simulated broker has an address of its own, which only other nodes use. */
 const addressOf = (id: number): NodeAddress => ({ id, host: SIM_HOST, port: simPort(id) });
@@ -115,16 +116,17 @@ export function simHandlers(
         if (isZk && id === brokers) awaitKnown(here(), id);
       }
       for (const id of ids) awaitServing(id);
-      const nodes = ids.slice(0, brokers).map(addressOf);
-      if (isZk) {
-        for (const { id } of nodes) {
-          awaitKnown(here(), id);
-          const { exit } = here().alive(id);
-          if (exit !== undefined) throw new Refused('START_REFUSED', exit);
-        }
-        return { nodes, zookeeper: addressOf(brokers + 1), controllers: [...layout.controllers] };
+      const brokerIds = ids.slice(0, brokers);
+      const nodes = brokerIds.map(addressOf);
+      if (isOne) return { nodes };
+      for (const id of brokerIds) {
+        awaitKnown(here(), id, brokerIds);
+        const { exit } = here().alive(id);
+        if (exit !== undefined) throw new Refused('START_REFUSED', exit);
       }
-      return isOne ? { nodes } : { nodes, controller: brokers + 1, controllers: ids.slice(brokers) };
+      return isZk
+        ? { nodes, zookeeper: addressOf(brokers + 1), controllers: [...layout.controllers] }
+        : { nodes, controller: brokers + 1, controllers: ids.slice(brokers) };
     },
     'cluster.stop': async () => {
       world = undefined;
