@@ -21,9 +21,21 @@ async function verifyNewLeader(state: State): Promise<void> {
   await verify(state, 'TIR-020');
 }
 
+/** Before that, the former leader can give the end of the log, and the new one then serve a read with a high watermark that is still lower. */
+async function untilLeaderIsKnown(partition: Partition): Promise<void> {
+  const { brokers } = partition;
+  await brokers.waitFor(partition.awaited('the same leader in the Metadata of all brokers'), async () => {
+    const leaders = new Set<number | undefined>();
+    for (const node of brokers.running) leaders.add((await partition.led(node))?.leader);
+    return leaders.size === 1 ? [...leaders][0] : undefined;
+  });
+}
+
 const moveLeader = stepKind(3, { to: between(0, 1) }, async (state: State, step) => {
   const { failover, topic } = state;
-  await failover.move(new Partition(failover.brokers, topic.name), follower(step.to));
+  const partition = new Partition(failover.brokers, topic.name);
+  await failover.move(partition, follower(step.to));
+  await untilLeaderIsKnown(partition);
   await verifyNewLeader(state);
 });
 
