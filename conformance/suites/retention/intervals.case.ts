@@ -38,8 +38,10 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [first, second] = [topicName('first'), topicName('second')];
     const configs = { 'retention.ms': String(dayMs), 'file.delete.delay.ms': String(delayMs) };
-    for (const topic of [first, second]) await createSegmented(context, topic, configs);
+    await createSegmented(context, first, configs);
     const { beforeMs } = await expire(context, first);
+    // The check that has deleted from the first topic may still run, and would also find a topic that existed when it began.
+    await createSegmented(context, second, configs);
     const { afterMs } = await expire(context, second);
     // A check that was late is followed sooner by the next one.
     expect('RET-013', afterMs - beforeMs, 'milliseconds between two checks').atLeast(intervalMs / 4);
