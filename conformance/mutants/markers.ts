@@ -100,6 +100,15 @@ export const markersMutants: readonly Mutant[] = [
     killedBy: 'markers/aborted-list',
   },
   {
+    // An entry of the transaction index has a last stable offset beyond the next transaction, as in Apache Kafka (FAULT-9).
+    id: 'MARK-007-c',
+    requirement: 'MARK-007',
+    file: transactions,
+    from: 'this.#firstOpen() ?? offset(lastOffset + 1);',
+    to: 'this.#firstOpen() ?? offset(lastOffset + 3);',
+    killedBy: 'markers/aborted-while-away',
+  },
+  {
     id: 'MARK-008-a',
     requirement: 'MARK-008',
     file: index,

@@ -1,0 +1,56 @@
+import { defineCase } from '../../case.ts';
+import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { readCommitted } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+
+/** More than the default of index.interval.bytes, so that a broker can tell where a response of one batch ends. */
+const recordBytes = 5_000;
+
+export default defineCase({
+  id: 'markers/aborted-while-away',
+  why: 'A follower that catches up appends several transactions at once, and must later list each aborted one.',
+  checks: ['MARK-007'],
+  nodes: 3,
+  down: 1,
+  needs: ['lifecycle'],
+  destructive: true,
+  apis: { ...transactionApis, ...electingApis },
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const topic = topicName();
+    const replicas = cluster.nodes.slice(0, 3);
+    await client.createTopic(topic, { replicas });
+    const { leader } = await untilInSync(client, topic, replicas);
+    const aborting = await TxnWriter.open(context, topic, 'aborting');
+    const other = await TxnWriter.open(context, topic, 'other');
+    const away = replicas.findLast((node) => node !== leader)!;
+
+    await cluster.stop(away, 'clean');
+    for (const writer of [aborting, other]) writer.followCoordinator();
+    const aborted: bigint[] = [];
+    while (aborted.length < 2) {
+      aborted.push(await aborting.add(1, recordBytes));
+      await aborting.end(false);
+    }
+    await other.add(1);
+    const end = (await other.end(true)).baseOffset + 1n;
+    await cluster.start(away);
+    await untilInSync(client, topic, replicas);
+    await moveLeader(context, topic, away);
+    await endsOnceStable(context, topic, end);
+
+    const listed: boolean[] = [];
+    for (const offset of aborted) {
+      const read = await readCommitted(context, topic, offset, { partitionMaxBytes: 1 });
+      expect('MARK-007', read.batches.length, `batches at offset ${offset}`).atLeast(1).orStop();
+      listed.push(read.aborted.includes(`${aborting.id}@${offset}`));
+    }
+    expect('MARK-007', listed, 'whether the new leader lists each of two aborted transactions').equals([
+      true,
+      true,
+    ]);
+  },
+});
