@@ -30,7 +30,15 @@ function rowOf(name: string, { header, cases }: Report, ms: number, beside = 0):
   const ran = cases.filter(({ verdict }) => verdict !== 'inapplicable' && verdict !== 'untestable');
   const seconds = Math.round(ms / 1000);
   const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-  return [name, ran.length.toLocaleString('en-US'), String(header.invocation.jobs), String(beside), time];
+  const date = header.startedAt.slice(0, 10);
+  return [
+    name,
+    date,
+    ran.length.toLocaleString('en-US'),
+    String(header.invocation.jobs),
+    String(beside),
+    time,
+  ];
 }
 
 function wholeReport(path: string): Report {
@@ -66,7 +74,7 @@ const rows = [
   ...(flags.start ? [rowOfStart()] : []),
 ];
 const text = `\`ktck run\` with all cases and default options, from the first answer of the subject to the last result; \`npm start\` from the start to the end
-of its process. Results are those of cases that ran, one for each value of their axes.
+of its process. Results are those of cases that ran, one for each value of their axes. A report can be older than the commit below.
 
-${table(['subject (profiles)', 'results', 'jobs', 'other runs at the same time', 'minutes:seconds'], rows)}`;
+${table(['subject (profiles)', 'date', 'results', 'jobs', 'other runs at the same time', 'minutes:seconds'], rows)}`;
 publish('bench:runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);
