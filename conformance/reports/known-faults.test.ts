@@ -75,7 +75,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     'tcp:127.0.0.1:9092',
     'file:apache-kafka@4.3.1',
     'apache-kafka@3.9.2?mode=mixed',
-    'apache-kafka@3.3.1',
+    'apache-kafka@2.7.0',
     `apache-kafka@${fault.until}.0`,
   ])('counts on %s', (address) => {
     const { cases, summary } = reportOf(address);
