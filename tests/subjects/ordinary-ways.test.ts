@@ -4,6 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { readBatches } from '../../conformance/wire/batch.ts';
+import { errorName } from '../../spec/protocol/errors.ts';
+import { COORDINATOR_NOT_AVAILABLE, UNKNOWN_MEMBER_ID } from '../../spec/protocol/generated/error-codes.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { briefSuite, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -15,6 +17,16 @@ const unknownSetting = (api) => ({
   api,
   request: ({ name }) => name === 'segment.ms' && { name: 'unknown' },
 });
+/** Loses the first JoinGroup with a member id of each group, as a coordinator does that has just deleted the group. */
+function deletedGroup(errorCode) {
+  const [sent, answered] = [new Set(), new Set()];
+  const isFirst = (seen, { groupId, memberId }) => memberId && !seen.has(groupId) && seen.add(groupId);
+  return {
+    api: 'JoinGroup',
+    request: (request) => isFirst(sent, request) && { memberId: 'unknown' },
+    response: (_, request) => isFirst(answered, request) && { errorCode },
+  };
+}
 
 /** The limitation, its faults, and the cases. */
 const limitations = [
@@ -39,6 +51,11 @@ const limitations = [
     ],
     /^committed-offsets\/(after-a-kill|last-commit|what-is-fetched|deleted|unknown-topic-id)$|^transactions\/offsets$/,
   ],
+  ...[COORDINATOR_NOT_AVAILABLE, UNKNOWN_MEMBER_ID].map((errorCode) => [
+    `deletes a group before its first member has joined, and returns ${errorName(errorCode)}`,
+    [deletedGroup(errorCode)],
+    /^committed-offsets\/expiry-with-members$/,
+  ]),
   [
     'returns one batch for each Fetch',
     [

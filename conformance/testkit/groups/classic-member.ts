@@ -11,7 +11,13 @@
  * Errors  a broker without group APIs ends the case as inapplicable; a coordinator that does not come as inconclusive.
  */
 
-import { MEMBER_ID_REQUIRED, NONE, UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
+import { errorName } from '../../../spec/protocol/errors.ts';
+import {
+  COORDINATOR_NOT_AVAILABLE,
+  MEMBER_ID_REQUIRED,
+  NONE,
+  UNKNOWN_MEMBER_ID,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
@@ -36,6 +42,7 @@ export const groupApis = {
 /** Longer than the first rebalance of a group waits with any usual setting. */
 const responseTimeoutMs = 40_000;
 const maxJoins = 10;
+const retryBackoffMs = 100;
 
 /** Repeats a commit that the case needs while the coordinator is not ready. `commit` returns the error codes. */
 export async function untilCommitted(
@@ -227,6 +234,8 @@ export class Group {
     });
     if (new Set(members.map(({ generation }) => generation)).size > 1)
       untestable('declined', 'the members of the group are never in one generation (GRP-004)');
+    const refusal = members.find(({ joined }) => joined.errorCode !== NONE)?.joined.errorCode;
+    if (refusal !== undefined) unexpected('no-leader', `JoinGroup returned ${errorName(refusal) ?? refusal}`);
     if (!members.some(({ id, joined }) => joined.leader === id))
       unexpected('no-leader', 'the leader that JoinGroup names is none of the members');
     const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
@@ -244,7 +253,7 @@ export class Group {
       for (const member of present) await member.heartbeatUntilError();
       for (const member of present) await member.sendJoin();
       for (const member of [...present, newcomer]) await member.receiveJoin();
-      if (index === 0) await joinAgainIfForgotten(newcomer);
+      if (index === 0) await rejoinIfGroupDeleted(this.#client, newcomer);
     }
   }
 
@@ -255,11 +264,14 @@ export class Group {
 }
 
 /**
- * Between the request for its id and the next one the first member is not in the group, and a coordinator that looks for unused groups may
- * delete it. Clients ask for another id then.
+ * Between the request for its id and the next one the first member is not in the group, so a coordinator may delete the group as unused.
+ * JoinGroup gets COORDINATOR_NOT_AVAILABLE during the deletion, and UNKNOWN_MEMBER_ID after it. Clients then ask for another id.
  */
-async function joinAgainIfForgotten(member: Member): Promise<void> {
-  for (let attempt = 0; attempt < maxJoins && member.joined.errorCode === UNKNOWN_MEMBER_ID; attempt++) {
+async function rejoinIfGroupDeleted(client: Client, member: Member): Promise<void> {
+  for (let attempt = 0; attempt < maxJoins; attempt++) {
+    const { errorCode } = member.joined;
+    if (errorCode === COORDINATOR_NOT_AVAILABLE) await client.sleep(retryBackoffMs);
+    else if (errorCode !== UNKNOWN_MEMBER_ID) return;
     member.id = '';
     await member.join();
   }
