@@ -87,4 +87,29 @@ export const cfgAmbiguities = [
       same code (its issue 3556). It is a bug rather than a choice, and a warning rather than a failure as long as releases have it.`,
     requirements: ['CFG-038'] satisfies readonly RequirementId[],
   },
+  {
+    id: 'AMB-CFG-7',
+    question:
+      'Does a topic keep its configuration if it is created while a topic of the same name is being deleted?',
+    observed: [
+      {
+        product: 'Apache Kafka',
+        release: '2.8.2, to 3.0 from its source',
+        answer: 'not always: CreateTopics succeeds, and the topic has the defaults',
+      },
+      {
+        product: 'Apache Kafka',
+        release: '3.9.2',
+        answer: 'TOPIC_ALREADY_EXISTS (36) until the deletion is complete',
+      },
+    ],
+    permitted: [
+      'for releases before 3.1: either',
+      'from 3.1 on: the topic has the configuration that it was created with',
+    ],
+    rationale: `In ZooKeeper mode the controller deletes the znode of a topic before the znode of its configuration. Before 3.1 a
+      broker checks only the first, so the controller can delete the configuration of the new topic. The case that recreates a
+      compacted topic therefore applies from 3.1 on.`,
+    requirements: ['CMP-028'] satisfies readonly RequirementId[],
+  },
 ];

@@ -562,12 +562,12 @@ export const cfg = area('CFG', {
     why: 'Every client of ZooKeeper can read the settings of a broker.',
     profile: 'apache',
     harm: 'data',
-    applies: { modes: ['zk'], since: '2.8' },
+    applies: { modes: ['zk'], since: '3.3' },
     seenBy: ['wire'],
     source: [
       'kafka@3.9:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#toPersistentProps',
       'KIP-226',
     ],
-    observed: ['3.9.2: as stated'],
+    observed: ['3.9.2: as stated', '2.8.2: INVALID_REQUEST (42), as for every invalid value (AMB-CFG-5)'],
   }),
 });

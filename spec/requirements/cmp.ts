@@ -417,11 +417,14 @@ export const cmp = area('CMP', {
     why: 'Otherwise every key that ever existed stays in the log, and a consumer that loads the table reads them all.',
     profile: 'protocol',
     harm: 'other',
-    applies: both,
+    applies: sinceHorizons,
     seenBy: ['wire', 'time'],
     source: [
       redpandaDocs('manage/pages/cluster-maintenance/compaction-settings.adoc'),
       automq('core/src/main/scala/kafka/log/LogCleaner.scala'),
+    ],
+    observed: [
+      '2.8.2: the age of a tombstone depends on the modification times of segments, and it can stay (KAFKA-8522)',
     ],
   }),
 });

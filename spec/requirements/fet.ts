@@ -391,10 +391,10 @@ export const fet = area('FET', {
     why: 'Clients ignore the list after an error, but the bytes of the response differ.',
     profile: 'apache',
     harm: 'other',
-    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`],
-    observed: ['4.3.1: as stated'],
+    observed: ['4.3.1: as stated', '2.8.2: null'],
   }),
   'FET-040': must({
     title: 'Of several followers in the rack, the one with the longest log is preferred',

@@ -391,9 +391,10 @@ export const grp = area('GRP', {
     why: 'The partitions of a static member that will not come back are not read until its session expires.',
     profile: 'protocol',
     harm: 'client',
-    applies: always,
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['wire'],
     source: [`${MANAGER}#classicGroupLeave`, 'KIP-345'],
+    observed: ['2.8.2: a known member id with an unknown instance id removes the member'],
   }),
   'GRP-032': must({
     title: 'A static member that misses a rebalance stays a member',

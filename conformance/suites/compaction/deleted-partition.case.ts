@@ -8,6 +8,7 @@ export default defineCase({
   checks: ['CMP-028', 'CMP-001', 'CMP-002'],
   needs: ['disk'],
   waitsFor: ['compaction'],
+  since: '3.1', // AMB-CFG-7
 
   async run(context) {
     const { client, expect, topicName } = context;
