@@ -6,7 +6,6 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
 import {
   readRecordings,
   recordingsPage,
@@ -22,7 +21,6 @@ import { ambiguitiesPage } from '../conformance/ledger/render.ts';
 import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
-import { killMatrixPage } from './mutants/kill-matrix.ts';
 import { scorePages } from './mutants/score/pages.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 import { schemaFiles } from './schemas/index.ts';
@@ -82,24 +80,11 @@ const recordings: Generator = {
 
 const pictures: Generator = { name: 'pictures', generate: async () => pictureFiles() };
 
-const killMatrix: Generator = {
-  name: 'kill matrix',
-  generate: async () => new Map([['docs/generated/kill-matrix.md', killMatrixPage(await loadMutants())]]),
-};
-
 const score: Generator = { name: 'mutation score', generate: async () => scorePages() };
 
 const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
 
-export const generators: readonly Generator[] = [
-  ledger,
-  operations,
-  schemas,
-  recordings,
-  pictures,
-  killMatrix,
-  score,
-];
+export const generators: readonly Generator[] = [ledger, operations, schemas, recordings, pictures, score];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [

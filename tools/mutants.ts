@@ -20,7 +20,7 @@ import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { inParallel } from './mutants/in-parallel.ts';
 import { tryMutant } from './mutants/kill.ts';
 import { isKilledByVectors } from './mutants/kill-by-vectors.ts';
-import { type Outcome, recordOthers, summary } from './mutants/kill-matrix.ts';
+import { type Outcome, summary } from './mutants/kill-matrix.ts';
 import type { KillResult } from './mutants/kill-result.ts';
 import { recordKilled, selectChanged } from './mutants/mutant-selection.ts';
 
@@ -32,7 +32,6 @@ const help = `Runs mutants (the reference with one fault each) against the cases
   npm run mutants -- --own --changed      only what changed since that record, and a sample of the rest; also with --write
   npm run mutants -- --only PRD-002       mutants whose id contains PRD-002
   npm run mutants -- --own --id PRD-002-a exactly this mutant; may be repeated
-  npm run mutants -- --write              also renews the records from which npm run update writes kill-matrix.md
   npm run mutants -- --jobs 4             four processes side by side instead of two
   npm run mutants -- --own --share 2/4    the second of four shares, in this process
   npm run mutants -- --share 2/4 --ndjson its outcomes as lines of JSON
@@ -222,7 +221,6 @@ async function main(): Promise<number> {
   const survived = outcomes.some(({ result }) => !result.killed);
   const killed = outcomes.filter(({ result }) => result.killed).map(({ mutant }) => mutant);
   if (values.write) recordKilled(killed, all);
-  if (values.write && !values.own) recordOthers(outcomes);
   return survived ? 1 : 0;
 }
 

@@ -87,7 +87,7 @@ function withFigures(page: SitePage, { requirements, cases, mutants, products }:
   const figures = [
     `[**${current.length.toLocaleString('en')}** requirements](generated/ledger.md)`,
     `**${cases.length.toLocaleString('en')}** test cases`,
-    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](generated/kill-matrix.md)`,
+    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](guides/write-a-mutant.md)`,
     `[**${products.length}** brokers and releases compared](generated/matrix.md)`,
   ];
   return { ...page, text: page.text.replace('<!-- figures -->', figures.join(' · ')) };

@@ -2,32 +2,29 @@
  * Cuts the power or lets the disk fail at every call that the logs of a node make, and checks that flushed records are
  * still there.
  *
- *     npx node tests/crash/crash-points.ts --histories 4000 --seed 1 --write
+ *     npx node tests/crash/crash-points.ts --histories 4000 --seed 1
  *
  * Shape   all histories of up to `--length` steps are cut at every call of their last step, and `--histories` random long
- *         ones at every call. `--workers` threads share the work. `--write` writes docs/generated/crash-points.md.
+ *         ones at every call. `--workers` threads share the work.
  * Units   a point is one image of the disk after a power failure. It is recovered, compared, and recovered again.
  * Errors  exit code 1 at the first lost or wrong record; the message names the history, the call and the seed.
  */
 
-import { writeFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { flagsOf, wholeNumber } from '../../tools/flags.ts';
 import { STEPS } from './history.ts';
 import type { Counts, Share } from './share.ts';
 
-const PAGE = new URL('../../docs/generated/crash-points.md', import.meta.url);
 const usage = `Cuts the power, or lets the disk fail, at every call that a node's logs make.
 
-  npm run crash-points                        a million points: short histories whole, 4,000 long ones by chance (a quarter of an hour)
+  npm run crash-points                        a million points: all short histories and 4,000 random long ones (a quarter of an hour)
   npm run crash-points -- --histories 40      fewer long ones
-  npm run crash-points -- --seed 7            where chance begins
+  npm run crash-points -- --seed 7            the seed of the long histories
   npm run crash-points -- --length 3          every history of up to three steps, instead of four
-  npm run crash-points -- --fault-length 2    faults of the disk in every history of up to two steps, instead of three
+  npm run crash-points -- --fault-length 2    disk faults in every history of up to two steps, instead of three
   npm run crash-points -- --workers 4         threads, instead of two
   npm run crash-points -- --tiered 20         only so many histories of a broker with tiered storage, each with the next seed
-  npm run crash-points -- --write             also renews docs/generated/crash-points.md
+  npm run crash-points -- --write             also prints the number of points in each kind of step, as Markdown
 `;
 
 /** The options. */
@@ -72,8 +69,8 @@ const total = (counts: ReadonlyMap<unknown, number>): number =>
 /** The total number of points. */
 export const pointsOf = ({ short, long }: Counts): number => total(short) + total(long);
 
-/** The committed page. */
-export function page(asked: Campaign, counts: Counts): string {
+/** The result in Markdown. */
+function page(asked: Campaign, counts: Counts): string {
   const number = (value: number | undefined): string => (value ?? 0).toLocaleString('en-US');
   const rows = STEPS.map(
     (step) => `| ${step} | ${number(counts.short.get(step))} | ${number(counts.long.get(step))} |`,
@@ -141,7 +138,7 @@ async function main(): Promise<void> {
   const perSecond = Math.round(pointsOf(counts) / ((user + system) / 1e6));
   const faults = total(counts.faults);
   process.stdout.write(`\n${pointsOf(counts)} points, ${faults} faults, ${perSecond} points a CPU-second\n`);
-  if (values.write === true) writeFileSync(PAGE, withCommit(page(asked, counts)));
+  if (values.write === true) process.stdout.write(`\n${page(asked, counts)}`);
 }
 
 if (import.meta.main) await main();

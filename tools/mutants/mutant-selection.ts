@@ -49,7 +49,7 @@ export function digestsOf(mutants: readonly Mutant[]): Record<string, string> {
   return Object.fromEntries(mutants.map((mutant) => [mutant.id, digestOf(mutant)]));
 }
 
-export const readRecord = (): Readonly<Record<string, string>> =>
+const readRecord = (): Readonly<Record<string, string>> =>
   existsSync(recordPath) ? JSON.parse(readFileSync(recordPath, 'utf8')) : {};
 
 /** Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted before. */
