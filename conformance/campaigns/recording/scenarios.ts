@@ -46,7 +46,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'slow-follower': {
-    title: 'A follower gets nothing, leaves the ISR and returns',
+    title: 'A follower cannot reach its leader, leaves the ISR and rejoins it',
     config: shortLag,
     run: async ({ client, cluster, topic, step, note }, producer) => {
       const [leader, other, slow] = cluster.nodes as [number, number, number];
@@ -55,7 +55,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await producer.write(1, 'b');
       await untilInSync(client, topic, [leader, other]);
       note('the record is acknowledged');
-      await step('the link is mended');
+      await step('the link is restored');
       await cluster.mend(leader, slow);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -97,7 +97,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'controlled-stop': {
-    title: 'A leader stops in good order',
+    title: 'A leader shuts down cleanly',
     run: async ({ client, cluster, topic, step, note }) => {
       const [stopping] = cluster.nodes as [number];
       await step(`broker ${stopping} is asked to stop`);
@@ -126,7 +126,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
         [first, [leader, first]],
         [second, cluster.nodes],
       ] as const) {
-        await step(`the link to broker ${follower} is mended`);
+        await step(`the link to broker ${follower} is restored`);
         await cluster.mend(leader, follower);
         await untilInSync(client, topic, isr);
       }
@@ -214,7 +214,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await cluster.cut(eligible, outdated);
       await cluster.start(eligible);
       await untilInSync(client, topic, [last, eligible]);
-      await step(`the link to broker ${outdated} is mended`);
+      await step(`the link to broker ${outdated} is restored`);
       await cluster.mend(eligible, outdated);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -235,14 +235,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'paused-leader': {
-    title: 'A leader stands still for longer than its session',
+    title: 'A leader is paused for longer than its session timeout',
     run: async ({ client, cluster, topic, step }, producer) => {
       const [paused] = cluster.nodes as [number];
       await step(`the process of broker ${paused} is paused`);
       await cluster.pause(paused);
       await untilPartition(client, topic, ({ leader }) => leader !== paused);
       await producer.write(1, 'b');
-      await step(`broker ${paused} goes on`);
+      await step(`broker ${paused} resumes`);
       await cluster.resume(paused);
       await untilInSync(client, topic, cluster.nodes);
     },

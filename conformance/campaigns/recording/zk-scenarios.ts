@@ -114,7 +114,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'slow-follower': {
-    title: 'A follower gets nothing, leaves the ISR and returns',
+    title: 'A follower cannot reach its leader, leaves the ISR and rejoins it',
     config: shortLag,
     run: async ({ client, cluster, topic, step, note }, producer) => {
       const [leader, slow, controller] = cluster.nodes as Nodes;
@@ -123,7 +123,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await producer.write(1, 'b');
       await untilInSync(client, topic, [leader, controller]);
       note('the record is acknowledged');
-      await step('the link is mended');
+      await step('the link is restored');
       await cluster.mend(leader, slow);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -174,7 +174,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'stopped-controller': {
-    title: 'The controller stops in good order',
+    title: 'The controller shuts down cleanly',
     run: async (stage) => {
       const { cluster, step } = stage;
       await step('the controller is asked to stop');
@@ -184,14 +184,14 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'paused-controller': {
-    title: 'The controller stands still for longer than its session',
+    title: 'The controller is paused for longer than its session timeout',
     run: async (stage) => {
       const { client, cluster, topic, step } = stage;
       const controller = cluster.nodes[2]!;
       await step('the process of the controller is paused');
       await replacing(stage, async () => await cluster.pause(controller));
       await untilPartition(client, topic, ({ isr }) => !isr.includes(controller));
-      await step('it goes on');
+      await step('the process resumes');
       await cluster.resume(controller);
       await untilInSync(client, topic, cluster.nodes);
     },

@@ -4,7 +4,7 @@ import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { ask, createTopic } from '../../testing/sim-client.ts';
 import { startSimulated } from './start-simulated.ts';
 
-test('a broker whose link to the controller is cut is fenced, and returns when the link is mended', () => {
+test('a broker whose link to the controller is cut is fenced, and returns when the link is restored', () => {
   const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   const [broker, controller] = [1, 4];
   const listed = () =>
