@@ -358,9 +358,10 @@ export const txn = area('TXN', {
     why: 'A consumer that gets the partition waits until its offset is stable.',
     profile: 'protocol',
     harm: 'client',
-    applies: always,
+    applies: { modes: ['zk', 'kraft'], since: '3.8' },
     seenBy: ['wire'],
     source: [`${APIS}#handleTxnOffsetCommitRequest`, 'KAFKA-16371'],
+    observed: ['2.8.2: after OFFSET_METADATA_TOO_LARGE the former offset stays unstable'],
   }),
   'TXN-030': must({
     title: 'TxnOffsetCommit needs a transaction that contains the group',

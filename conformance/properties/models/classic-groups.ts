@@ -255,7 +255,7 @@ export const classicGroups: Model<State> = {
     'GOF-005',
   ],
   apis: { ...groupApis, DescribeGroups: 0, OffsetCommit: 2 },
-  since: '2.8',
+  since: '3.2', // AMB-GRP-1
   hasFreeAnswers: true,
   steps: {
     join,
