@@ -18,13 +18,9 @@ export type Branded<Name extends string> = number & { readonly [brand]: Name };
 export type Offset = Branded<'Offset'>;
 /** Milliseconds on a clock that only moves forward; its zero has no meaning. */
 export type MonotonicMs = Branded<'MonotonicMs'>;
-/** Milliseconds since 1970-01-01T00:00:00Z, as the wall says; may jump. */
+/** Milliseconds since 1970-01-01T00:00:00Z on the wall clock; may jump. */
 export type WallMs = Branded<'WallMs'>;
 
-/** ZooKeeper mode: which election of a controller (`/controller_epoch`). */
-export type ControllerEpoch = Branded<'ControllerEpoch'>;
-/** ZooKeeper mode: the version of the `/controller_epoch` znode, checked in every write of a controller. */
-export type ControllerEpochZkVersion = Branded<'ControllerEpochZkVersion'>;
 /** One registration of a broker: czxid of its znode, or the offset of its RegisterBrokerRecord. */
 export type BrokerEpoch = Branded<'BrokerEpoch'>;
 /** One leadership of a partition. */
