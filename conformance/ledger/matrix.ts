@@ -56,7 +56,9 @@ function tally(ledger: Ledger, product: Product, chapters: readonly Chapter[]) {
 
 /** Has a version only if the matrix has several of this product. */
 function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Product): string {
-  const name = subject.name.replace(/^(Apache|kafka-tck) |'s| broker$/g, '');
+  const name = subject.name
+    .replace(/^(Apache|kafka-tck) |'s| broker$/g, '')
+    .replace(/, with \w+ by a subject file$/, ' by subject file');
   const hasSiblings = products.filter(({ verdicts }) => verdicts.subject.name === subject.name).length > 1;
   return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
 }

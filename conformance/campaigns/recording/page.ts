@@ -63,8 +63,8 @@ const kraft: Mode = { subject: 'apache-kafka@4.3.1', heading: '##' };
 const zk: Mode = { subject: "'apache-kafka@3.9.2?mode=zk'", heading: '###' };
 
 const zkIntroduction = `## ZooKeeper mode
-Three brokers of Apache Kafka 3.9.2 and ZooKeeper. At the start of each scenario broker 3 is the controller. Left out are reads, and changes
-of znodes that failed. More scenarios can be recorded; \`ktck record --help\` lists them.`;
+Three brokers of Apache Kafka 3.9.2 and ZooKeeper. At the start of each scenario broker 3 is the controller. Reads and failed changes
+of znodes are omitted. More scenarios can be recorded; \`ktck record --help\` lists them.`;
 
 /** The page with all recordings. */
 export function recordingsPage(
@@ -75,9 +75,9 @@ export function recordingsPage(
   const zkSections = [...inZkMode].map(([name, recorded]) => section(name, recorded, zk));
   return `# Requests between nodes
 
-Each diagram shows what three brokers of Apache Kafka 4.3.1 and their controller said to each other, in the order in which the answers came. Arrows
-begin at the node that asks; records of the metadata log go from the controller to all brokers. Left out are requests that find nothing new,
-and Fetch errors after which a follower asks again.
+Each diagram shows the requests between three brokers of Apache Kafka 4.3.1 and their controller, in the order of their responses. Arrows
+start at the sender; records of the metadata log go from the controller to all brokers. Requests that return nothing new are omitted,
+and so are Fetch errors that a follower retries.
 
 The reference runs the same scenarios. The tables list where its events, or their order on a link, differ. \`npm run recordings -- --write\`
 records all scenarios again, with \`--mode zk\` those of ZooKeeper mode.

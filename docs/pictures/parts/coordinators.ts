@@ -134,7 +134,7 @@ export const coordinators: Readonly<Record<string, Picture>> = {
       ],
       marks: [[4, 'last stable offset (LSO) 4']],
     }),
-    legend: { green: 'committed', red: 'aborted', yellow: 'open', plain: 'in no transaction' },
+    legend: { green: 'committed', red: 'aborted', yellow: 'open', plain: 'not transactional' },
     caption: 'Letters are producers. "end" is a marker: abort at offset 5, commit at offset 7.',
   },
 };

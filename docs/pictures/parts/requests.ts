@@ -88,7 +88,7 @@ export const requests: Readonly<Record<string, Picture>> = {
     ),
   },
   metadata: {
-    title: 'A client asks for the leader, caches the response, and asks again after an error',
+    title: 'A client looks up the leader, caches it, and refreshes its metadata after an error',
     drawing: sequence(
       ['client', 'broker 1', 'broker 2'],
       [
@@ -149,7 +149,7 @@ export const requests: Readonly<Record<string, Picture>> = {
   },
   'zero-copy': {
     title:
-      'With zero copy, records go from the page cache to the socket without passing the memory of the broker',
+      'With zero copy, records go from the page cache to the socket without passing through the memory of the broker',
     drawing: graph(
       { columns: 3, rowHeight: 80, gap: 70 },
       {

@@ -37,7 +37,7 @@ export const storage: Readonly<Record<string, Picture>> = {
   },
   validation: {
     title:
-      'A leader rejects a batch as a whole, stores it as it came, or builds it again with the codec of the topic',
+      'A leader rejects a batch as a whole, stores it as received, or rebuilds it with the codec of the topic',
     drawing: graph(
       { columns: 2, rowHeight: 84, gap: 50 },
       {

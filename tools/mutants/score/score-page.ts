@@ -7,8 +7,8 @@ import { isFound, mostDisturbedCases } from './search.ts';
 
 const meanings: Readonly<Record<ScoredMutant['result'], string>> = {
   fail: 'found: a case fails',
-  crash: 'found: a node ends with an exception or does not start',
-  endless: 'found: a node loops without end or runs out of memory',
+  crash: 'found: a node crashes or does not start',
+  endless: 'found: a node loops forever or runs out of memory',
   inconclusive: 'not found: a case is inconclusive, exit code 2',
   warn: 'not found: a case warns, exit code 0',
   pass: 'not found: it makes a difference inside the broker, and the cases pass',
@@ -51,7 +51,7 @@ export function scorePage(score: Score, record: ScoreRecord, labels: Labels): st
     ].join('\n');
   const page = `# ${score.title}
 
-The cases find **${found} of ${mutants.length}** bugs that a program put into ${score.code}: ${percent(found, mutants.length)} (95 % interval: ${interval(found, mutants.length)}).
+The cases find **${found} of ${mutants.length}** generated bugs in ${score.code}: ${percent(found, mutants.length)} (95 % interval: ${interval(found, mutants.length)}).
 Of the ${observable} that can be observed from outside (model-labelled) they find **${percent(found, observable)}** (${interval(found, observable)}).${ofProtocolAlone(mutants, observable)}
 ${score.goal}
 The sample was not used to improve the cases before it was measured.
@@ -109,7 +109,7 @@ ${survivorTable(
 function ofProtocolAlone(mutants: readonly ScoredMutant[], observable: number): string {
   const found = mutants.filter(({ profile }) => profile === 'protocol').length;
   if (found === 0) return '';
-  return ` A subject that claims only \`protocol\` has ${found} of them found: **${percent(found, observable)}** (${interval(found, observable)}).`;
+  return ` With only the \`protocol\` profile they find ${found} of them: **${percent(found, observable)}** (${interval(found, observable)}).`;
 }
 
 function byChapter(mutants: readonly ScoredMutant[]): [string, readonly ScoredMutant[]][] {

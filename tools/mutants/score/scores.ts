@@ -9,10 +9,10 @@ export interface Score {
   readonly flags: string;
   /** Whether a file of the reference is changed. */
   changes(file: string): boolean;
-  /** With the means of `examples/cluster`: the profiles that the subject claims. Each is tried on the survivors of those before it. */
+  /** With the capabilities of `examples/cluster`: the profiles that the subject claims. Each is tried on the survivors of those before it. */
   readonly exampleProfiles?: readonly Profile[];
   readonly title: string;
-  /** Ends the sentence "bugs that a program put into …". */
+  /** Ends the sentence "generated bugs in …". */
   readonly code: string;
   readonly goal: string;
   readonly subject: string;
@@ -77,7 +77,7 @@ export const bySubjectFile: Score = {
     (file.startsWith('reference/storage/') || !otherFeatures.test(file)),
   exampleProfiles: ['protocol', 'isr'],
   title: 'Mutation score through a subject file',
-  code: 'the core mechanisms of the reference broker, with only the means of `examples/cluster`',
+  code: 'the core mechanisms of the reference broker, using only the capabilities of `examples/cluster`',
   goal: 'The goal is 90 %. The built-in adapter gets [a score of its own](mutation-score.md).',
   subject: `The core mechanisms are membership, controllers, epoch fencing, LeaderAndIsr, replication, request processing, storage with its indexes, and compaction; [scores.ts](../../tools/mutants/score/scores.ts) lists their folders.
 The subject has the nodes, faults, settings and waits of [examples/cluster](../../examples/cluster/ktck.subject.yaml), and claims \`protocol\` and \`isr\`. No case reads a file, plays a node, or connects to a controller.
