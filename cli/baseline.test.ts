@@ -75,14 +75,14 @@ test.each([
   expect(() => readBaseline(file)).toThrow(
     expect.objectContaining({
       exitCode: 65,
-      message: expect.stringContaining(`${file} is no baseline of this version of ktck: ${why}`),
+      message: expect.stringContaining(`${file} is not a baseline of this version of ktck: ${why}`),
     }),
   );
 });
 
 test.each([
   ['```yaml\nschemaVersion: 1\nfailures: []\n```\n', ':1: this line is a Markdown fence: delete it.'],
-  ['schemaVersion: 1\nfailures:\u00a0[]\n', ':2: the line has a no-break space: replace it by a blank.'],
+  ['schemaVersion: 1\nfailures:\u00a0[]\n', ':2: the line has a no-break space: replace it with a space.'],
   ['schemaVersion: 1\r\nfailures: [\r\n', ':3: '],
 ])('names line and cause for the baseline %j', (text, why) => {
   const file = join(folder, 'pasted.yaml');

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { exitCodeOfError, sentenceOf } from './exit.ts';
 
 test.each([
-  ['ENOSPC', 64, 'Make room'],
-  ['EDQUOT', 64, 'Make room'],
+  ['ENOSPC', 64, 'Free up space'],
+  ['EDQUOT', 64, 'Free up space'],
   ['EBADF', 70, 'A bug in ktck'],
 ])('a write that fails with %s ends with %i', (code, exitCode, words) => {
   const error = Object.assign(new Error(`${code}: write`), { code });

@@ -55,7 +55,7 @@ export function sentenceOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (sentences.has(error.name)) return error.message;
   if (isDiskFull(error))
-    return `A file cannot be written: ${error.message}. Make room, or choose another place for the output and for TMPDIR.`;
+    return `A file cannot be written: ${error.message}. Free up space, or choose another location for the output and for TMPDIR.`;
   const where = error.stack
     ?.split('\n')
     .find((line) => line.includes('.ts:') || line.includes('.js:'))

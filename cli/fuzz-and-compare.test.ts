@@ -54,8 +54,8 @@ test('compare names the field that differs, unless it is accepted', limits, () =
 });
 
 test.each([
-  [{ do: 'write', partition: 7 }, /wrong\.json is no scenario: .*partition/],
-  [{ do: 'writ' }, /wrong\.json is no scenario: steps\.0\.do must be .*"write"/],
+  [{ do: 'write', partition: 7 }, /wrong\.json is not a scenario: .*partition/],
+  [{ do: 'writ' }, /wrong\.json is not a scenario: steps\.0\.do must be .*"write"/],
 ])('a scenario with the step %o is refused before anything starts', limits, (step, reason) => {
   const steps = [step];
   writeFileSync(

@@ -25,7 +25,7 @@ function ktck(
 
 describe('exit codes', () => {
   test.each<[number, string[], string]>([
-    [64, ['run', 'no:such'], 'no subject address'],
+    [64, ['run', 'no:such'], 'not a subject address'],
     [64, ['run', 'my/ktck.subject.yaml'], 'write file:my/ktck.subject.yaml'],
     [64, ['run', 'builtin:self/null', '--select', 'nothing/*'], 'matches no case'],
     [64, ['run', 'builtin:self/null', '--level', 'ought'], 'Allowed'],
@@ -82,7 +82,7 @@ describe('exit codes', () => {
 test('explain shows the code, the cases and the mutants of a requirement', () => {
   const { stdout } = ktck(['explain', 'PRD-002']);
   expect(stdout).toMatch(/^Cases:\n {2}produce\/invalid-acks — /m);
-  expect(stdout).toMatch(/^Obeyed in:\n {2}reference\/partitions\/produce\/produce\.ts:\d+$/m);
+  expect(stdout).toMatch(/^Implemented in:\n {2}reference\/partitions\/produce\/produce\.ts:\d+$/m);
   expect(stdout).toMatch(
     /^Mutants:\n {2}PRD-002-a in reference\/partitions\/produce\/produce\.ts, killed by /m,
   );

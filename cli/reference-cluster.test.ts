@@ -187,7 +187,7 @@ test.each([
   [['--config', 'zookeeper.metadata.migration.enable=true'], 'Only release 3.9 can migrate'],
   [
     ['--release', '3.9', '--config', 'zookeeper.metadata.migration.enable=true'],
-    'is for a controller that is no broker',
+    'is for a controller that is not a broker',
   ],
   [
     ['--mode', 'zk', '--config', 'zookeeper.metadata.migration.enable=true'],

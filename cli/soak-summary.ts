@@ -51,10 +51,10 @@ function verdictOf(result: SoakResult): string[] {
       : 'Every acknowledged record is there. Not checked: duplicates, because the cluster does not offer InitProducerId.',
     commits > 0
       ? 'Every group has its last committed offset.'
-      : 'Not checked: the cluster acknowledged no commit of an offset.',
+      : 'Not checked: the cluster did not acknowledge any offset commit.',
     transactions > 0
       ? 'Every committed transaction was read whole, and no aborted one.'
-      : 'Not checked: the cluster acknowledged the end of no transaction.',
+      : 'Not checked: the cluster did not acknowledge the end of any transaction.',
     ...(audits > 0 ? [`The mixed workload passed ${number(audits)} audits.`] : []),
   ];
 }

@@ -43,7 +43,7 @@ export function exchangeCommand(): Command {
     .option('--stop <how>', 'clean or kill (default: both)', stopOf)
     .option('--only <what>', 'partitions or whole (log directories) (default: both)', onlyOf)
     .option('--json <file>', 'write the results as JSON')
-    .option('--write', 'renew docs/generated/exchange.md (in a clone)')
+    .option('--write', 'regenerate docs/generated/exchange.md (in a clone)')
     .addHelpText('after', helpText(examples))
     .action(exchangeAction);
 }
@@ -85,7 +85,7 @@ function commit({ partitions, wholes }: Exchanged): void {
 
 function list(text: string): string[] {
   const words = text.split(',').filter((word) => word !== '');
-  if (words.length === 0) throw new InvalidArgumentError('It names at least one product.');
+  if (words.length === 0) throw new InvalidArgumentError('Name at least one product.');
   return words;
 }
 

@@ -79,7 +79,7 @@ export async function explainRequirement(id: RequirementId, suite: readonly Expl
       'Cases',
       cases.map((definition) => `${definition.id} — ${definition.why}`),
     ),
-    ...section('Obeyed in', code),
+    ...section('Implemented in', code),
     ...section('Mutants', mutants),
   ].join('\n');
 }
@@ -116,7 +116,7 @@ export function explainCase(definition: Explained): string {
     ...section('Needs', [...(definition.needs ?? [])]),
     ...section('Waits for', definition.waitsFor ?? []),
     ...section('Configuration', settingsOf(definition.config)),
-    ...section('Configuration where the subject takes one', settingsOf(definition.optionalConfig)),
+    ...section('Optional configuration', settingsOf(definition.optionalConfig)),
     ...section('Axes', axes),
     ...section('Minimum evidence', needs),
   ].join('\n');

@@ -71,7 +71,7 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
       number++;
       if (line.trim() === '') continue;
       const operation = operationIn(line, validators, (why) =>
-        refuse(`has no operation in line ${number}: ${why}`),
+        refuse(`has no valid operation on line ${number}: ${why}`),
       );
       checker.take(operation, number);
     }
@@ -102,7 +102,7 @@ function operationIn(
     throw refuse((error as Error).message);
   }
   const validate = validators.get((content as { op?: unknown } | null)?.op);
-  if (!validate) throw refuse(`"op" is none of ${[...validators.keys()].join(', ')}`);
+  if (!validate) throw refuse(`"op" is not one of ${[...validators.keys()].join(', ')}`);
   if (validate(content)) return content as Operation;
   const { instancePath, message, params } = validate.errors![0]!;
   const { additionalProperty, allowedValues } = params as Readonly<Record<string, unknown>>;
@@ -124,7 +124,7 @@ function textOf({ operations, records, anomalies: found, counts, hasFinalRead }:
     `${number(operations)} operations: ${number(sent)} records sent, ${number(acknowledged)} acknowledged, ${number(read)} read`,
   );
   if (!hasFinalRead)
-    lines.push('No poll is "final": records that are lost at the end of a partition were not looked for.');
+    lines.push('No poll is "final": the ends of the partitions were not checked for lost records.');
   if (found.length === 0) lines.push(read > 0 ? 'No anomaly was found.' : 'Undecided: no record was read.');
   return `${lines.join('\n')}\n`;
 }

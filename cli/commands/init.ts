@@ -187,7 +187,7 @@ function write({ example, file, subject, prepare, buildFile }: Template): void {
   const [first, last] = prepare
     ? ['Run it as it is:', 'Then replace the calls to the library by calls to yours.']
     : [
-        'It has a small library of its own, so that it works at once:',
+        'It has a small library of its own, so it runs as it is:',
         'Then replace the first part of the file by calls to your library.',
       ];
   process.stdout.write(

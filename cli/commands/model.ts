@@ -59,7 +59,7 @@ const upTo =
   (most: number) =>
   (text: string): number => {
     const count = positiveInteger(text);
-    if (count > most) throw new InvalidArgumentError(`The most is ${most}.`);
+    if (count > most) throw new InvalidArgumentError(`The maximum is ${most}.`);
     return count;
   };
 
@@ -85,7 +85,7 @@ function modelAction(name: string, { epochs, ...sizes }: ModelFlags): void {
   const count = `${states.toLocaleString('en-US')} states`;
   if (!isComplete) lines.push(`Undecided: the search ended after ${count}.`);
   else if (!shortest)
-    lines.push(`WeakIsr and StrongIsr hold in all ${count}, up to ${levels - 1} steps away.`);
+    lines.push(`WeakIsr and StrongIsr hold in all ${count}, up to ${levels - 1} steps deep.`);
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = shortest ? 1 : isComplete ? 0 : 2;
 }

@@ -146,7 +146,7 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         '--continue <report>',
-        'only the cases that this report lacks, that changed or did not pass; merges both reports',
+        'only the cases that are missing from this report, changed or did not pass; merges both reports',
       ).conflicts(['select', 'skip', 'shard', 'budget', 'rerunFailed']),
     )
     .addOption(
@@ -165,7 +165,7 @@ export function runCommand(): Command {
       '--subject <file>',
       'file that describes the broker and the command that starts it (ktck.subject.yaml)',
     )
-    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck with the subject')
+    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck to the subject')
     .option(
       '--cluster <address>',
       'for client: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)',
@@ -180,7 +180,7 @@ export function runCommand(): Command {
 export function addSelection(command: Command): Command {
   return command
     .option('--select <pattern>', 'only cases that match (repeatable; @FILE reads patterns)', patterns, [])
-    .option('--skip <pattern>', 'no cases that match (repeatable; @FILE reads patterns)', patterns, [])
+    .option('--skip <pattern>', 'skip cases that match (repeatable; @FILE reads patterns)', patterns, [])
     .option('--req <id>', 'only cases that check this requirement (repeatable)', collect, [])
     .option('--level <list>', 'only cases of these levels: must, should, may', levels);
 }

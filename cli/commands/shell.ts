@@ -59,7 +59,7 @@ export function shellCommand(): Command {
 
 function verbOf(command: string, paths: readonly string[]): Verb {
   if (!['tree', 'ls', 'cat', 'find'].includes(command))
-    throw new CommandError(exitCodes.usage, `${command} is no command: choose tree, ls, cat or find.`);
+    throw new CommandError(exitCodes.usage, `${command} is not a command: choose tree, ls, cat or find.`);
   if (command === 'cat' && paths.length === 0)
     throw new CommandError(exitCodes.usage, 'cat needs a path, for example /features/metadata.version.');
   return command as Verb;
@@ -95,7 +95,7 @@ function foundAt(root: Directory, path: string): readonly FoundEntry[] {
   if (found.length > 0) return found;
   throw new CommandError(
     exitCodes.badData,
-    `There is no ${path} in the metadata; \`find\` shows what there is.`,
+    `There is no ${path} in the metadata; \`find\` lists all paths.`,
   );
 }
 

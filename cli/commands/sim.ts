@@ -121,7 +121,7 @@ export function simCommand(): Command {
     .option('--controllers <n>', 'number of controllers, 3 to 9 (default: 1)', controllerCount)
     .option(
       '--time <time>',
-      'virtual time with faults, for example 90s or 1h (default: 10m; of a migration 30s)',
+      'virtual time with faults, for example 90s or 1h (default: 10m; in a migration 30s)',
       duration,
     )
     .option(
@@ -281,7 +281,7 @@ function commandOf(
 /** Looks for the time, the faults and the clients that the violation needs, and saves what is left. */
 function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFlags): void {
   const untilMs = performance.now() + (trials === undefined ? shrinkMs : Number.POSITIVE_INFINITY);
-  say(`\nLooking for the faults and clients that it needs, of ${planText(plan)} …`);
+  say(`\nShrinking the failing run: ${planText(plan)} …`);
   const shrunk = shrink(plan, found, {
     run: simulate,
     mayTry: (tried) => tried < (trials ?? defaultTrials) && performance.now() < untilMs,
@@ -292,7 +292,7 @@ function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFla
   const [file, diagram] = saveSimulation(out, shrunk.plan, shrunk.result);
   const command = asTyped(`ktck sim --replay ${quoted(file)}`);
   say(`Diagram: ${diagram}\nSaved: ${command}`);
-  if (!shrunk.isComplete) say(`It may need less. Look further: ${command} --trials ${defaultTrials}`);
+  if (!shrunk.isComplete) say(`The run may shrink further: ${command} --trials ${defaultTrials}`);
 }
 
 async function replay(path: string, flags: SimFlags): Promise<void> {
@@ -308,7 +308,7 @@ async function replay(path: string, flags: SimFlags): Promise<void> {
   const result = simulate(plan);
   say(`${countsText(result.counts)}\n${verdictText(plan.mode, result.violation)}`);
   if (result.hash !== trace)
-    say('Another version of the reference has saved it: now the same plan gives another run.');
+    say('It was saved by a different version of the reference: the same plan now gives a different run.');
   if (result.violation !== undefined && flags.trials !== undefined) explain(plan, result, flags);
   say(`Trace: ${result.hash}`);
   process.exitCode = result.violation === undefined ? 0 : 1;

@@ -18,5 +18,5 @@ test.each(['', '# none yet\n', 'failures:\n', 'failures: []', 'schemaVersion: 1\
 );
 
 test.each(['failure:\n', 'schemaVersion: 9\nfailures:\n', 'text'])('%j is refused', (text) =>
-  expect(() => read(text)).toThrow('is no baseline'),
+  expect(() => read(text)).toThrow('is not a baseline'),
 );

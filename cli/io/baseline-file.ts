@@ -26,7 +26,7 @@ export function readBaseline(path: string): Baseline {
   if (text.trim() === '') return emptyBaseline;
   const { document } = parseYaml(path, text);
   const refuse = (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${path} is no baseline of this version of ktck: ${why}.`);
+    new CommandError(exitCodes.badData, `${path} is not a baseline of this version of ktck: ${why}.`);
   const content = contentOf(() => document.toJS(), refuse) as { failures?: unknown } | null;
   // As people write a list without entries: only comments, or `failures:` without a value.
   if (content === null) return emptyBaseline;

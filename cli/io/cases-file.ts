@@ -54,8 +54,8 @@ const isForClient = (definition: CaseFacts): definition is ClientCase => 'operat
 
 async function addCasesOf(file: string): Promise<void> {
   const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
-  const refuse = (why: string): CommandError => badData(`${file} is no file of cases: ${why}.`);
-  if (!existsSync(file)) throw badData(`There is no file of cases at ${file}.`);
+  const refuse = (why: string): CommandError => badData(`${file} is not a case file: ${why}.`);
+  if (!existsSync(file)) throw badData(`There is no case file at ${file}.`);
   const own = file.endsWith('.json')
     ? scenarioIn(file)
     : casesIn(await defaultExportOf(file, badData), refuse);
@@ -82,7 +82,7 @@ function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCa
 /** The scenario as one case, which has the name of its file. */
 function scenarioIn(file: string): OwnCases {
   const refuse = (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${file} is no scenario: ${why}.`);
+    new CommandError(exitCodes.badData, `${file} is not a scenario: ${why}.`);
   const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
   const isOfClient = (content as Partial<Scenario> | null)?.model === scenarioModel;
   const { model, steps } = checked<Scenario>(
@@ -105,5 +105,5 @@ function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, '
   if (unknown !== undefined)
     return `checks ${unknown}, which is neither in the specification nor under \`requirements\``;
   const lacking = needs.find((need) => !capabilities.includes(need));
-  return lacking && `needs ${lacking}, which is none of ${capabilities.join(', ')}`;
+  return lacking && `needs ${lacking}, which is not one of ${capabilities.join(', ')}`;
 }

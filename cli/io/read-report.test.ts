@@ -42,7 +42,7 @@ test.each<[string, () => string, string]>([
   ['other JSON', () => '{}', "the file must have required property 'header'"],
 ])('refuses %s', (_, content, why) => {
   writeFileSync(join(bad, 'report.json'), content());
-  const message = `${join(bad, 'report.json')} is no report of this version of ktck: ${why}`;
+  const message = `${join(bad, 'report.json')} is not a report of this version of ktck: ${why}`;
   expect(() => readReport(bad)).toThrow(
     expect.objectContaining({ exitCode: 65, message: expect.stringContaining(message) }),
   );

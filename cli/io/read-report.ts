@@ -21,7 +21,7 @@ import { readText } from './text-input.ts';
 const refusalOf =
   (file: string) =>
   (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${file} is no report of this version of ktck: ${why}.`);
+    new CommandError(exitCodes.badData, `${file} is not a report of this version of ktck: ${why}.`);
 
 /** From here on the requirements of the report's `--cases` are known. */
 function schemaChecked(file: string, content: unknown): Report {

@@ -22,8 +22,8 @@ const readers: Readonly<Record<FormatName, string>> = {
   junit: 'JUnit XML, for GitLab, Jenkins and other CI servers',
   ctrf: 'CTRF, a JSON format for test reports',
   tap: 'TAP 13, for example for prove',
-  markdown: 'a summary for the page of a GitHub workflow',
-  badge: 'the data of an endpoint badge of shields.io',
+  markdown: 'a job summary for GitHub Actions',
+  badge: 'JSON for a shields.io endpoint badge',
 };
 
 /** The formats for the help, one a line. */

@@ -31,7 +31,7 @@ export function parseYaml(path: string, text: string): YamlFile {
 /** What text copied from a page may bring along, which YAML does not name. */
 function pasted(line: string): string | undefined {
   if (line.startsWith('```')) return 'this line is a Markdown fence: delete it';
-  return line.includes('\u00a0') ? 'the line has a no-break space: replace it by a blank' : undefined;
+  return line.includes('\u00a0') ? 'the line has a no-break space: replace it with a space' : undefined;
 }
 
 export const refusalAt = (path: string, line: number, reason: string): CommandError =>

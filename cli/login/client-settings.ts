@@ -69,7 +69,7 @@ export class ClientSettings {
   location(name: string): string | undefined {
     const named = this.get(name);
     if (!named) return undefined;
-    if (named.includes('-----BEGIN')) this.refuse(`${name} must name a file, and has the content of one`);
+    if (named.includes('-----BEGIN')) this.refuse(`${name} must be the path of a file, not its content`);
     const found = [named, asUtf8(named)]
       .flatMap((path) => [path, resolve(dirname(this.path), path)])
       .find((path) => existsSync(path));

@@ -75,7 +75,7 @@ async function securityOf(
     )
       refuse(
         path,
-        `${account.principal} is named twice: each user needs an account of its own, and another one than the administrator`,
+        `${account.principal} is named twice: each user needs an account of its own, different from that of the administrator`,
       );
     users.push(account);
   }

@@ -15,7 +15,7 @@ const withoutLogin = /^(builtin:|apache-kafka@|reference-process|librdkafka-mock
 
 export function refuseLoginFor(address: string | undefined, commandConfig: string | undefined): void {
   if (commandConfig !== undefined && withoutLogin.test(address ?? ''))
-    throw new CommandError(exitCodes.usage, `${address} asks for no login: leave out --command-config.`);
+    throw new CommandError(exitCodes.usage, `${address} needs no login: leave out --command-config.`);
 }
 
 export function withAccess<Opened>(adapter: Adapter<Opened>, choice: AccessChoice): Adapter<Opened> {

@@ -47,7 +47,7 @@ function migrationFault({
 }: ReferenceFlags): string | undefined {
   if (release !== '3.9.2') return `Only release 3.9 can migrate from ZooKeeper: use --release 3.9.`;
   if (controller?.some(({ id }) => id === nodeId) !== true || combined === true)
-    return `${MIGRATION} is for a controller that is no broker: name it with --controller, and its id with --node-id.`;
+    return `${MIGRATION} is for a controller that is not a broker: name it with --controller, and its id with --node-id.`;
   return zookeeper === undefined ? `${MIGRATION} needs --zookeeper.` : undefined;
 }
 

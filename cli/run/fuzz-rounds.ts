@@ -86,7 +86,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
     const { pass } = outcome.summary.counts;
     passed += pass;
     screen.write(
-      `Round ${round}, seed ${seed}: ${pass} passed${isTimeUp && wasCutOff ? ' until the time was up' : ''}\n`,
+      `Round ${round}, seed ${seed}: ${pass} passed${isTimeUp && wasCutOff ? ' before the time was up' : ''}\n`,
     );
     if (round === 1) screen.write(notPlayedText(results));
     if (judged !== 0 && judged !== knownFailureGone) {
@@ -107,7 +107,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
 function baselineAdvice(folder: string, file: string | undefined): string {
   const update = `ktck baseline update ${quoted(folder)}${file === undefined ? '' : ` --baseline ${quoted(file)}`}`;
   const then = file === undefined ? ', and add --baseline ktck.baseline.yaml' : '';
-  return `To search on past these failures, accept them with ${asTyped(update)}${then}\n`;
+  return `To keep fuzzing past these failures, accept them with ${asTyped(update)}${then}\n`;
 }
 
 const isNotPlayed = ({ verdict }: CaseResult): boolean =>
@@ -118,7 +118,7 @@ function notPlayedText(results: readonly CaseResult[]): string {
     .filter(isNotPlayed)
     .map(
       ({ caseId, verdict, reason }) =>
-        `  ${caseId} is ${verdict}: ${reason ?? 'no requirement of it applies'}\n`,
+        `  ${caseId} is ${verdict}: ${reason ?? 'none of its requirements applies'}\n`,
     );
   return harmlessLines([...new Set(lines)].join(''));
 }

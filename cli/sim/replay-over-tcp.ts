@@ -62,14 +62,14 @@ export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readon
   const clients = brokers + controllers + 1;
   const isAtClients = (link: string): boolean => link.split('→').includes(String(clients));
   const whys: [string, (fault: PlannedFault) => boolean][] = [
-    ['errors of disks', ({ kind }) => kind === 'disk'],
+    ['disk errors', ({ kind }) => kind === 'disk'],
     ['late messages of one API', ({ kind }) => kind === 'late'],
     [
-      'loss of unflushed bytes: the process is killed, and they stay',
+      'loss of unflushed bytes: they survive a kill of the process',
       (fault) => fault.kind === 'crash' && fault.how === 'crash',
     ],
     [
-      'links of the clients',
+      'faults on client links',
       (fault) => (fault.kind === 'cut' || fault.kind === 'slow') && fault.links.some(isAtClients),
     ],
   ];

@@ -27,7 +27,7 @@ const drawnMs = 1_500;
 
 export function readSimulation(path: string): SavedSimulation {
   const refuse = (why: string): CommandError =>
-    new CommandError(exitCodes.badData, `${path} is no simulation that ktck sim has saved: ${why}.`);
+    new CommandError(exitCodes.badData, `${path} is not a simulation saved by ktck sim: ${why}.`);
   const text = readText(path, 'The simulation');
   return checked<SavedSimulation>(
     schema,

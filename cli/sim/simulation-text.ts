@@ -21,12 +21,12 @@ const successes: Readonly<Record<Mode, string>> = {
   kraft: EQUAL_LOGS,
   zk: EQUAL_LOGS,
   quorum: 'Each epoch had one leader, and all controllers have every committed record.',
-  migration: 'The cluster has come to KRaft mode with all acknowledged records and topics.',
+  migration: 'The cluster has migrated to KRaft mode with all acknowledged records and topics.',
 };
 
 export function powerLossText({ victim, at, afterChanges }: PowerLoss): string {
   const later = afterChanges === 0 ? '' : `, znode changes since then: ${afterChanges}`;
-  return `${victim === 'ZooKeeper' ? victim : `a ${victim}`} loses its power in ${at}${later}`;
+  return `${victim === 'ZooKeeper' ? victim : `a ${victim}`} loses power in ${at}${later}`;
 }
 
 export function planText({ faults, clients, durationMs, powerLoss }: RunPlan): string {
@@ -72,7 +72,7 @@ export function missingIn(
   { mode, kinds, isTiered, isSecured }: Pick<RunOptions, 'mode' | 'kinds' | 'isTiered' | 'isSecured'>,
   durationMs: number,
 ): string[] {
-  if (mode === 'quorum') return counts.leaders < 2 && kinds.length > 0 ? ['one leader led all the time'] : [];
+  if (mode === 'quorum') return counts.leaders < 2 && kinds.length > 0 ? ['the leader never changed'] : [];
   const least = Math.max(1, Math.floor(durationMs / 120_000));
   const wanted = new Set<CountName>([
     'acknowledged',

@@ -18,7 +18,7 @@ export interface SubjectFlags {
 export const addSubject = (command: Command): Command =>
   command
     .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092')
-    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck with the subject')
+    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck to the subject')
     .option('--subject <file>', 'file that describes the broker (ktck.subject.yaml)')
     .addOption(commandConfigOption())
     .option(

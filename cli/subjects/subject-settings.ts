@@ -96,7 +96,7 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   });
   if (launch !== undefined) return at('launch and commands both start the nodes: delete one of them');
   if (commands.stop === undefined && commands.kill === undefined)
-    return at('no command ends a node: add commands.stop or commands.kill');
+    return at('no command stops a node: add commands.stop or commands.kill');
   for (const [name, command] of Object.entries(commandOf)) {
     if (control.includes(name) && commands[command] === undefined)
       return at(`control lists "${name}": add commands.${command}, or delete it there`);
@@ -104,7 +104,8 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   const { addresses } = commands;
   if (addresses === undefined) return undefined;
   const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
-  if (wrong !== undefined) return at(`"${wrong}" is no address: write it like 127.0.0.1:9092`, 'addresses');
+  if (wrong !== undefined)
+    return at(`"${wrong}" is not an address: write it like 127.0.0.1:9092`, 'addresses');
   const largest = Math.max(...(topology?.nodes ?? [addresses.length]));
   if (largest === addresses.length) return undefined;
   return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');

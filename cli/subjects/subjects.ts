@@ -115,7 +115,7 @@ function addressFault(address: string): string | undefined {
   if (loaders.some(([form]) => form.test(address))) return undefined;
   if (/^[^:/]+:\d+$/.test(address)) return tcpAddressFault(address);
   if (/\.ya?ml$/.test(address))
-    return `"${address}" is no subject address: for a subject file write file:${address}.`;
+    return `"${address}" is not a subject address: for a subject file write file:${address}.`;
   const forms = Object.keys(addressForms);
   const [subject = '', query] = address.split('?');
   if (query !== undefined && /^(builtin:reference|reference-process)$/.test(subject)) {
@@ -128,5 +128,5 @@ function addressFault(address: string): string | undefined {
   const hint = forms.map(beginning).includes(beginning(address))
     ? ''
     : didYouMean(beginning(address), forms.map(beginning));
-  return `"${address}" is no subject address${hint}: use one of ${forms.join(', ')}.`;
+  return `"${address}" is not a subject address${hint}: use one of ${forms.join(', ')}.`;
 }

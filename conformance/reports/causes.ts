@@ -45,7 +45,7 @@ function remedyOfEnding(message: string): string {
     return 'Return an entry for everything that the request names';
   if (/correlation id/.test(message))
     return 'Answer requests in their order, and send no response to a Produce with acks=0';
-  return 'Return a response with which a client can go on';
+  return 'Return a response that lets the client continue';
 }
 
 /** What to change about the cause that breaks a played client. */
@@ -100,7 +100,7 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
     case 'timeout':
       return `Find out why the broker stopped answering during ${caseId}: ${reason}`;
     case 'harness-fault':
-      return `Correct the adapter, not what it connects: ${reason}`;
+      return `Correct the adapter, not the subject: ${reason}`;
     case 'kit-fault':
       return `Report this bug in ktck: ${reason}`;
     default:
@@ -108,6 +108,6 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
         return 'Run these cases again with fewer --jobs, or with a larger --timeout-scale';
       return lacksTopic(reason)
         ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Make CreateTopics accept it, or create empty topics yourself and name each with --topic`
-        : `Make the preparation of the case work: ${reason}`;
+        : `Make the setup of the case succeed: ${reason}`;
   }
 }

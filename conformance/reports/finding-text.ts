@@ -18,7 +18,7 @@ const triggerTexts: Readonly<Record<Trigger, string>> = {
 
 const consequenceTexts: Readonly<Record<Consequence, string>> = {
   records: 'an application can miss records or get wrong ones',
-  crash: 'the broker ends or stops answering',
+  crash: 'the broker exits or stops responding',
   stall: 'an application stalls or fails',
   error: 'an application gets an error for a valid request',
   offset: 'an application gets a wrong offset',
@@ -67,7 +67,7 @@ export function effectText({
   affects,
   clients,
 }: Finding): string {
-  const blocked = isBlocking ? ` It keeps ${cases.length} cases from a verdict.` : '';
+  const blocked = isBlocking ? ` It leaves ${cases.length} cases without a verdict.` : '';
   if (consequence === undefined) return blocked.trim() || 'Nothing was decided.';
   const what = consequenceTexts[consequence];
   if (what.endsWith('.')) return `${what}${blocked}`;

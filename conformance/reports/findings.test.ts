@@ -163,7 +163,7 @@ test('a cause that blocks many cases comes first, once, with the message of the 
   }));
   const text = findingsText({ cases: [silentMember, ...blocked] }, screen);
   expect(text).toMatch(
-    /^What is wrong\n 1\. inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It keeps 12 cases.*--topic.* 2\. fail GRP-007/s,
+    /^What is wrong\n 1\. inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It leaves 12 cases.*--topic.* 2\. fail GRP-007/s,
   );
   expect(text.split('\n').filter((line) => line.startsWith('    ') && line.length > 80)).toEqual([]);
   expect(findingsText({ cases: [silentMember] }, screen)).toBe('');

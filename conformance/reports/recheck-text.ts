@@ -23,7 +23,7 @@ export function recheckText(results: readonly CaseResult[], left: ReadonlyMap<st
     return `  ${reason}: ${names.slice(0, shownCases).join(', ')}${rest}`;
   });
   return [
-    `Judged again: ${judged.length}, of which ${changed.length} ${changed.length === 1 ? 'has' : 'have'} another verdict`,
+    `Judged again: ${judged.length}, of which ${changed.length} ${changed.length === 1 ? 'has' : 'have'} a different verdict`,
     ...lines,
     ...more,
     ...(left.size === 0 ? [] : [`Not judged again: ${left.size}`, ...notJudged]),

@@ -68,7 +68,7 @@ function chapterPage(ledger: Ledger, chapter: Chapter): SitePage {
   for (const product of ledger.products)
     table = table.replace(`](${productPath(product)})`, `$&<a id="${product.file}"></a>`);
   const title = `Results: ${chapter.title}`;
-  const lead = `The requirements of the chapter [${chapter.title}](../../${chapter.path}). A violation opens its evidence.`;
+  const lead = `The requirements of the chapter [${chapter.title}](../../${chapter.path}). Each violation links to its evidence.`;
   return {
     path: `docs/generated/matrix-${chapter.slug}.md`,
     slug: slugOf(chapter),

@@ -33,7 +33,7 @@ export function overview(report: Report): VNode {
     ...notRun(report),
     h('p', { class: 'muted' }, [
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
-      'Only a violated MUST that these include is a failure.',
+      'Only a violated MUST within this scope counts as a failure.',
     ]),
     ...clients(report),
     ...wrongs(report),

@@ -20,7 +20,7 @@ export function runPage(report: Report): VNode {
     ['Machine', `${environment.os} ${environment.arch}, ${environment.cpus} processors`],
     ['Seed, jobs', `${invocation.seed}, ${invocation.jobs}`],
     ['Round trip', `${invocation.measuredRttMs} ms, deadlines × ${invocation.timeoutScale}`],
-    ['Began, ended', `${header.startedAt}, ${footer.finishedAt}`],
+    ['Started, finished', `${header.startedAt}, ${footer.finishedAt}`],
     ...(mergedFrom ? [['Merged', `from ${mergedFrom.length} runs`] as const] : []),
     ...(recheckOf ? [['Judged again', `from the evidence of the run ${recheckOf}`] as const] : []),
     ['Exit code', String(summary.exitCode)],

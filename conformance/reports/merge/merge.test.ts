@@ -60,7 +60,7 @@ test.each<[string, Part[]]>([
   ['one and two are both shard 1/2.', [part('two', '1/2'), part('three', '2/2')]],
   ['one and two both have the case a/one.', [part('two', '2/2', { caseId: 'a/one' })]],
   ['The report of shard 2/2 is missing beside one.', []],
-  ['two is no shard: expected the report of a run with --shard.', [part('two', undefined)]],
+  ['two is not a shard: expected the report of a run with --shard.', [part('two', undefined)]],
 ])('%s', (sentence, others) => {
   expect(faultIn([first, ...others])).toBe(sentence);
 });

@@ -33,7 +33,7 @@ export function faultIn(parts: readonly Part[]): string | undefined {
   if (first === undefined) return 'There is no report to merge.';
   const shards = parts.map((part) => ({ ...part, shard: shardOf(part.report) }));
   const whole = shards.find(({ shard }) => shard === undefined);
-  if (whole) return `${whole.path} is no shard: expected the report of a run with --shard.`;
+  if (whole) return `${whole.path} is not a shard: expected the report of a run with --shard.`;
   for (const part of parts) {
     const other = firstDifference(factsOf, part.report.header, first.report.header);
     if (other) return `${part.path} and ${first.path} do not belong together: they differ in ${other}.`;

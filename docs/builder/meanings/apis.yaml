@@ -5,7 +5,7 @@
 common:
   ThrottleTimeMs: How long the client should pause because it exceeded a quota; otherwise 0.
   ErrorCode: The error of this entry, or of the whole request at the top level. 0 means success.
-  ErrorMessage: Details of the error for people, or null.
+  ErrorMessage: A human-readable description of the error, or null.
   Request Topics: The topics that the request is about.
   Response Topics: The results, by topic.
   Request Partitions: The partitions of this topic.
@@ -58,7 +58,7 @@ common:
   ClientHost: The address that the member connected from.
   CommittedOffset: The offset of the next record that the group will read.
   CommittedLeaderEpoch: The leader epoch of the last record that was consumed, or -1. It lets a consumer detect truncation.
-  CommittedMetadata: A string of the application, stored with the offset.
+  CommittedMetadata: An application-defined string, stored with the offset.
   TopicPartitions: The partitions, by topic.
   TopicPartitions.Partitions: The numbers of the partitions.
   TransactionalId: The `transactional.id` of the producer.
@@ -396,11 +396,11 @@ DescribeConfigs:
   ConfigType: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password.
   Documentation: The description of the setting, if requested.
 AlterConfigs:
-  purpose: Replaces all dynamic settings of a resource. IncrementalAlterConfigs changes single settings instead.
+  purpose: Replaces all dynamic settings of a resource. IncrementalAlterConfigs changes individual settings instead.
   Configs: The complete new set. Settings that are left out return to their defaults.
   Responses: The results, by resource.
 IncrementalAlterConfigs:
-  purpose: Changes single settings of a resource and leaves the others as they are.
+  purpose: Changes individual settings of a resource and leaves the others as they are.
   Configs: The changes. For one resource, either all or none take effect.
   ConfigOperation: 0 set, 1 delete, 2 append to a list, 3 subtract from a list.
   Responses: The results, by resource.
@@ -611,7 +611,7 @@ InitializeShareGroupState: { purpose: Creates the delivery state of a partition 
 ReadShareGroupState: { purpose: Reads the delivery state of a partition from the share coordinator. }
 WriteShareGroupState: { purpose: Stores the delivery state of a partition with the share coordinator. }
 DeleteShareGroupState: { purpose: Deletes the delivery state of a partition for a share group. }
-ReadShareGroupStateSummary: { purpose: Reads the start offset of a share partition without the state of single records. }
+ReadShareGroupStateSummary: { purpose: Reads the start offset of a share partition without the state of individual records. }
 DescribeShareGroupOffsets: { purpose: Returns the start offsets of share groups. }
 AlterShareGroupOffsets: { purpose: Sets the start offsets of a share group that has no members. }
 DeleteShareGroupOffsets: { purpose: Deletes the offsets of a share group for some topics. }

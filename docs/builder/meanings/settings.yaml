@@ -56,7 +56,7 @@ socket.request.max.bytes: The size limit of a request. A larger one closes the c
 connections.max.idle.ms: A connection that is idle for this long is closed.
 max.connections: The limit of open connections. Further ones wait.
 max.connections.per.ip: The limit of open connections from one address. Further ones are closed.
-max.connections.per.ip.overrides: Other values of `max.connections.per.ip` for single hosts.
+max.connections.per.ip.overrides: Overrides `max.connections.per.ip` for individual hosts.
 max.connection.creation.rate: How many new connections the broker accepts per second.
 request.timeout.ms: How long the sender of a request waits for the response.
 max.incremental.fetch.session.cache.slots: How many fetch sessions the broker keeps.
@@ -105,7 +105,7 @@ log.dirs: The directories in which the broker stores its replicas.
 cordoned.log.dirs: The log directories that get no new replicas.
 log.cleaner.threads: The number of threads that compact logs.
 log.cleaner.backoff.ms: How long the cleaner sleeps when no log needs compaction.
-log.cleaner.dedupe.buffer.size: The memory for the offset maps of all cleaner threads. It limits the keys of one cleaning.
+log.cleaner.dedupe.buffer.size: The memory for the offset maps of all cleaner threads. It limits the number of keys in one cleaning pass.
 log.cleaner.io.buffer.load.factor: How full an offset map may get.
 log.cleaner.io.buffer.size: The memory for the read and write buffers of all cleaner threads.
 log.cleaner.io.max.bytes.per.second: The limit for the reads and writes of the cleaner together.
