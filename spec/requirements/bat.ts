@@ -216,8 +216,8 @@ export const bat = area('BAT', {
     text: `A broker MUST accept a batch whose compressed records are several gzip members, several xerial snappy
       streams or several zstd frames one after another, skippable zstd frames among them. The records are what all
       parts hold together, and a part may end inside a record. Every reader of the batch MUST read all of them.`,
-    why: `Libraries write such streams when they flush, when they compress in parallel, and when somebody joins
-      their output. A reader that stops at the first part loses records without an error.`,
+    why: `Libraries write such streams when they flush, when they compress in parallel, and when
+      their output is concatenated. A reader that stops at the first part loses records without an error.`,
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -227,13 +227,13 @@ export const bat = area('BAT', {
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/SnappyCompression.java#wrapForInput',
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/compress/ZstdCompression.java#wrapForInput',
     ],
-    observed: ['3.9.2, 4.3.1: error code 0, and all records from Fetch; two LZ4 frames answer 87'],
+    observed: ['3.9.2, 4.3.1: no error, and Fetch returns all records; two LZ4 frames get INVALID_RECORD'],
     ambiguity: 'AMB-BAT-2',
   }),
   'BAT-015': must({
     title: 'A varint may be longer than its value needs',
-    text: `An Apache broker MUST accept a record whose varints have up to 5 bytes, and whose timestamp delta has up to 10,
-      although their values need fewer. Consumers MUST get the same record as with the shortest form.`,
+    text: `An Apache broker MUST accept a record whose varints take up to 5 bytes, and whose timestamp delta takes up to 10,
+      even if their values need fewer. Consumers MUST get the same record as with the shortest form.`,
     why: 'A producer may reserve five bytes for a length and fill them in afterwards.',
     profile: 'apache',
     harm: 'client',

@@ -1,5 +1,5 @@
 /**
- * Dynamic configuration: what DescribeConfigs tells and what AlterConfigs changes.
+ * Dynamic configuration: what DescribeConfigs returns and what AlterConfigs changes.
  *
  * Shape   spliced by id into `spec/text/14-config.md`. Numbers 001, 002 and 006 are ZooKeeper's.
  * Units   as the names of the configurations say.
@@ -84,9 +84,9 @@ export const cfg = area('CFG', {
   }),
   'CFG-009': must({
     title: 'AlterConfigs replaces all settings of a resource',
-    text: `After an AlterConfigs a resource MUST have exactly the settings of the request: what the request does
+    text: `After an AlterConfigs a resource MUST have exactly the settings of the request: a configuration that the request does
       not name MUST have the value that is in effect without a setting.`,
-    why: 'It is the oldest form of the change, and clients that still use it send everything.',
+    why: 'It is the older of the two APIs, and clients that still use it send everything.',
     profile: 'protocol',
     harm: 'other',
     applies: both,
@@ -285,7 +285,7 @@ export const cfg = area('CFG', {
     text: `An Apache broker MUST answer a change of num.io.threads or log.cleaner.threads with INVALID_REQUEST (42)
       when it is 0, more than double or less than half the number in effect, and MUST accept any other change of
       num.io.threads.`,
-    why: 'A typing error must not stop a broker that runs.',
+    why: 'A typo must not bring down a running broker.',
     profile: 'apache',
     harm: 'other',
     applies: { ...both, since: '3.2' },
@@ -349,9 +349,9 @@ export const cfg = area('CFG', {
   }),
   'CFG-030': must({
     title: 'Whitespace around the value of a setting is ignored',
-    text: `An Apache broker MUST read the value of a topic configuration without the blanks before and after it, and
-      DescribeConfigs MUST show it without them.`,
-    why: 'Values come from files and shell scripts, where blanks are invisible.',
+    text: `An Apache broker MUST read the value of a topic configuration without leading and trailing whitespace, and
+      DescribeConfigs MUST show it without that whitespace.`,
+    why: 'Values come from files and shell scripts, where whitespace is invisible.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -375,7 +375,7 @@ export const cfg = area('CFG', {
   }),
   'CFG-032': must({
     title: 'An invalid stored setting does not prevent startup',
-    text: `When a stored setting of a broker resource no longer fits the file of an Apache broker, the broker MUST
+    text: `When a stored setting of a broker resource is no longer compatible with the configuration file of an Apache broker, the broker MUST
       start and serve without it.`,
     why: 'The file was changed, or another release wrote the directory; the data must stay accessible.',
     profile: 'apache',
@@ -397,11 +397,11 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-034': must({
-    title: 'Until release 4 topics have three more configurations and no bound on future timestamps',
-    text: `Until release 3.9 an Apache broker MUST list message.downconversion.enable, message.format.version and
+    title: 'Before release 4.0 topics have three more configurations and no bound on future timestamps',
+    text: `Up to and including release 3.9 an Apache broker MUST list message.downconversion.enable, message.format.version and
       message.timestamp.difference.max.ms for a topic, and the default of message.timestamp.after.max.ms MUST be
       9223372036854775807.`,
-    why: 'Clients of the time read these configurations, and records may lie far in the future.',
+    why: 'Clients of those releases read these configurations, and timestamps may be far in the future.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.6', until: '4.0' },
@@ -467,7 +467,7 @@ export const cfg = area('CFG', {
     title: 'A topic accepts exactly the values that its release defines',
     text: `An Apache broker MUST accept a value of a topic configuration that has the type of the configuration and lies
       within the limits that its release defines, the limits included, and MUST refuse any other. A whole number is
-      decimal and may have a sign. true and false may have any case; other choices have one. Throttled replicas are *
+      decimal and may have a sign. true and false are case-insensitive; other choices are case-sensitive. Throttled replicas are *
       or a list of partition:broker.`,
     why: 'A tool that copies a topic to another cluster needs the same values to be valid in both.',
     profile: 'apache',
@@ -485,7 +485,7 @@ export const cfg = area('CFG', {
       limit; max.connections.per.ip.overrides that are not a list of address:count; a TLS setting without the name of a
       listener, or a limit of a listener that is not a number; and a setting of a single broker in the resource of all
       brokers.`,
-    why: `A mistyped number must not take the threads or the connections of a broker that serves clients.`,
+    why: `A mistyped number must not take threads or connections away from a broker that serves clients.`,
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -509,7 +509,7 @@ export const cfg = area('CFG', {
     text: `An Apache broker MUST accept a setting of a group (resource type 32) between the limits group.<kind>.min.… and
       group.<kind>.max.… of the broker, the limits included. For other values, and for a heartbeat interval that is
       not below the session timeout, it MUST return INVALID_CONFIG (40), and for an empty group id INVALID_REQUEST
-      (42). For what the group does not set, DescribeConfigs MUST show the value of the broker and its source.`,
+      (42). For a setting that the group does not set, DescribeConfigs MUST show the value of the broker and its source.`,
     why: 'The operator of a broker limits the timeouts that applications choose.',
     profile: 'apache',
     harm: 'other',
@@ -556,7 +556,7 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-046': must({
-    title: 'ZooKeeper gets no password in clear text',
+    title: 'Passwords are not stored in ZooKeeper in clear text',
     text: `In ZooKeeper mode an Apache broker without password.encoder.secret MUST answer a change that sets a password of one of its
       listeners with INVALID_CONFIG (40), and MUST NOT store it.`,
     why: 'Every client of ZooKeeper can read the settings of a broker.',

@@ -1,5 +1,5 @@
 /**
- * Checkpoint files: small texts beside the logs that say where they stand.
+ * Checkpoint files: small text files that record the offsets and epochs of the logs.
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
  * Source  `kafka@1eb7644`, CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile.
@@ -138,7 +138,7 @@ export const ckp = area('CKP', {
       `${quorumStore}#readElectionState`,
     ],
     observed: [
-      '3.9.2 and 4.3.1, static voters: also another leaderId, votedId or list of voters, and a file of version 1, are passed over',
+      '3.9.2 and 4.3.1, static voters: also another leaderId, votedId or list of voters, and a file of version 1, are ignored',
     ],
   }),
   'CKP-013': must({
@@ -173,7 +173,7 @@ export const ckp = area('CKP', {
     title: 'The checkpoints of a deleted partition do not apply to the next one',
     text: `A partition that is created under the name of a deleted one MUST NOT get the log start offset of the deleted
       one, even if the broker is killed before the next regular checkpoint.`,
-    why: 'The start would remove the records below that offset.',
+    why: 'At startup the broker would remove the records below that offset.',
     profile: 'disk',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },

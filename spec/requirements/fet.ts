@@ -28,12 +28,14 @@ export const fet = area('FET', {
     applies: both,
     seenBy: ['wire'],
     source: [`${localLog}#read`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: beyond the end, −1 and −2 answer 1 with high watermark −1'],
+    observed: [
+      '2.8.2, 3.9.2, 4.3.1: beyond the end, −1 and −2 get OFFSET_OUT_OF_RANGE with high watermark −1',
+    ],
   }),
   'FET-003': must({
     title: 'Consumers get no records at or above the high watermark',
     text: `A broker MUST NOT return to a consumer a record at or above the high watermark. Records below it MUST be readable. The response can
-      name the high watermark from before the read, which the records may have passed.`,
+      report the high watermark from before the read, so the returned records may extend beyond the reported value.`,
     why: 'A record above the high watermark can still be lost in a leader change.',
     profile: 'protocol',
     harm: 'data',
@@ -123,13 +125,13 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire'],
     source: [`${partition}#checkCurrentLeaderEpoch`, 'KIP-320'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: epoch 9 on a fresh partition answers 75'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: epoch 9 on a fresh partition gets UNKNOWN_LEADER_EPOCH'],
   }),
   'FET-014': must({
     title: 'A Fetch by topic id never reads a later topic of the same name',
     text: `From version 13 on, a topic id that does not exist or no longer exists MUST get UNKNOWN_TOPIC_ID (100)
       (or INCONSISTENT_TOPIC_ID (103) while caches differ), never records of a topic that was created later
-      with the same name. FSN-022 has the rule for a topic that is deleted during a fetch session.`,
+      with the same name. FSN-022 covers a topic that is deleted during a fetch session.`,
     why: 'A consumer of a deleted topic must not continue in its successor unnoticed.',
     profile: 'protocol',
     harm: 'data',
@@ -169,7 +171,7 @@ export const fet = area('FET', {
     applies: both,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/IsolationLevel.java#forId'],
-    observed: ['3.9.2, 4.3.1: isolation 7 answers −1 for the whole request'],
+    observed: ['3.9.2, 4.3.1: isolation 7 gets UNKNOWN_SERVER_ERROR for the whole request'],
   }),
   'FET-021': must({
     title: 'A waiting Fetch is answered as soon as enough records are appended',
@@ -226,14 +228,14 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '1.1' },
     seenBy: ['wire'],
     source: [`${server}/FetchSession.scala#newContext`, 'KIP-227'],
-    observed: ['3.9.2, 4.3.1: session 77 with epoch 3 answers 70'],
+    observed: ['3.9.2, 4.3.1: session 77 with epoch 3 gets FETCH_SESSION_ID_NOT_FOUND'],
   }),
   'FET-027': should({
     title: 'Aborted transactions are listed only for READ_COMMITTED',
     text: `With isolation_level 1 the list of aborted transactions of a partition SHOULD be present, and empty if
       there are none in the returned records. With isolation_level 0 it SHOULD NOT contain any (Apache Kafka
       returns null).`,
-    why: 'Clients treat a null list like an empty one; a strict decoder may not. MARK-007 says what the list contains.',
+    why: 'Clients treat a null list like an empty one; a strict decoder may not. MARK-007 specifies what the list contains.',
     profile: 'protocol',
     harm: 'client',
     applies: both,
@@ -250,7 +252,7 @@ export const fet = area('FET', {
     applies: { modes: ['zk', 'kraft'], since: '3.3' },
     seenBy: ['wire'],
     source: [`${partition}#fetchRecords`, 'KIP-903'],
-    observed: ['3.9.2, 4.3.1: 6; 2.8.2: 0 with data'],
+    observed: ['3.9.2, 4.3.1: NOT_LEADER_OR_FOLLOWER; 2.8.2: records and no error'],
   }),
   'FET-029': must({
     title: 'An acknowledged record can be read at once from a partition with one replica',
@@ -278,9 +280,9 @@ export const fet = area('FET', {
   'FET-031': must({
     title: 'A partition that does not exist does not end the wait of a Fetch',
     text: `When a Fetch names partitions that exist together with topics, topic ids or partitions that do not, an
-      Apache broker MUST wait for min_bytes or max_wait_ms as if only the first were named, and MUST then answer
-      both. When none exists it MUST answer at once.`,
-    why: `Consumers ask again as soon as they have an answer. One deleted topic among many would turn their long
+      Apache broker MUST wait for min_bytes or max_wait_ms as if only the existing ones were named, and MUST then answer
+      all of them. When none exists it MUST answer at once.`,
+    why: `Consumers fetch again as soon as they get a response. One deleted topic among many would turn their long
       polls into a busy loop until they have new metadata.`,
     profile: 'apache',
     harm: 'client',
@@ -293,7 +295,7 @@ export const fet = area('FET', {
     title: 'A negative size limit of a Fetch is an error',
     text: `A partition that has records at the fetch offset MUST be answered by an Apache broker with
       UNKNOWN_SERVER_ERROR (−1) and without records when its partition_max_bytes is negative, and, if it is the
-      first partition of the request that exists, even when max_bytes is negative.`,
+      first partition of the request that exists, also when max_bytes is negative.`,
     why: 'A negative limit is a bug in the client, and should be visible.',
     profile: 'apache',
     harm: 'other',
@@ -301,12 +303,12 @@ export const fet = area('FET', {
     seenBy: ['wire'],
     source: [`${segment}#read`, `${server}/ReplicaManager.scala#readFromLog`],
     observed: [
-      '3.9.2, 4.3.1: −1 for the first partition; the later ones are read as with max_bytes 0; at the log end error 0',
+      '3.9.2, 4.3.1: UNKNOWN_SERVER_ERROR for the first partition; the later ones are read as with max_bytes 0; no error at the log end',
     ],
   }),
   'FET-033': must({
-    title: 'Followers answer consumers from version 11 on',
-    text: `A replica that does not lead MUST answer a Fetch of a consumer from version 11 on with the records below the high
+    title: 'Followers serve consumers from version 11 on',
+    text: `A replica that is not the leader MUST answer a Fetch of a consumer from version 11 on with the records below the high
       watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions.`,
     why: 'Consumers can read from a nearby replica. Older ones do not know that a follower may be behind.',
     profile: 'isr',
@@ -348,7 +350,7 @@ export const fet = area('FET', {
     ],
   }),
   'FET-036': must({
-    title: 'A consumer above the high watermark gets no error',
+    title: 'A consumer that fetches above the high watermark gets no error',
     text: `A Fetch of a consumer at an offset above the high watermark and below the log end offset MUST get error code
       NONE and no records.`,
     why: 'After an election the leader may know a lower high watermark than the consumer. An error would make it reset its position.',
@@ -359,7 +361,7 @@ export const fet = area('FET', {
     source: [`${partition}#fetchRecords`, 'KAFKA-725'],
   }),
   'FET-037': should({
-    title: 'An error about the leader in Fetch comes with the leader',
+    title: 'A leadership error in Fetch includes the current leader',
     text: `From version 16 on, a broker that answers a partition with NOT_LEADER_OR_FOLLOWER (6) or
       FENCED_LEADER_EPOCH (74) and knows its leader SHOULD name it in \`current_leader\`, and give its address
       in \`node_endpoints\`.`,
@@ -372,7 +374,7 @@ export const fet = area('FET', {
     observed: ['4.3.1: as stated'],
   }),
   'FET-038': must({
-    title: 'The leader in a Fetch response is that of Metadata',
+    title: 'The leader in a Fetch response matches Metadata',
     text: `If a Fetch response names a leader in \`current_leader\`, its id and epoch MUST be those in the Metadata
       of this broker. Each entry of \`node_endpoints\` MUST have the host and port that Metadata gives for this
       broker id.`,
@@ -423,7 +425,7 @@ export const fet = area('FET', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest'],
   }),
   'FET-042': must({
-    title: 'A partition without records has empty records, not null',
+    title: 'A partition with nothing to return has an empty records field, not null',
     text: `For a partition with error code NONE and no records to return, the field records of a Fetch response MUST be
       empty, and MUST NOT be null.`,
     why: 'The schema allows null, but kafka-python fails with a TypeError on it.',

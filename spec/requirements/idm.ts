@@ -29,7 +29,7 @@ export const idm = area('IDM', {
       `${unifiedLog}#analyzeAndValidateProducerState`,
       'KAFKA-5494',
     ],
-    observed: ['2.8.2, 3.9.2, 4.3.1: error 0 with the original base offset'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: no error, with the original base offset'],
   }),
   'IDM-002': must({
     title: 'A gap in the sequence numbers is rejected',
@@ -41,7 +41,7 @@ export const idm = area('IDM', {
     applies: both,
     seenBy: ['wire'],
     source: [`${storage}/ProducerAppendInfo.java#checkSequence`, 'KIP-98'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: gap 0 → 5 answers 45'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: gap 0 → 5 gets OUT_OF_ORDER_SEQUENCE_NUMBER'],
   }),
   'IDM-003': must({
     title: 'A batch with an older producer epoch is rejected',
@@ -76,7 +76,7 @@ export const idm = area('IDM', {
     applies: { modes: ['zk', 'kraft'], since: '2.5' },
     seenBy: ['wire'],
     source: [`${storage}/ProducerAppendInfo.java#checkSequence`, 'KAFKA-5793', 'KAFKA-7190', 'KIP-360'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: first sequence 7 of an unknown producer id answers 0'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: first sequence 7 of an unknown producer id is accepted'],
   }),
   'IDM-006': must({
     title: 'The sequence number after 2,147,483,647 is 0',
@@ -97,7 +97,7 @@ export const idm = area('IDM', {
     text: `After a restart, clean or by SIGKILL, a partition MUST still know the producers whose last batch is in its log
       and newer than producer.id.expiration.ms: that batch, sent again, MUST be answered with its old base offset and MUST
       NOT be appended, a gap MUST be refused with OUT_OF_ORDER_SEQUENCE_NUMBER (45), and the next sequence MUST be accepted.`,
-    why: 'The answer that a client waits for is most likely to be lost when the broker goes down.',
+    why: 'A response is most likely to be lost when the broker goes down.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -205,7 +205,7 @@ export const idm = area('IDM', {
     source: [`${storage}/ProducerStateManager.java#ProducerStateManager`, 'KIP-98'],
   }),
   'IDM-018': must({
-    title: 'In a transaction of version 2 an unknown producer begins at sequence 0',
+    title: 'With transaction version 2 an unknown producer begins at sequence 0',
     text: `A transactional batch in a Produce request of version 12 or higher, of a producer id that has no batch in
       the state of the partition, MUST be refused with OUT_OF_ORDER_SEQUENCE_NUMBER (45) and MUST NOT be appended
       unless its first sequence is 0.`,
@@ -216,7 +216,7 @@ export const idm = area('IDM', {
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire'],
     source: ['KAFKA-18202', 'KIP-890'],
-    observed: ['4.3.1: sequence 5 answers 45, sequence 0 answers 0'],
+    observed: ['4.3.1: sequence 5 gets OUT_OF_ORDER_SEQUENCE_NUMBER, sequence 0 is accepted'],
   }),
   'IDM-019': must({
     title: 'A producer epoch below −1 is refused',
@@ -228,13 +228,13 @@ export const idm = area('IDM', {
     applies: { modes: ['zk', 'kraft'], since: '2.7' },
     seenBy: ['wire'],
     source: [`${storage}/ProducerAppendInfo.java#checkProducerEpoch`],
-    observed: ['3.9.2, 4.3.1: epochs −2 and −5 answer 47; epoch −1 answers 0'],
+    observed: ['3.9.2, 4.3.1: epochs −2 and −5 get INVALID_PRODUCER_EPOCH; epoch −1 is accepted'],
   }),
   'IDM-020': should({
     title: 'A partition without records has no producer state after a restart',
-    text: `When a broker starts with a partition whose records were all deleted, the partition SHOULD know no
-      producer: DescribeProducers names none.`,
-    why: `Producer snapshots at or below the log start offset are removed at a start. The state of a producer
+    text: `When a broker starts with a partition whose records were all deleted, the partition SHOULD have no
+      producer state: DescribeProducers returns no producers.`,
+    why: `Producer snapshots at or below the log start offset are removed at startup. The state of a producer
       would otherwise outlive its records by producer.id.expiration.ms with every restart.`,
     profile: 'apache',
     harm: 'other',

@@ -1,8 +1,8 @@
 /**
- * ListOffsets: from a time, or from a special name, to an offset.
+ * ListOffsets: looking up an offset by time or by a special timestamp.
  *
  * Shape   spliced by id into `spec/text/11-offsets.md`.
- * Units   timestamps are milliseconds since 1970; negative ones are names.
+ * Units   timestamps are milliseconds since 1970; negative ones are special values.
  * Source  `kafka@1eb7644`, Partition#fetchOffsetForTimestamp, UnifiedLog#fetchOffsetByTimestamp; KIP-734, KIP-405, KIP-1005.
  */
 import { area, must } from './define.ts';
@@ -83,7 +83,10 @@ export const lof = area('LOF', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: [`${replicaManager}#fetchOffset`],
-    observed: ['3.9.2, 4.3.1: 35; 2.8.2 takes −3 to −7 for a time', '4.3.1: −6 is known from version 11'],
+    observed: [
+      '3.9.2, 4.3.1: UNSUPPORTED_VERSION; 2.8.2 treats −3 to −7 as ordinary timestamps',
+      '4.3.1: −6 is known from version 11',
+    ],
   }),
   'LOF-008': must({
     title: 'A lookup by time returns the timestamp of the record it found',
@@ -138,10 +141,10 @@ export const lof = area('LOF', {
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: [`${unifiedLog}#fetchOffsetByTimestamp`, 'KIP-405', 'KIP-1005'],
-    observed: ['4.3.1 and 3.9.2: −5 answers error 0, offset −1'],
+    observed: ['4.3.1 and 3.9.2: −5 returns no error and offset −1'],
   }),
   'LOF-013': must({
-    title: 'ListOffsets returns an error for an unknown topic or partition only',
+    title: 'In ListOffsets an unknown topic or partition does not affect the others',
     text: `An unknown topic or partition MUST get UNKNOWN_TOPIC_OR_PARTITION (3), and the other partitions of the
       request MUST be answered as usual.`,
     why: 'One deleted topic must not affect the others.',
@@ -169,16 +172,16 @@ export const lof = area('LOF', {
     ambiguity: 'AMB-LOF-4',
   }),
   'LOF-015': must({
-    title: 'ListOffsets 0 refuses a negative number of offsets',
+    title: 'ListOffsets v0 rejects a negative number of offsets',
     text: `ListOffsets of version 0 with a negative max_num_offsets MUST be answered by an Apache broker with
       UNKNOWN_SERVER_ERROR (−1) and without offsets.`,
-    why: 'An empty list without an error would say that the partition has no offsets.',
+    why: 'An empty list without an error would imply that the partition has no offsets.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '1.0', until: '4.0' },
     seenBy: ['wire'],
     source: [`${unifiedLog}#legacyFetchOffsetsBefore`],
-    observed: ['3.9.2: −1 for −1 and −5; 0 gives an empty list and error 0'],
+    observed: ['3.9.2: UNKNOWN_SERVER_ERROR for −1 and −5; 0 gets an empty list and no error'],
   }),
   'LOF-016': must({
     title: 'A new leader returns no latest offset before it knows the high watermark',
@@ -204,7 +207,7 @@ export const lof = area('LOF', {
     source: ['KIP-320'],
   }),
   'LOF-018': must({
-    title: 'ListOffsets of a replica sees the whole log',
+    title: 'ListOffsets from a replica sees the whole log',
     text: `An Apache leader MUST answer the ListOffsets of a replica up to its log end offset, and that of a client for the
       earliest offset or the time of a committed record, even while its high watermark is below the start of its
       leader epoch.`,

@@ -1,5 +1,5 @@
 /**
- * The log of a partition: its files, when it rolls, what it promises about order.
+ * The log of a partition: its files, when it rolls, its ordering guarantees.
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
  * Units   sizes and positions are bytes; base offsets are the 20 digits of a file's name.
@@ -18,7 +18,7 @@ export const log = area('LOG', {
     title: 'Files are named by their first offset',
     text: `The files of a segment MUST be named by a base offset in 20 digits, at or below the base offset of the
       first batch in it; the segments of a log MUST follow one another without overlap.`,
-    why: 'The name is the index of the segments: it is all that a broker reads to find the right file.',
+    why: 'The file names serve as an index: a broker needs nothing else to find the right segment.',
     profile: 'disk',
     harm: 'other',
     applies: both,
@@ -48,7 +48,7 @@ export const log = area('LOG', {
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['disk'],
-    // Apache Kafka 2.8.2 answers topic ids, but does not write down those of new partitions.
+    // Apache Kafka 2.8.2 returns topic ids, but does not persist those of new partitions.
     source: [`${unifiedLog}#append`, 'KIP-516'],
   }),
   'LOG-004': must({
@@ -224,7 +224,7 @@ export const log = area('LOG', {
     seenBy: ['mechanism'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#getOrCreateLog'],
     observed: [
-      '4.3.1, 3.9.2: CreateTopics answers 0 and Metadata names a leader; all new partitions of the topic answer 6 until the next start, others are served',
+      '4.3.1, 3.9.2: CreateTopics succeeds and Metadata names a leader; all new partitions of the topic return NOT_LEADER_OR_FOLLOWER until the next start, others are served',
     ],
   }),
   'LOG-018': must({
@@ -244,8 +244,8 @@ export const log = area('LOG', {
   'LOG-019': must({
     title: 'The directory of a deleted partition is removed after a delay',
     text: `An Apache broker MUST remove the directory of a deleted partition with all its files when
-      log.segment.delete.delay.ms has passed, and not before. This includes directories that end in -delete at its
-      start.`,
+      log.segment.delete.delay.ms has passed, and not before. This includes directories that end in -delete when the
+      broker starts.`,
     why: 'Reads in progress can finish before the disk space is freed.',
     profile: 'apache',
     harm: 'other',

@@ -34,7 +34,7 @@ export const meta = area('META', {
       'KIP-511',
     ],
     observed: [
-      '4.3.1, 3.9.2: versions 5, 99, 32767 with header version 2: 35 and the single entry {18, 0, 4}',
+      '4.3.1, 3.9.2: versions 5, 99, 32767 with header version 2: UNSUPPORTED_VERSION and the single entry {18, 0, 4}',
       '4.3.1, 3.9.2: version 99 with header version 1: the header does not parse and the connection closes',
     ],
   }),
@@ -78,7 +78,7 @@ export const meta = area('META', {
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire'],
     source: [`${REQUESTS}/ApiVersionsRequest.java#isValid`, 'KIP-511'],
-    observed: ['4.3.1, 3.9.2: "", "-x", "x-" and "a b" give 42; the connection stays open'],
+    observed: ['4.3.1, 3.9.2: "", "-x", "x-" and "a b" get INVALID_REQUEST; the connection stays open'],
   }),
   'META-005': must({
     title: 'Null means all topics and an empty list means none, from Metadata v1 on',
@@ -103,7 +103,7 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#getTopicMetadata`, 'KIP-361'],
-    observed: ['4.3.1, 3.9.2: 3, and still 3 later'],
+    observed: ['4.3.1, 3.9.2: UNKNOWN_TOPIC_OR_PARTITION, also on a later request'],
   }),
   'META-007': must({
     title: 'Metadata v12 supports requests by topic id',
@@ -116,7 +116,7 @@ export const meta = area('META', {
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#handleTopicMetadataRequest`, 'KIP-516'],
-    observed: ['4.3.1: as stated; where an id and a name disagree the id counts'],
+    observed: ['4.3.1: as stated; where an id and a name disagree the id takes precedence'],
   }),
   'META-008': must({
     title: 'Metadata returns the current leader epoch',
@@ -128,7 +128,7 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [`${CACHE}#getPartitionMetadata`, 'KIP-320'],
-    observed: ['4.3.1, 3.9.2: one above gives UNKNOWN_LEADER_EPOCH (75)'],
+    observed: ['4.3.1, 3.9.2: the next higher epoch gets UNKNOWN_LEADER_EPOCH (75)'],
   }),
   'META-011': must({
     title: 'Metadata returns authorized operations only on request',
@@ -156,7 +156,9 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#getTopicMetadata`, `${AUTO_CREATION}#createTopics`],
-    observed: ['4.3.1: "", ".", "..", "a b" and 250 letters give 17; 249 letters give 3'],
+    observed: [
+      '4.3.1: "", ".", "..", "a b" and 250 letters get INVALID_TOPIC_EXCEPTION; 249 letters get UNKNOWN_TOPIC_OR_PARTITION',
+    ],
   }),
   'META-013': must({
     title: 'The controller id in Metadata is a listed broker or −1',
@@ -168,7 +170,7 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#handleTopicMetadataRequest`, 'KIP-590'],
-    observed: ['4.3.1, 3.9.2 KRaft: the id of an alive broker'],
+    observed: ['4.3.1, 3.9.2 KRaft: the id of a live broker'],
   }),
   'META-014': must({
     title: 'The cluster id never changes',
@@ -191,7 +193,7 @@ export const meta = area('META', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${AUTO_CREATION}#createTopics`, `${KAFKA_APIS}#getTopicMetadata`],
-    observed: ['KRaft: 3 at first; ZooKeeper mode: 5 at first'],
+    observed: ['KRaft: UNKNOWN_TOPIC_OR_PARTITION at first; ZooKeeper mode: LEADER_NOT_AVAILABLE at first'],
     ambiguity: 'AMB-META-2',
   }),
   'META-016': must({
@@ -355,8 +357,8 @@ export const meta = area('META', {
   'META-029': must({
     title: 'Replicas that a client cannot reach are offline',
     text: `In Metadata from v5 on and in DescribeTopicPartitions, an Apache broker in KRaft mode MUST list a replica as
-      offline if its broker is fenced or does not have the listener of the request, and MUST NOT list one that serves.
-      Offline followers MUST NOT cause an error of the partition.`,
+      offline if its broker is fenced or does not have the listener of the request, and MUST NOT list one that is serving.
+      Offline followers MUST NOT cause a partition-level error.`,
     why: 'Consumers do not fetch from an offline replica.',
     profile: 'apache',
     harm: 'client',
@@ -365,7 +367,7 @@ export const meta = area('META', {
     source: [CACHE],
   }),
   'META-030': must({
-    title: 'A leader without the listener of the request',
+    title: 'A leader without the listener of the request is returned as −1',
     text: `If the leader of a partition does not have the listener of the request, an Apache broker in KRaft mode MUST
       return the leader −1 in Metadata, with LISTENER_NOT_FOUND (72) from v6 on and LEADER_NOT_AVAILABLE (5) before.`,
     why: 'The error distinguishes a misconfiguration from an election.',
@@ -389,7 +391,7 @@ export const meta = area('META', {
     source: [CACHE],
   }),
   'META-032': must({
-    title: 'Invalid and repeated names in DescribeTopicPartitions',
+    title: 'DescribeTopicPartitions rejects an invalid name and describes a repeated one once',
     text: `In DescribeTopicPartitions an Apache broker MUST return INVALID_TOPIC_EXCEPTION (17) for an invalid topic name
       (TOP-001), and MUST describe a topic only once if the request names it twice.`,
     why: 'A client stops asking for a topic that can never exist.',
@@ -413,7 +415,7 @@ export const meta = area('META', {
     title: 'The advertised versions include those by which librdkafka detects features',
     text: `A broker that advertises Produce, Fetch or FindCoordinator SHOULD include Produce 3, Fetch 4 and FindCoordinator 0 in its
       ranges.`,
-    why: 'Without them librdkafka 2.0 writes the old message format, or looks for no coordinator, although it knows newer versions.',
+    why: 'Without them librdkafka 2.0 writes the old message format, or does not look for a coordinator, although it knows newer versions.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,

@@ -1,5 +1,5 @@
 /**
- * OffsetForLeaderEpoch: where an epoch ended. A reader or follower asks it to find the point at which two histories part.
+ * OffsetForLeaderEpoch: where an epoch ended. Consumers and followers use it to find where two logs diverge.
  *
  * Shape   spliced by id into `spec/text/11-offsets.md`.
  * Units   end offsets are exclusive.
@@ -28,7 +28,7 @@ export const ole = area('OLE', {
     title: 'For an epoch without records, the next lower epoch is returned',
     text: `For an epoch that the leader has not recorded, between two that it has, OffsetForLeaderEpoch MUST return
       the largest lower epoch and the start offset of the next higher one.`,
-    why: `Quick leader changes leave epochs without records. The response says which epoch the offset belongs to.`,
+    why: `Quick leader changes leave epochs without records. The response indicates which epoch the offset belongs to.`,
     profile: 'protocol',
     harm: 'data',
     applies: kraft,
@@ -55,7 +55,7 @@ export const ole = area('OLE', {
     applies: kraft,
     seenBy: ['wire'],
     source: [cache, 'KAFKA-6857'],
-    observed: ['4.3.1: −1 answers (−1, −1); −5 answers (−5, start of the first epoch)'],
+    observed: ['4.3.1: epoch −1 returns (−1, −1); epoch −5 returns (−5, start of the first epoch)'],
     ambiguity: 'AMB-OLE-1',
   }),
   'OLE-005': must({

@@ -1,6 +1,6 @@
 /**
  * Requirements of the request pipeline: one request at a time on a connection, a bounded queue,
- * and clients that leave, sleep or do not read.
+ * and clients that disconnect, are idle or do not read.
  *
  * Shape   spliced by id into `spec/text/02-requests.md`. Numbers 004 and 005 went to purgatory:
  *         PURG-001 to PURG-004.

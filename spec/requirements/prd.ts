@@ -1,5 +1,5 @@
 /**
- * Produce: what a partition leader promises to whoever sends it records.
+ * Produce: the guarantees that a partition leader gives to producers.
  *
  * Shape   spliced by id into `spec/text/07-produce.md`.
  * Units   sizes are bytes of the whole batch, header included; timeouts are milliseconds.
@@ -37,7 +37,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/ReplicaManager.scala#isValidRequiredAcks`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: acks 2 and −2 answer 21, base offset −1'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: acks 2 and −2 get INVALID_REQUIRED_ACKS, base offset −1'],
   }),
   'PRD-006': must({
     title: 'min.insync.replicas is limited to the number of replicas',
@@ -68,7 +68,7 @@ export const prd = area('PRD', {
   'PRD-008': must({
     title: 'Produce treats each partition independently',
     text: `The response MUST contain exactly one result for each partition of the request. An error in the batch or name of
-      one partition MUST NOT prevent the append to the others. PRD-035 has the exceptions.`,
+      one partition MUST NOT prevent the append to the others. PRD-035 lists the exceptions.`,
     why: 'A request contains batches of many independent partitions.',
     profile: 'protocol',
     harm: 'data',
@@ -100,7 +100,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${unifiedLog}#analyzeAndValidateRecords`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 2'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: CORRUPT_MESSAGE'],
   }),
   'PRD-011': must({
     title: 'Produce v3 and later accept only record format 2',
@@ -112,7 +112,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${requests}/ProduceRequest.java#validateRecords`, 'KIP-98'],
-    observed: ['3.9.2, 4.3.1: magic 0 or 1 answers 87, magic 3 answers 2'],
+    observed: ['3.9.2, 4.3.1: magic 0 or 1 gets INVALID_RECORD, magic 3 gets CORRUPT_MESSAGE'],
   }),
   'PRD-012': must({
     title: 'Produce v3 and later accept one batch per partition',
@@ -124,7 +124,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${requests}/ProduceRequest.java#validateRecords`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 87'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: INVALID_RECORD'],
   }),
   'PRD-013': should({
     title: 'Produce v3 and later reject an empty record set',
@@ -135,7 +135,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${requests}/ProduceRequest.java#validateRecords`],
-    observed: ['3.9.2, 4.3.1: 87'],
+    observed: ['3.9.2, 4.3.1: INVALID_RECORD'],
   }),
   'PRD-014': must({
     title: 'Unsupported compression codecs are rejected',
@@ -147,7 +147,7 @@ export const prd = area('PRD', {
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire'],
     source: [`${requests}/ProduceRequest.java#validateRecords`, 'KIP-110'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: codec number 7 answers −1'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: codec number 7 gets UNKNOWN_SERVER_ERROR'],
   }),
   'PRD-015': must({
     title: 'Clients cannot write to internal topics',
@@ -226,7 +226,7 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleProduceRequest`, 'KIP-98'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 53'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: TRANSACTIONAL_ID_AUTHORIZATION_FAILED'],
   }),
   'PRD-023': should({
     title: 'The size of a batch is checked before its checksum',
@@ -269,7 +269,9 @@ export const prd = area('PRD', {
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleProduceRequest`, 'KIP-516'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 3 for an unknown topic, an unknown partition and an illegal name'],
+    observed: [
+      '2.8.2, 3.9.2, 4.3.1: UNKNOWN_TOPIC_OR_PARTITION for an unknown topic, an unknown partition and an illegal name',
+    ],
   }),
   'PRD-026': must({
     title: 'A wrong batch length is rejected',
@@ -283,7 +285,7 @@ export const prd = area('PRD', {
     source: [
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/ByteBufferLogInputStream.java#nextBatchSize',
     ],
-    observed: ['2.8.2, 3.9.2, 4.3.1: a batch that is cut short answers 87'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: a truncated batch gets INVALID_RECORD'],
   }),
   'PRD-027': should({
     title: 'A Produce request with null records gets an error or a closed connection',
@@ -295,8 +297,8 @@ export const prd = area('PRD', {
     seenBy: ['wire'],
     source: ['OURS: no sane reading of the protocol allows silence; see AMB-PRD-2'],
     observed: [
-      '3.9.2, 4.3.1: no answer ever, that connection is dead until connections.max.idle.ms; others go on',
-      '2.8.2: −1 or close',
+      '3.9.2, 4.3.1: no response; the connection hangs until connections.max.idle.ms, others are not affected',
+      '2.8.2: UNKNOWN_SERVER_ERROR or a closed connection',
     ],
     ambiguity: 'AMB-PRD-2',
   }),
@@ -312,7 +314,7 @@ export const prd = area('PRD', {
     source: [`${server}/KafkaApis.scala#handleProduceRequest`],
   }),
   'PRD-029': should({
-    title: 'A batch that was not appended has no offset and no time',
+    title: 'A batch that was not appended has no offset and no log append time',
     text: `For a partition to which the broker did not append the records, base offset and log append time SHOULD be
       −1.`,
     why: 'A client must not mistake a rejected batch for one that is in the log.',
@@ -352,7 +354,7 @@ export const prd = area('PRD', {
     source: [`${server}/DelayedProduce.scala#tryComplete`, `${server}/ReplicaManager.scala#appendRecords`],
   }),
   'PRD-032': must({
-    title: 'The default partitioner uses the hash murmur2 of the key',
+    title: 'The default partitioner uses the murmur2 hash of the key',
     text: `For a record with a key and without a partition, the default partitioner of an Apache producer MUST choose the
       partition (murmur2(key) AND 0x7fffffff) modulo the number of partitions. murmur2 has 32 bits and the seed
       0x9747b28c.`,
@@ -367,7 +369,7 @@ export const prd = area('PRD', {
     ],
   }),
   'PRD-033': should({
-    title: 'NOT_LEADER_OR_FOLLOWER in Produce comes with the leader',
+    title: 'NOT_LEADER_OR_FOLLOWER in Produce includes the current leader',
     text: `From version 10 on, a broker that answers a partition with NOT_LEADER_OR_FOLLOWER (6) and knows its
       leader SHOULD name it in \`current_leader\`, and give its address in \`node_endpoints\`.`,
     why: 'The producer can send its records again at once, without a Metadata request.',
@@ -379,7 +381,7 @@ export const prd = area('PRD', {
     observed: ['4.3.1: as stated'],
   }),
   'PRD-034': must({
-    title: 'The leader in a Produce response is that of Metadata',
+    title: 'The leader in a Produce response matches Metadata',
     text: `If a Produce response names a leader in \`current_leader\`, its id and epoch MUST be those in the
       Metadata of this broker. Each entry of \`node_endpoints\` MUST have the host and port that Metadata gives
       for this broker id.`,
@@ -396,7 +398,7 @@ export const prd = area('PRD', {
     text: `If the first batch of a partition has a length below 14 or an unknown format, if it is transactional and the
       request has no transactional id, or if transactional batches differ in producer id or epoch, an Apache broker
       MUST return one error for all partitions and MUST NOT append any. For different producers it is
-      INVALID_PRODUCER_ID_MAPPING (49). Records that end before the field, and a damaged second batch, MUST fail only
+      INVALID_PRODUCER_ID_MAPPING (49). Records that end before the length or format field, and a damaged second batch, MUST fail only
       their partition.`,
     why: 'A producer retries the batch of each partition that got an error.',
     profile: 'apache',

@@ -1,5 +1,5 @@
 /**
- * Requirements of purgatory: where a request waits for an event or for its time, whichever comes first.
+ * Requirements of purgatory: where a request waits for an event or for its timeout, whichever comes first.
  *
  * Shape   spliced by id into `spec/text/03-purgatory.md`.
  * Units   waits are milliseconds.
@@ -37,7 +37,7 @@ export const purg = area('PURG', {
     seenBy: ['wire', 'time'],
     source: [`${TIMER}#add`, `${DELAYED_FETCH}#onComplete`],
     observed: [
-      '4.3.1: a Fetch with a maximum wait of 500 ms at the end of a log answers after 506 ms, empty, error 0',
+      '4.3.1: a Fetch with a maximum wait of 500 ms at the end of a log returns after 506 ms, empty and without an error',
     ],
   }),
   'PURG-003': should({

@@ -1,5 +1,5 @@
 /**
- * Loading a log: what a broker makes of the directory it finds.
+ * Loading a log: how a broker recovers a log directory at startup.
  *
  * Shape   spliced by id into `spec/text/12-log.md`.
  * Source  `kafka@1eb7644`, LogLoader, LogManager#loadLogs, ProducerStateManager; KAFKA-10471, KAFKA-15375.
@@ -29,7 +29,7 @@ export const rcv = area('RCV', {
   'RCV-002': must({
     title: 'An incomplete batch at the end of the log is removed',
     text: `When the last .log file ends inside its last batch and there is no clean-shutdown marker, the log end
-      offset MUST be the base offset of that batch after the start, the file MUST end there, and the next
+      offset MUST be the base offset of that batch after startup, the file MUST end there, and the next
       append MUST get that offset.`,
     why: 'Records appended after an incomplete batch could not be read.',
     profile: 'disk',
@@ -41,7 +41,7 @@ export const rcv = area('RCV', {
   'RCV-003': must({
     title: 'The log ends before a damaged batch',
     text: `When a bit of a batch above the recovery point was flipped and there is no clean-shutdown marker, the
-      log MUST end at the base offset of that batch after the start, and the broker MUST NOT serve any record
+      log MUST end at the base offset of that batch after startup, and the broker MUST NOT serve any record
       after it.`,
     why: 'Records after the damage may depend on the lost ones.',
     profile: 'disk',
@@ -65,7 +65,7 @@ export const rcv = area('RCV', {
   'RCV-005': must({
     title: 'Unexpected files in a partition directory are ignored',
     text: `An index without its log, a leftover .tmp, .deleted or .cleaned file, an unneeded snapshot or an unknown
-      file in a partition directory MUST NOT prevent the start or change the served records. Files with the suffix
+      file in a partition directory MUST NOT prevent startup or change the served records. Files with the suffix
       of a segment file but no offset in their name are excepted (RCV-031).`,
     why: 'A crash can leave files behind at every step.',
     profile: 'disk',
@@ -77,7 +77,7 @@ export const rcv = area('RCV', {
   'RCV-006': must({
     title: 'Zeros at the end of the log are removed',
     text: `When zero bytes follow the last batch of the last .log file and there is no clean-shutdown marker, the
-      start MUST remove them, and every record MUST be served as before.`,
+      broker MUST remove them at startup, and every record MUST be served as before.`,
     why: 'File systems can extend a file before its data is written.',
     profile: 'disk',
     harm: 'data',
@@ -100,7 +100,7 @@ export const rcv = area('RCV', {
     title: 'An unrecognised directory in a log directory prevents startup',
     text: `A directory in a log directory whose name is neither a partition's nor one of Kafka's own suffixes MUST make
       the broker refuse to start, naming it.`,
-    why: 'It may be a partition whose name was damaged; serving without it would be silent loss.',
+    why: 'It may be a partition whose name was damaged; serving without it would silently lose data.',
     profile: 'apache',
     harm: 'other',
     applies: both,
@@ -131,8 +131,8 @@ export const rcv = area('RCV', {
       'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify',
     ],
     observed: [
-      '4.3.1 and 3.9.2 (KRaft): another node.id refuses the start',
-      '4.3.1 (KRaft), one directory: another cluster.id is taken over, for nothing else remembers the old one',
+      '4.3.1 and 3.9.2 (KRaft): a different node.id prevents startup',
+      '4.3.1 (KRaft), one directory: a different cluster.id is adopted, because nothing else stores the old one',
     ],
   }),
   'RCV-011': must({
@@ -250,7 +250,7 @@ export const rcv = area('RCV', {
     title: 'Log directories without valid identity are rejected',
     text: `A broker MUST refuse to start when one of its log directories contains logs but no meta.properties. A
       directory whose meta.properties has an unknown version, no node id or no cluster.id, or a directory.id
-      that is not a valid or a reserved uuid MUST NOT be served, and a broker without any other log directory
+      that is not a valid uuid or is a reserved one MUST NOT be served, and a broker without any other log directory
       MUST NOT start. A uuid is reserved when its upper 64 bits are 0 and its lower 64 bits, as a signed number, are below
       100.`,
     why: 'Logs without an identity may belong to any node.',
@@ -260,16 +260,16 @@ export const rcv = area('RCV', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${ensemble}#verify`, `${ensemble}#load`, 'KIP-858'],
     observed: [
-      '3.9.2 and 4.3.1 (KRaft): all of these refuse the start; a file without a version counts as version 0',
-      '3.9.2 and 4.3.1, two directories: one without meta.properties refuses the start, formatted before or not; one whose file has an unknown version is offline, and the other is served',
+      '3.9.2 and 4.3.1 (KRaft): all of these prevent startup; a file without a version counts as version 0',
+      '3.9.2 and 4.3.1, two directories: one without meta.properties prevents startup, formatted before or not; one whose file has an unknown version is offline, and the other is served',
     ],
   }),
   'RCV-026': must({
     title: 'meta.properties is parsed as a Java properties file',
-    text: `In meta.properties the broker MUST ignore blanks before and after a key and before a value, comments and
-      unknown keys, and of two lines with one key the last MUST count. A blank after a value belongs to it: a node.id or
-      directory.id that ends in one MUST be refused like any other invalid value (RCV-025). A version 0 that names its node as
-      broker.id MUST be served like a version 1.`,
+    text: `In meta.properties the broker MUST ignore whitespace before and after a key and before a value, comments and
+      unknown keys, and of two lines with the same key the last MUST apply. Whitespace after a value is part of it: a node.id or
+      directory.id that ends in whitespace MUST be refused like any other invalid value (RCV-025). A directory with a version 0 file, which gives the node id as
+      broker.id, MUST be served like one with version 1.`,
     why: 'People edit the file by hand, and directories come from releases that wrote less into it.',
     profile: 'disk',
     harm: 'other',
@@ -282,7 +282,7 @@ export const rcv = area('RCV', {
     ],
     observed: [
       '3.9.2 and 4.3.1 (KRaft): version 0 is left as it is; a file without a directory.id is given one, and the partitions are without a leader until the controller knows of it',
-      '4.3.1 (KRaft): blanks behind the version are passed over, and those behind a cluster.id are part of the name that the cluster then has',
+      '4.3.1 (KRaft): whitespace after the version is ignored; whitespace after a cluster.id becomes part of the id',
     ],
   }),
   'RCV-027': must({
@@ -296,12 +296,12 @@ export const rcv = area('RCV', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${ensemble}#verify`],
     observed: [
-      '3.9.2 and 4.3.1 (KRaft), one directory and two: the new cluster.id is answered, everything is served',
+      '3.9.2 and 4.3.1 (KRaft), one directory and two: the new cluster.id is returned, everything is served',
     ],
   }),
   'RCV-028': must({
     title: 'The metadata log is recovered at every start',
-    text: `With or without a clean-shutdown marker, the start MUST remove an incomplete batch, zeros, or a batch
+    text: `With or without a clean-shutdown marker, at startup the broker MUST remove an incomplete batch, zeros, or a batch
       with a wrong checksum at the end of the metadata log and MUST rebuild its missing indexes and leader
       epochs. Every topic created before MUST be served as before.`,
     why: 'All other logs depend on the metadata log, and it is small enough to be read completely.',
@@ -323,7 +323,7 @@ export const rcv = area('RCV', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${manager}#isStrayKraftReplica`, 'KAFKA-14616'],
     observed: [
-      '3.9.2 and 4.3.1, one voter: a bit in any batch up to the one that made the topic ends the metadata log there',
+      '3.9.2 and 4.3.1, one voter: a flipped bit in any batch up to the one that created the topic ends the metadata log there',
     ],
   }),
   'RCV-030': must({
@@ -358,7 +358,7 @@ export const rcv = area('RCV', {
     title: 'A partition.metadata without a topic id prevents startup',
     text: `A broker MUST NOT serve a log directory in which the partition.metadata of a partition is empty or has no uuid
       for a topic_id; without any other directory it MUST refuse to start.`,
-    why: 'Whether the records belong to the topic of that name cannot be told without the id.',
+    why: 'Without the id the broker cannot tell whether the records belong to the topic of that name.',
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.9' },
@@ -398,8 +398,8 @@ export const rcv = area('RCV', {
   'RCV-035': must({
     title: 'Producer snapshots are written at segment boundaries',
     text: `An Apache broker MUST write a producer snapshot at the base offset of each segment that it rolls, and at the log
-      end offset when it stops cleanly. A start MUST remove the snapshots above the log end offset, and those below
-      the active segment that are at no base offset.`,
+      end offset when it stops cleanly. At startup it MUST remove the snapshots above the log end offset, and those below
+      the active segment that are not at a base offset.`,
     why: 'Recovery reads the log only from the last snapshot on, and one beyond the end would describe lost batches.',
     profile: 'apache',
     harm: 'other',

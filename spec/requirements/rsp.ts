@@ -1,5 +1,5 @@
 /**
- * Fields of responses: rules that hold for many APIs, and fields that only describe.
+ * Fields of responses: rules that hold for many APIs, and purely informational fields.
  *
  * Shape   spliced by id into `spec/text/01-protocol.md`. The fields that no requirement prescribes are in `spec/free-fields.ts`.
  */
@@ -17,10 +17,10 @@ const withEndpoints = { modes: ['kraft'], since: '3.9' } as const;
 /** Append only: a number is never given twice. */
 export const rsp = area('RSP', {
   'RSP-001': must({
-    title: 'Each entry of a response identifies its entry of the request',
+    title: 'Each response entry identifies the request entry that it belongs to',
     text: `The entry of a response for a topic, partition, group, member, transactional id or feature of the request MUST
       name it as the request did, by the same name, id or number. This also holds for an entry with an error.`,
-    why: 'Clients look up results by these fields. They wait until their timeout for a result that has another name.',
+    why: 'Clients look up results by these fields. They wait until their timeout for a result that has a different name.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -39,7 +39,7 @@ export const rsp = area('RSP', {
     source: [APIS],
   }),
   'RSP-003': must({
-    title: 'Responses to members have their own protocol and identity',
+    title: 'Responses to a group member contain its own protocol and identity',
     text: `JoinGroup for the leader of a new generation MUST list each member with its id, instance id and metadata, and MUST NOT set
       skip_assignment. The protocol type and name in JoinGroup and SyncGroup, and the member id in ConsumerGroupHeartbeat, MUST be those of
       the member, or null.`,
@@ -62,7 +62,7 @@ export const rsp = area('RSP', {
   }),
   'RSP-005': should({
     title: 'A healthy partition has no offline or eligible replicas',
-    text: `For a new topic whose replicas all run, the lists of offline, eligible and last known eligible replicas SHOULD be empty or null.`,
+    text: `For a new topic whose replicas are all on running brokers, the lists of offline, eligible and last known eligible replicas SHOULD be empty or null.`,
     why: 'Tools show these replicas to operators as faults.',
     profile: 'protocol',
     harm: 'other',
@@ -82,7 +82,7 @@ export const rsp = area('RSP', {
     source: [`${CONTROLLER}#createTopic`, 'KIP-525'],
   }),
   'RSP-007': should({
-    title: 'A described member can be recognized',
+    title: 'Group descriptions identify each member',
     text: `DescribeGroups and ConsumerGroupDescribe SHOULD return the client id and instance id of each member, and
       −2147483648 for authorized operations that were not asked for. ConsumerGroupDescribe SHOULD also return its rack, type
       and regular expression, the ids of its topics, and the assignor. In a stable group the group epoch and the assignment
@@ -108,7 +108,7 @@ export const rsp = area('RSP', {
   'RSP-009': should({
     title: 'A leader hint has the rack of the leader',
     text: 'A broker in node_endpoints of Produce or Fetch SHOULD have the rack that Metadata gives for it.',
-    why: 'A client replaces what it knows of this broker by the hint.',
+    why: 'A client overwrites its cached metadata for this broker with the hint.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
@@ -116,7 +116,7 @@ export const rsp = area('RSP', {
     source: [`${APIS}#handleProduceRequest`, 'KIP-951'],
   }),
   'RSP-010': must({
-    title: 'Each entry of a response to another node identifies its entry of the request',
+    title: 'Each entry of a response to another node identifies the request entry that it belongs to',
     text: `In a response to a broker or controller, the entry for a topic, partition, transactional id or piece of a
       snapshot MUST name it as the request did. ControlledShutdown MUST name the partitions that the broker still leads by
       topic and number. A request that is served MUST have the error code NONE at the top, and each entry the code of its
@@ -165,7 +165,7 @@ export const rsp = area('RSP', {
     title: 'An unfenced broker is told that it has caught up',
     text: `To a heartbeat of an unfenced broker that has applied the record of its registration, the controller MUST
       answer with the error code NONE and is_caught_up=true.`,
-    why: 'A starting broker does not open its logs for clients before it gets this answer.',
+    why: 'A starting broker does not open its logs for clients until it gets this response.',
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['kraft'], since: '3.3' },
@@ -175,8 +175,8 @@ export const rsp = area('RSP', {
   'RSP-015': should({
     title: 'A delegation token is described as it was created',
     text: `CreateDelegationToken SHOULD name the client as the requester of the token. DescribeDelegationToken SHOULD return its owner,
-      requester and renewers, and the three times of its creation until it is renewed. ExpireDelegationToken SHOULD return the new expiry.`,
-    why: 'A service that renews tokens plans by these times.',
+      requester and renewers, and the three timestamps set at its creation until it is renewed. ExpireDelegationToken SHOULD return the new expiry.`,
+    why: 'A service that renews tokens schedules the renewals by these timestamps.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
@@ -184,9 +184,9 @@ export const rsp = area('RSP', {
     source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-48', 'KIP-373'],
   }),
   'RSP-016': should({
-    title: 'DescribeTopicPartitions has the authorized operations of Metadata',
+    title: 'DescribeTopicPartitions returns the same authorized operations as Metadata',
     text: 'DescribeTopicPartitions SHOULD return the authorized operations that Metadata returns for the topic when it is asked for them.',
-    why: 'The request has no flag for them, and the Java client has replaced Metadata by it for describing topics.',
+    why: 'The request has no flag for them, and the Java client uses it instead of Metadata to describe topics.',
     profile: 'protocol',
     harm: 'other',
     applies: { modes: ['kraft'], since: '3.8' },
@@ -195,7 +195,7 @@ export const rsp = area('RSP', {
   }),
   'RSP-017': should({
     title: 'A new replica is current and has no lag',
-    text: `For a new topic whose replicas all run, DescribeLogDirs SHOULD list current replicas without lag, in directories that are not
+    text: `For a new topic whose replicas are all on running brokers, DescribeLogDirs SHOULD list current replicas without lag, in directories that are not
       cordoned.`,
     why: 'Tools show a future replica as a move in progress, and a cordoned directory as closed to new replicas.',
     profile: 'protocol',
@@ -242,7 +242,7 @@ export const rsp = area('RSP', {
   'RSP-021': should({
     title: 'zk_migration_ready is false outside a migration',
     text: `Outside a migration a broker SHOULD NOT set zk_migration_ready in ApiVersions.`,
-    why: 'The flag says that the node is configured to migrate from ZooKeeper.',
+    why: 'The flag indicates that the node is configured to migrate from ZooKeeper.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,

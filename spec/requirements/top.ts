@@ -1,6 +1,6 @@
 /**
  * Requirements of the controller as clients see it: topics are created and deleted, producer
- * ids given, coordinators found.
+ * ids assigned, coordinators found.
  *
  * Shape   spliced by id into `spec/text/06-controller.md`. Numbers 002 to 005, 008 and 009 are
  *         ZooKeeper's; 011 and 012 need more brokers.
@@ -72,7 +72,7 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CONTROLLER_APIS}#deleteTopics`, `${REPLICATION}#deleteTopics`, 'KIP-516'],
-    observed: ['4.3.1, 3.9.2: as stated; Metadata by the old id answers 100'],
+    observed: ['4.3.1, 3.9.2: as stated; Metadata by the old id returns UNKNOWN_TOPIC_ID'],
   }),
   'TOP-014': must({
     title: 'Topic names that differ only in "." and "_" collide',
@@ -84,7 +84,7 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${TOPIC}#hasCollision`, `${REPLICATION}#validateNewTopicNames`],
-    observed: ['4.3.1: 17; two such names in one request are both created'],
+    observed: ['4.3.1: INVALID_TOPIC_EXCEPTION; two such names in one request are both created'],
   }),
   'TOP-015': must({
     title: 'CreateTopics reports the first of several errors in a fixed order',
@@ -102,11 +102,11 @@ export const top = area('TOP', {
     observed: ['4.3.1: each neighbouring pair was tried'],
   }),
   'TOP-016': must({
-    title: 'A manual assignment has partitions without gaps and no broker twice',
+    title: 'A manual assignment has consecutive partitions and no duplicate brokers',
     text: `A broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment whose partitions
       are not numbered from 0 without a gap or that names a broker twice for one partition, and with INVALID_REQUEST (42)
       for one together with a partition count or a replication factor other than −1.`,
-    why: 'An assignment is a plan made by hand; a gap in it is a mistake.',
+    why: 'An assignment is written by hand, so a gap in it is a mistake.',
     profile: 'isr',
     harm: 'other',
     applies: bothModes,
@@ -124,7 +124,9 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CONTROLLER_APIS}#createTopics`],
-    observed: ['4.3.1, 3.9.2: 42, in one result; 3.9.2 in ZooKeeper mode: 42, in a result for each entry'],
+    observed: [
+      '4.3.1, 3.9.2: INVALID_REQUEST, in one result; 3.9.2 in ZooKeeper mode: INVALID_REQUEST, in a result for each entry',
+    ],
   }),
   'TOP-018': must({
     title: 'CreateTopics with validate_only creates nothing',
@@ -184,7 +186,7 @@ export const top = area('TOP', {
     applies: kraft,
     seenBy: ['wire'],
     source: [`${CONTROLLER_APIS}#deleteTopics`],
-    observed: ['4.3.1: 42 for each; a name that stands twice in version 5 also gives 42'],
+    observed: ['4.3.1: INVALID_REQUEST for each, also for a name that occurs twice in version 5'],
   }),
   'TOP-023': must({
     title: 'A topic created again under the same name has a new id and no old records',
@@ -196,7 +198,7 @@ export const top = area('TOP', {
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
     source: [`${REPLICATION}#createTopic`, 'KIP-516', 'KAFKA-12257'],
-    observed: ['4.3.1, 3.9.2: Metadata and DeleteTopics by the old id answer 100'],
+    observed: ['4.3.1, 3.9.2: Metadata and DeleteTopics by the old id return UNKNOWN_TOPIC_ID'],
   }),
   'TOP-024': must({
     title: 'InitProducerId never returns a producer id twice',
@@ -213,7 +215,9 @@ export const top = area('TOP', {
       `${CONTROLLER}/ProducerIdControlManager.java#generateNextProducerId`,
       'KIP-730',
     ],
-    observed: ['4.3.1: 14 for some milliseconds after the first request, then ids that rise by one'],
+    observed: [
+      '4.3.1: COORDINATOR_LOAD_IN_PROGRESS for some milliseconds after the first request, then ids that increase by one',
+    ],
     ambiguity: 'AMB-TOP-1',
   }),
   'TOP-025': must({
@@ -226,7 +230,7 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${COORDINATOR}#handleInitProducerId`, `${KAFKA_APIS}#handleInitProducerIdRequest`, 'KIP-360'],
-    observed: ['4.3.1: 42'],
+    observed: ['4.3.1: INVALID_REQUEST'],
   }),
   'TOP-026': must({
     title: 'FindCoordinator returns a live broker or an error',
@@ -241,7 +245,7 @@ export const top = area('TOP', {
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#handleFindCoordinatorRequest`, 'KIP-699'],
     observed: [
-      '4.3.1, 3.9.2: 15 for the first request ever, which creates the internal topic; then the broker',
+      '4.3.1, 3.9.2: COORDINATOR_NOT_AVAILABLE for the very first request, which creates the internal topic; then the broker',
     ],
   }),
   'TOP-027': should({
@@ -254,7 +258,7 @@ export const top = area('TOP', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${KAFKA_APIS}#getCoordinator`],
-    observed: ['4.3.1, 3.9.2: key type 9 gives 42, per key from version 4 on'],
+    observed: ['4.3.1, 3.9.2: key type 9 gets INVALID_REQUEST, per key from version 4 on'],
   }),
   'TOP-028': must({
     title: 'CreateTopics with a timeout of 0 creates nothing',
@@ -266,7 +270,7 @@ export const top = area('TOP', {
     applies: kraft,
     seenBy: ['wire'],
     source: [`${CONTROLLER}/QuorumController.java#ControllerWriteEvent`],
-    observed: ['4.3.1: 7, and the topics are not there half a second later'],
+    observed: ['4.3.1: REQUEST_TIMED_OUT, and the topics do not exist half a second later'],
   }),
   'TOP-029': must({
     title: 'A new partition has leader epoch 0',
@@ -364,7 +368,7 @@ export const top = area('TOP', {
     applies: kraft,
     seenBy: ['wire'],
     source: [`${CONTROLLER}/QuorumController.java#ControllerWriteEvent`],
-    observed: ['4.3.1, 3.9.2: 7 for 0 and for -1'],
+    observed: ['4.3.1, 3.9.2: REQUEST_TIMED_OUT for timeouts of 0 and -1'],
   }),
   'TOP-036': must({
     title: 'CreatePartitions treats each topic independently',
@@ -392,7 +396,7 @@ export const top = area('TOP', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'TOP-038': must({
-    title: 'A default replication factor of 0 refuses topics that rely on it',
+    title: 'With a default replication factor of 0, topics that rely on it are rejected',
     text: `An Apache broker in KRaft mode whose default.replication.factor is 0 MUST answer a CreateTopics that asks
       for the default with INVALID_REPLICATION_FACTOR (38) and MUST continue serving.`,
     why: 'The setting is accepted at startup, so the mistake must be reported to the clients that rely on it.',
@@ -408,8 +412,8 @@ export const top = area('TOP', {
   'TOP-039': must({
     title: 'The CreateTopics response returns configuration values as they were given',
     text: `From version 5 on an Apache broker in KRaft mode MUST answer CreateTopics with the text that the request
-      gave for each configuration, blanks included.`,
-    why: 'Tools compare what they asked for with the answer.',
+      gave for each configuration, including whitespace.`,
+    why: 'Tools compare what they asked for with the response.',
     profile: 'apache',
     harm: 'other',
     applies: kraft,
@@ -422,14 +426,16 @@ export const top = area('TOP', {
   'TOP-040': must({
     title: 'In KRaft mode a manual assignment covers each partition once with brokers that exist',
     text: `In KRaft mode a broker MUST answer CreateTopics with INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment that lists a
-      partition twice, or gives one no broker or a broker that does not exist.`,
+      partition twice, or assigns a partition to no broker or to a broker that does not exist.`,
     why: 'A partition without an existing broker would wait for a leader forever.',
     profile: 'isr',
     harm: 'other',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${REPLICATION}#validateManualPartitionAssignment`],
-    observed: ['4.3.1, 3.9.2 KRaft: 39; 3.9.2, 2.8.2 ZooKeeper: accepted (AMB-TOP-4)'],
+    observed: [
+      '4.3.1, 3.9.2 KRaft: INVALID_REPLICA_ASSIGNMENT; 3.9.2, 2.8.2 ZooKeeper: accepted (AMB-TOP-4)',
+    ],
   }),
   'TOP-041': must({
     title: 'A new cluster of release 3.9 has metadata.version 21',
@@ -521,7 +527,7 @@ export const top = area('TOP', {
   'TOP-048': must({
     title: 'One CreateTopics writes at most 10,000 metadata records',
     text: `An Apache broker in KRaft mode MUST answer each topic of a CreateTopics with POLICY_VIOLATION (44) if the
-      topics, partitions and configurations of the request are together more than 10,000. It MUST NOT refuse 10,000 because
+      topics, partitions and configurations of the request add up to more than 10,000. It MUST NOT refuse 10,000 because
       of their number.`,
     why: 'The records of one request are one batch of the metadata log, which every node holds in memory.',
     profile: 'apache',
@@ -542,9 +548,9 @@ export const top = area('TOP', {
     source: [`${CONTROLLER_APIS}#deleteTopics`],
   }),
   'TOP-050': must({
-    title: 'Fenced brokers get new replicas last, and stopping ones none',
-    text: `An Apache controller that chooses replicas among brokers without racks MUST choose a fenced broker only if the others are too
-      few, never as the leader, and MUST NOT choose a broker in controlled shutdown. It MUST return INVALID_REPLICATION_FACTOR (38)
+    title: 'Fenced brokers get new replicas last, and brokers in controlled shutdown get none',
+    text: `An Apache controller that chooses replicas among brokers without racks MUST choose a fenced broker only if there are too
+      few others, never as the leader, and MUST NOT choose a broker in controlled shutdown. It MUST return INVALID_REPLICATION_FACTOR (38)
       if too few are left, or if all are fenced.`,
     why: 'Topics can be created during a rolling restart, and get as many replicas in sync as possible.',
     profile: 'apache',
@@ -559,7 +565,7 @@ export const top = area('TOP', {
     title: 'A manual assignment needs an active broker for each partition',
     text: `In KRaft mode an Apache controller MUST return INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment in which all brokers
       of a new partition are fenced or in controlled shutdown, or in which partitions have different numbers of replicas. Otherwise
-      the brokers that serve MUST be the ISR, and the first of them the leader.`,
+      the active brokers MUST be the ISR, and the first of them the leader.`,
     why: 'Such a partition would have no leader and no replica that could become one.',
     profile: 'apache',
     harm: 'client',
@@ -590,7 +596,7 @@ export const top = area('TOP', {
     source: [`${REPLICATION}#createTopic`],
   }),
   'TOP-054': must({
-    title: 'Further partitions have the replication factor of the topic',
+    title: 'Added partitions have the replication factor of the topic',
     text: `For CreatePartitions without assignments, a cluster MUST put each new partition on as many brokers as the existing partitions
       have, if these all have the same number.`,
     why: 'Producers expect the same durability of every partition.',
@@ -601,7 +607,7 @@ export const top = area('TOP', {
     source: [`${REPLICATION}#createPartitions`],
   }),
   'TOP-055': must({
-    title: 'One DeleteTopics may have names and ids',
+    title: 'A DeleteTopics request may mix names and ids',
     text: `From DeleteTopics v6 on, an Apache broker in KRaft mode MUST delete topics by name and by id in one request,
       even together with unknown and repeated ones. The result of a deleted topic MUST have its name and its id, and that of
       an unknown or repeated topic only what the request gave.`,

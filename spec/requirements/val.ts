@@ -24,7 +24,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateKey`, 'KAFKA-1755', 'KIP-467'],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 87 with record errors; a tombstone answers 0'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: INVALID_RECORD with record errors; a tombstone is accepted'],
   }),
   'VAL-002': must({
     title: 'Timestamps outside the bounds of the topic are rejected',
@@ -38,7 +38,7 @@ export const val = area('VAL', {
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
     seenBy: ['wire'],
     source: [`${validator}#validateTimestamp`, 'KIP-937'],
-    observed: ['4.3.1: 32 with record errors; timestamp −1 accepted'],
+    observed: ['4.3.1: INVALID_TIMESTAMP with record errors; timestamp −1 accepted'],
   }),
   'VAL-003': must({
     title: 'Control batches from clients are rejected',
@@ -49,7 +49,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateBatch`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 87'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: INVALID_RECORD'],
   }),
   'VAL-004': must({
     title: 'A batch with a wrong record count is rejected',
@@ -62,7 +62,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateBatch`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: 87'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: INVALID_RECORD'],
   }),
   'VAL-005': must({
     title: 'A producer id requires a sequence number',
@@ -74,7 +74,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateBatch`, 'KIP-98'],
-    observed: ['3.9.2, 4.3.1: 87'],
+    observed: ['3.9.2, 4.3.1: INVALID_RECORD'],
   }),
   'VAL-006': should({
     title: 'A batch with a base offset other than 0 is rejected',
@@ -85,7 +85,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${unifiedLog}#analyzeAndValidateRecords`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: base offset 77 answers 87'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: base offset 77 gets INVALID_RECORD'],
   }),
   'VAL-007': must({
     title: 'The leader sets base offset and leader epoch',
@@ -147,7 +147,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateMessagesAndAssignOffsetsCompressed`],
-    observed: ['2.8.2, 3.9.2, 4.3.1: gzip bit on plain bytes answers −1'],
+    observed: ['2.8.2, 3.9.2, 4.3.1: gzip bit on plain bytes gets UNKNOWN_SERVER_ERROR'],
   }),
   'VAL-013': must({
     title: 'Headers are stored unchanged',
@@ -190,7 +190,7 @@ export const val = area('VAL', {
     observed: ['2.8.2, 3.9.2, 4.3.1'],
   }),
   'VAL-016': should({
-    title: 'A record may be one hour ahead',
+    title: 'By default a record timestamp may be at most one hour in the future',
     text: `Where neither the topic nor the broker sets message.timestamp.after.max.ms, a record more than one hour
       (3,600,000 ms) ahead of the broker's clock SHOULD be refused with INVALID_TIMESTAMP (32).`,
     why: 'Such a timestamp comes from a producer with a wrong clock, and would keep its segment from expiring.',
@@ -200,14 +200,14 @@ export const val = area('VAL', {
     seenBy: ['wire'],
     source: ['KIP-1030'],
     observed: [
-      '4.3.1: timestamp +2 days answers 32',
-      '3.9.2, 2.8.2: accepted, there the default has no bound',
+      '4.3.1: timestamp +2 days gets INVALID_TIMESTAMP',
+      '3.9.2, 2.8.2: accepted, because their default has no limit',
     ],
     ambiguity: 'AMB-VAL-1',
   }),
   'VAL-017': must({
     title: 'The Produce response lists the invalid records of a batch',
-    text: `From Produce v8 on, when a batch gets INVALID_RECORD or INVALID_TIMESTAMP because of single records, the
+    text: `From Produce v8 on, when a batch gets INVALID_RECORD or INVALID_TIMESTAMP because of individual records, the
       response MUST list exactly these records by their index in the batch.`,
     why: 'The producer can remove the invalid records and send the others again.',
     profile: 'apache',
@@ -240,17 +240,17 @@ export const val = area('VAL', {
     seenBy: ['wire'],
     source: [`${validator}#validateMessagesAndAssignOffsetsCompressed`],
     observed: [
-      '3.9.2, 4.3.1: refused with −1, for the rebuilding path that the source provides fails on format 2',
+      '3.9.2, 4.3.1: rejected with UNKNOWN_SERVER_ERROR, because the code path that rebuilds the batch fails on format 2',
     ],
     ambiguity: 'AMB-VAL-2',
   }),
   'VAL-020': must({
     title: 'A change of codec rejects values that the broker cannot write',
-    text: `A batch that must be stored in a different codec than it came in MUST be refused with UNKNOWN_SERVER_ERROR (−1)
+    text: `A batch that must be stored in a different codec than it arrived in MUST be refused with UNKNOWN_SERVER_ERROR (−1)
       and MUST NOT be appended when it has a record with a timestamp below −1, a producer id with producer epoch −1,
       or the transactional bit without a producer id.`,
-    why: `The broker writes such a batch itself, and its writer rejects these values. A batch that is stored as it
-      came keeps them.`,
+    why: `The broker writes such a batch itself, and its writer rejects these values. A batch that is stored as received
+      keeps them.`,
     profile: 'apache',
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.5' },
@@ -259,7 +259,7 @@ export const val = area('VAL', {
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#appendWithOffset',
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/MemoryRecordsBuilder.java#validateProducerState',
     ],
-    observed: ['3.9.2, 4.3.1: −1 on topics of CreateTime and LogAppendTime'],
+    observed: ['3.9.2, 4.3.1: UNKNOWN_SERVER_ERROR on topics with CreateTime and LogAppendTime'],
     ambiguity: 'AMB-VAL-3',
   }),
   'VAL-021': must({

@@ -1,5 +1,5 @@
 /**
- * Requirements of the wire protocol: frames, headers, field encodings, refusals.
+ * Requirements of the wire protocol: frames, headers, field encodings, rejected requests.
  *
  * Shape   spliced by id into `spec/text/01-protocol.md`.
  * Units   lengths count bytes; a frame length excludes its own four bytes.
@@ -99,7 +99,9 @@ export const wire = area('WIRE', {
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${SOCKET_SERVER}#processException`, `${REQUEST_CONTEXT}#parseRequest`, 'KIP-896'],
-    observed: ['4.3.1, 3.9.2, 2.8.2: api keys 999 and -1, Metadata v99 and v-1, and a cut body close'],
+    observed: [
+      '4.3.1, 3.9.2, 2.8.2: api keys 999 and -1, Metadata v99 and v-1, and a truncated body close the connection',
+    ],
   }),
   'WIRE-007': must({
     title: 'Unknown tagged fields are skipped',
@@ -165,7 +167,7 @@ export const wire = area('WIRE', {
     title: 'An unsigned varint has at most five bytes',
     text: `A broker SHOULD reject as malformed a request in which an unsigned varint continues after its fifth byte,
       or in which the size of a tagged field exceeds the rest of the frame.`,
-    why: `Lengths without an end, or beyond the end of the frame, are a common cause of crashes in parsers.`,
+    why: `Unterminated lengths, or lengths beyond the end of the frame, are a common cause of crashes in parsers.`,
     profile: 'protocol',
     harm: 'crash',
     applies: bothModes,
@@ -261,7 +263,7 @@ export const wire = area('WIRE', {
     text: `A message MUST consist of the fields that its definition lists for its version, in this order and without
       anything between them. A reader MUST skip tagged fields that it does not know; a writer MUST write tagged
       fields in ascending order and MUST leave out those that have their default value.`,
-    why: 'Nothing in the bytes says which field begins where.',
+    why: 'Nothing in the bytes marks where a field begins.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
