@@ -81,7 +81,7 @@ export const acl = area('ACL', {
   'ACL-007': must({
     title: 'allow.everyone.if.no.acl.found opens only resources without any ACL',
     text: `With \`allow.everyone.if.no.acl.found=true\` the broker MUST allow operations on a resource to which no ACL
-      applies. Once an ACL of any principal applies to the resource, it MUST decide as without the setting.`,
+      applies. Once an ACL of any principal applies to the resource, it MUST decide as if the setting were off.`,
     why: 'Operators use it to introduce ACLs topic by topic.',
     profile: 'protocol',
     harm: 'data',
@@ -90,8 +90,8 @@ export const acl = area('ACL', {
   }),
   'ACL-008': must({
     title: 'A change of ACLs applies to open connections and fetch sessions',
-    text: `Once a broker has learnt of a created or deleted ACL, it MUST decide further requests by it, including those of a
-      connection or fetch session that was opened before.`,
+    text: `Once a broker has learnt of a created or deleted ACL, it MUST apply the change to further requests, including
+      those of a connection or fetch session that was opened before.`,
     why: 'Clients keep their connections for weeks.',
     profile: 'protocol',
     harm: 'data',
@@ -114,8 +114,8 @@ export const acl = area('ACL', {
     text: `In every version of an API, the broker MUST refuse a request whose principal lacks a permission of the API's
       row in the table of permissions, with the error code of the first that is lacking:
       TRANSACTIONAL_ID_AUTHORIZATION_FAILED (53) for a transactional id, GROUP_AUTHORIZATION_FAILED (30) for a group,
-      TOPIC_AUTHORIZATION_FAILED (29) for a topic, CLUSTER_AUTHORIZATION_FAILED (31) for the cluster. It MUST NOT answer one
-      of these codes to a principal that has them all.`,
+      TOPIC_AUTHORIZATION_FAILED (29) for a topic, CLUSTER_AUTHORIZATION_FAILED (31) for the cluster. It MUST NOT return
+      one of these codes to a principal that has all of the permissions.`,
     why: 'Operators grant exactly these permissions, and clients stop retrying on these codes.',
     profile: 'protocol',
     harm: 'data',
@@ -208,7 +208,7 @@ export const acl = area('ACL', {
     source: [HELPER, 'KIP-430'],
   }),
   'ACL-019': must({
-    title: 'A forwarded request is decided for the principal and host of the client',
+    title: 'A forwarded request is authorized for the principal and host of the client',
     text: `When a broker forwards a request to the controller, the permission MUST be decided for the principal and the
       address of the client, not for those of the broker.`,
     why: 'Brokers may do everything, so their principal would open every administrative API to every client.',
@@ -271,7 +271,8 @@ export const acl = area('ACL', {
   }),
   'ACL-025': must({
     title: 'ACLs survive a restart',
-    text: `After a restart, a broker MUST decide its first request by the ACLs that were created and deleted before.`,
+    text: `After a restart, a broker MUST authorize its first request according to the ACLs that were created and
+      deleted before.`,
     why: 'A forgotten Deny opens a topic, and a forgotten Allow stops an application.',
     profile: 'protocol',
     harm: 'data',
@@ -284,7 +285,7 @@ export const acl = area('ACL', {
     text: `A broker MUST NOT process a request of a client before it has loaded the ACLs. Until a controller has read the
       metadata log up to the high watermark, it MUST NOT carry out a request that needs a permission, except for super
       users.`,
-    why: 'With a part of the ACLs a node could know an Allow and not yet the Deny.',
+    why: 'With only some of the ACLs loaded, a node could know an Allow but not yet the Deny.',
     profile: 'protocol',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
@@ -293,9 +294,9 @@ export const acl = area('ACL', {
   }),
   'ACL-027': must({
     title: 'In ZooKeeper mode the ACLs of a pattern are one znode',
-    text: `A broker MUST store the ACLs of a pattern as JSON in \`/kafka-acl/TYPE/NAME\` or \`/kafka-acl-
-      extended/prefixed/TYPE/NAME\`, and delete the znode with its last ACL. It MUST enforce the ACLs that another
-      node has written there and has announced in \`/kafka-acl-changes\`.`,
+    text: `A broker MUST store the ACLs of a pattern as JSON in \`/kafka-acl/TYPE/NAME\` or
+      \`/kafka-acl-extended/prefixed/TYPE/NAME\`, and delete the znode with its last ACL. It MUST enforce the ACLs that
+      another node has written there and has announced in \`/kafka-acl-changes\`.`,
     why: 'Any broker may get the request, and all others learn of it only through ZooKeeper.',
     profile: 'internal',
     harm: 'data',
@@ -316,9 +317,9 @@ export const acl = area('ACL', {
   }),
   'ACL-029': must({
     title: 'A consumer group shows and assigns only topics that the principal may describe',
-    text: `A regular expression in ConsumerGroupHeartbeat MUST stand only for topics on which the principal has Describe.
-      ConsumerGroupDescribe MUST answer TOPIC_AUTHORIZATION_FAILED (29), without members, for a group with an assigned topic
-      on which the principal lacks Describe.`,
+    text: `A regular expression in ConsumerGroupHeartbeat MUST resolve only to topics on which the principal has
+      Describe. ConsumerGroupDescribe MUST answer TOPIC_AUTHORIZATION_FAILED (29), without members, for a group with an
+      assigned topic on which the principal lacks Describe.`,
     why: 'An assignment names its topics.',
     profile: 'protocol',
     harm: 'other',

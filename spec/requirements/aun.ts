@@ -302,7 +302,7 @@ export const aun = area('AUN', {
     source: [`${SECURITY}/oauthbearer/internals/secured/ValidatorAccessTokenValidator.java`, 'KIP-768'],
   }),
   'AUN-025': must({
-    title: 'The last answer of a login states the lifetime of the session',
+    title: 'The last response of a login states the lifetime of the session',
     text: `With \`connections.max.reauth.ms\` above 0, the last SaslAuthenticate response of a login MUST have a
       \`session_lifetime_ms\` above 0. It MUST NOT be above this setting for its listener and mechanism, or above the
       time that the token of the client has left.`,
@@ -329,7 +329,8 @@ export const aun = area('AUN', {
     text: `On a connection whose session has a lifetime, the broker MUST accept a new login of the same user with
       the same mechanism, even after the end of the session, and MUST then serve requests for the new
       lifetime.`,
-    why: `Clients log in again when they next use a connection. After a pause that is later than the end.`,
+    why: `Clients log in again when they next use a connection. After an idle period the session may already have
+      ended.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
@@ -351,7 +352,7 @@ export const aun = area('AUN', {
     title: 'A TLS listener serves requests only over TLS',
     text: `A listener with TLS MUST serve requests after a handshake of TLS 1.2, and MUST NOT carry out a request
       that is sent without TLS.`,
-    why: `Every current client has TLS 1.2. A port that also took plain text would hide a client that sends its
+    why: `Every current client has TLS 1.2. A port that also accepted plaintext would hide a client that sends its
       password unencrypted.`,
     profile: 'protocol',
     harm: 'data',
@@ -405,7 +406,7 @@ export const aun = area('AUN', {
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-034': must({
-    title: 'A delegation token logs in as its owner',
+    title: 'A delegation token authenticates as its owner',
     text: `Every broker MUST eventually accept a SCRAM login with the extension \`tokenauth=true\`, the id of a token
       as the user, and its secret in base64 as the password. The principal MUST be the owner of the
       token. The broker MUST NOT accept another password.`,
@@ -614,7 +615,7 @@ export const aun = area('AUN', {
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-052': must({
-    title: 'A connection begins a new login at most once in a second',
+    title: 'A connection begins a new login at most once per second',
     text: `Within a second after the beginning of a new login on a connection that was logged in, an Apache broker MUST answer
       another SaslHandshake with ILLEGAL_SASL_STATE (34), and MUST continue serving the connection.`,
     why: 'Logins are not throttled by quotas.',
@@ -723,10 +724,11 @@ export const aun = area('AUN', {
   }),
   'AUN-061': must({
     title: 'Three settings limit the life of a delegation token',
-    text: `With \`delegation.token.secret.key\` an Apache broker MUST create tokens. It MUST limit the lifetime of a token to
-      \`delegation.token.max.lifetime.ms\`, and its first expiry and each renewal to \`delegation.token.expiry.time.ms\`.
-      A time of 0 or less in a request MUST give these limits. A token that has expired MUST eventually be unknown, by a
-      check every \`delegation.token.expiry.check.interval.ms\`.`,
+    text: `With \`delegation.token.secret.key\` an Apache broker MUST create tokens. It MUST limit the lifetime of a
+      token to \`delegation.token.max.lifetime.ms\`, and its first expiry and each renewal to
+      \`delegation.token.expiry.time.ms\`. A time of 0 or less in a request MUST give these limits. A token that has
+      expired MUST eventually become unknown, through a check that runs every
+      \`delegation.token.expiry.check.interval.ms\`.`,
     why: 'The operator decides how long a stolen token is of use.',
     profile: 'apache',
     harm: 'data',

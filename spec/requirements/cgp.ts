@@ -176,9 +176,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-015': must({
     title: 'The assignors uniform and range distribute the partitions evenly',
-    text: `With the assignor uniform, which is the default, the numbers of partitions of members with the same topics MUST differ by at
-      most one. With the assignor range each member MUST get consecutive partitions of each topic, and the same numbers of
-      topics with equally many partitions; in each topic the numbers of partitions of its subscribers MUST differ by at most one.`,
+    text: `With the assignor uniform, which is the default, the numbers of partitions of members with the same topics
+      MUST differ by at most one. With the assignor range each member MUST get consecutive partitions of each topic, and
+      the same partition numbers in topics that have equally many partitions; in each topic the numbers of partitions of
+      its subscribers MUST differ by at most one.`,
     why: 'No consumer has much more to do than the others. Range brings records with one key in two topics to one consumer.',
     profile: 'apache',
     harm: 'other',
@@ -244,8 +245,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-021': must({
     title: 'A field that a heartbeat leaves out keeps its value',
-    text: `A heartbeat in which the topic names, the regular expression or the partitions are null MUST NOT change what the member subscribes
-      to or has. The member MUST keep the partitions that it is to have, and MUST get new ones.`,
+    text: `A heartbeat in which the topic names, the regular expression or the partitions are null MUST NOT change what
+      the member subscribes to or has. The member MUST keep the partitions that are intended for it, and MUST get new
+      ones.`,
     why: 'Clients send these fields only when they have changed.',
     profile: 'protocol',
     harm: 'client',
@@ -396,9 +398,9 @@ export const cgp = area('CGP', {
   }),
   'CGP-034': must({
     title: 'Blank ids and a join without a list of partitions are invalid',
-    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty member id from version 1 on, and in
-      version 0 with member epoch −1. The same holds for a group id, instance id or rack id of spaces, and for a join with
-      null as partitions.`,
+    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty member id from version 1 on,
+      and in version 0 with member epoch −1. The same holds for a group id, instance id or rack id that consists of
+      spaces, and for a join with null as partitions.`,
     why: 'The author of a client sees a mistake at once.',
     profile: 'apache',
     harm: 'client',
@@ -480,7 +482,7 @@ export const cgp = area('CGP', {
     title: 'An older epoch is enough for partitions that the member has had since then',
     text: `OffsetCommit with an older epoch of the member MUST be accepted if the member has had each partition of the request
       since that epoch, even while it is giving them up. Otherwise no offset of the request is stored.`,
-    why: 'A commit that crosses the response to a heartbeat does not fail.',
+    why: 'A commit that races with a heartbeat response does not fail.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.3' },
@@ -568,7 +570,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#getOrMaybeSubscribeStaticConsumerGroupMember`],
   }),
   'CGP-049': must({
-    title: 'The migration policy downgrade permits only conversion to the classic protocol',
+    title: 'The downgrade migration policy permits only conversion to the classic protocol',
     text: `With group.consumer.migration.policy=downgrade, a member with the classic protocol MUST be able to join a consumer
       group, which becomes a classic group when the last other member leaves. A ConsumerGroupHeartbeat that joins a classic
       group with members MUST get GROUP_ID_NOT_FOUND (69).`,

@@ -1,7 +1,7 @@
 /**
- * Client libraries: what an application can rely on while brokers move, fail and answer in their less usual ways.
+ * Client libraries: what an application can rely on while brokers move, fail and send their less common responses.
  *
- * Shape   spliced by id into `spec/text/41-clients.md`, which defines "continue" and "report truly".
+ * Shape   spliced by id into `spec/text/41-clients.md`, which defines "continue" and "report results accurately".
  * Source  the Java client, and faults from the change logs of other libraries, named by their issue, commit or fixing release.
  */
 import { area, must, should } from './define.ts';
@@ -56,8 +56,8 @@ export const clt = area('CLT', {
   'CLT-004': must({
     ...ofClients,
     title: 'A rejected ApiVersions is retried with a lower version',
-    text: `When ApiVersions is answered with UNSUPPORTED_VERSION in the form of version 0, a consumer MUST continue with a
-      lower version.`,
+    text: `When ApiVersions is answered with UNSUPPORTED_VERSION in the format of version 0, a consumer MUST continue
+      with a lower version.`,
     why: 'A broker older than the client cannot answer in a form that it does not know.',
     harm: 'client',
     source: [network, 'KIP-511'],
@@ -124,7 +124,7 @@ export const clt = area('CLT', {
   }),
   'CLT-012': must({
     ...ofClients,
-    title: 'Partitions of Metadata are in any order',
+    title: 'Metadata can list partitions in any order',
     text: `A producer MUST take the leader of a partition from the entry with its index, wherever this entry is in
       Metadata.`,
     why: 'A broker lists partitions in the order of a hash map.',
@@ -184,7 +184,7 @@ export const clt = area('CLT', {
   'CLT-019': must({
     ...ofClients,
     title: 'A temporary error of Fetch does not move the position',
-    text: `After a few answers to Fetch with a retriable error, a consumer MUST continue.`,
+    text: `After a few Fetch responses with a retriable error, a consumer MUST continue.`,
     why: 'Such an answer has a high watermark of −1 and no records; it says nothing about offsets.',
     harm: 'data',
     source: [collector],
@@ -227,7 +227,7 @@ export const clt = area('CLT', {
   'CLT-024': must({
     ...ofClients,
     title: 'A refused record is not reported as sent',
-    text: `After a few answers to Produce with a retriable error, a producer MUST report results accurately.`,
+    text: `After a few Produce responses with a retriable error, a producer MUST report results accurately.`,
     why: 'NOT_ENOUGH_REPLICAS means that nothing was stored.',
     harm: 'data',
     source: [sender],
@@ -261,7 +261,7 @@ export const clt = area('CLT', {
   }),
   'CLT-028': must({
     ...ofClients,
-    title: 'Each partition of an answer has its own result',
+    title: 'Each partition in a response has its own result',
     text: `When a Produce succeeds for one partition and fails for another, a producer MUST report results accurately.`,
     why: 'The answer has no error of its own that would say so.',
     harm: 'data',
@@ -278,7 +278,7 @@ export const clt = area('CLT', {
   }),
   'CLT-030': must({
     ...ofClients,
-    title: 'A request without an answer times out',
+    title: 'A request without a response times out',
     text: `When a Produce gets no answer and its connection stays open, a producer MUST report results accurately.`,
     why: 'A machine that loses power closes no connection.',
     harm: 'client',
@@ -339,7 +339,7 @@ export const clt = area('CLT', {
   }),
   'CLT-037': must({
     ...ofClients,
-    title: 'A reported commit has happened',
+    title: 'A commit is reported only if it succeeded',
     text: `When EndTxn is answered with a retriable error a few times, a producer MUST report an error or commit the
       transaction.`,
     why: 'The application continues as if the records were there, and the coordinator aborts them later.',
@@ -383,8 +383,8 @@ export const clt = area('CLT', {
   'CLT-042': must({
     ...ofClients,
     title: 'A fenced producer stays fenced',
-    text: `After another producer has taken its transactional id, a producer MUST NOT commit a further transaction unless the
-      application makes a new one.`,
+    text: `After another producer has taken its transactional id, a producer MUST NOT commit a further transaction
+      unless the application creates a new producer.`,
     why: 'A producer that asks for a new epoch by itself fences its successor, and both write.',
     harm: 'data',
     source: [txn, 'KIP-588', 'franz-go 65ca0bd'],
@@ -417,8 +417,8 @@ export const clt = area('CLT', {
   'CLT-046': must({
     ...ofClients,
     title: 'Offsets of a compacted batch have gaps',
-    text: `When compaction has removed the first, some and the last records of a batch, a consumer MUST deliver the others
-      with their own offsets, and continue after the last offset of the batch.`,
+    text: `When compaction has removed the first record, the last record and some in between from a batch, a consumer
+      MUST deliver the others with their own offsets, and continue after the last offset of the batch.`,
     why: 'The offset after the last record is still inside the batch, so a Fetch from there returns it again.',
     harm: 'data',
     source: [batches, 'sarama 1.16.0', 'franz-go 4979b52'],
@@ -450,7 +450,7 @@ export const clt = area('CLT', {
   }),
   'CLT-050': must({
     ...ofClients,
-    title: 'An abort ends at its marker',
+    title: 'An aborted transaction ends at its marker',
     text: `With read_committed, when one producer has aborted and committed transactions in turn, a consumer MUST continue
       with the committed records and no others.`,
     why: 'The list names a producer and a first offset; only the marker says where the transaction ends.',
@@ -483,7 +483,7 @@ export const clt = area('CLT', {
   }),
   'CLT-054': must({
     ...ofClients,
-    title: 'A position below the log is reset as configured',
+    title: 'A position below the log start offset is reset as configured',
     text: `When its committed offset is below the log start offset and it is configured to reset to the earliest offset, a
       consumer MUST continue at the log start offset.`,
     why: 'A reset to the end skips all that the log still has.',
@@ -527,7 +527,7 @@ export const clt = area('CLT', {
   }),
   'CLT-059': must({
     ...ofClients,
-    title: 'A partition that an answer leaves out is still read',
+    title: 'A partition that a response leaves out is still read',
     text: `When answers in a fetch session leave out a partition that has no changes, a consumer MUST continue with this
       partition too.`,
     why: 'In a session, an answer has only what has changed.',
@@ -571,9 +571,9 @@ export const clt = area('CLT', {
   }),
   'CLT-064': must({
     ...ofClients,
-    title: 'A member gives up what is assigned to another',
+    title: 'A member gives up partitions that are assigned to another',
     text: `When a second member joins, a consumer MUST join again, and from then on MUST NOT deliver new records of a
-      partition that the other member has got.`,
+      partition that the other member was assigned.`,
     why: 'Otherwise both process them.',
     harm: 'data',
     source: [group, 'KIP-429'],
@@ -799,9 +799,9 @@ export const clt = area('CLT', {
   'CLT-091': must({
     ...ofClients,
     title: 'Results stay accurate under any mix of faults',
-    text: `Under any sequence of retriable errors, throttling, legal answers, moves, rebalances and lost connections, a
-      producer MUST report results accurately, also for its transactions, and the members of a group MUST NOT skip a
-      committed record or deliver another.`,
+    text: `Under any sequence of retriable errors, throttling, valid responses, moves, rebalances and lost connections,
+      a producer MUST report results accurately, also for its transactions, and the members of a group MUST NOT skip a
+      committed record or deliver any other record.`,
     why: 'A library that handles each fault alone may still fail when a second one comes during its recovery.',
     harm: 'data',
     source: [sender, txn, collector, coordinator],

@@ -188,7 +188,7 @@ export const gua = area('GUA', {
     source: [design],
   }),
   'GUA-016': must({
-    title: 'A leader without the other brokers acknowledges no record that is lost with it',
+    title: 'Records acknowledged while all other brokers are lost survive the loss of the leader',
     text: `If a leader acknowledges a record of a durable topic while all other brokers are lost, every later leader MUST
       return this record at its offset, even if the first is lost before the others return.`,
     why: 'A leader that acknowledges before it replicates looks correct as long as its followers are quick.',
@@ -199,7 +199,7 @@ export const gua = area('GUA', {
     source: [design, `${partition}#checkEnoughReplicasReachOffset`],
   }),
   'GUA-017': must({
-    title: 'A replaced leader acknowledges no record that is lost',
+    title: 'Records acknowledged by a replaced leader are not lost',
     text: `If a leader was paused and replaced, and acknowledges a record of a durable topic after it resumes, the current
       leader MUST return this record at the offset in the response.`,
     why: 'After a long pause a broker finds requests in its sockets before it learns that it no longer leads.',
@@ -362,7 +362,7 @@ export const gua = area('GUA', {
     source: [`${runtime}#scheduleLoadOperation`],
   }),
   'GUA-031': must({
-    title: 'A coordinator that is replaced or alone acknowledges no commit that is lost',
+    title: 'Commits acknowledged by a replaced or sole remaining coordinator are not lost',
     text: `If a coordinator acknowledges OffsetCommit after it was paused and replaced, or while all other brokers are lost, every later
       coordinator MUST know this commit.`,
     why: 'The consumer does not retry a commit that was acknowledged.',

@@ -1,5 +1,5 @@
 /**
- * Requirements of the migration from ZooKeeper to KRaft: how KRaft controllers take over a cluster whose brokers run.
+ * Requirements of the migration from ZooKeeper to KRaft: how KRaft controllers take over a running cluster.
  *
  * Shape   spliced by id into `spec/text/37-migration.md`.
  * Units   offsets count metadata records; epochs are whole numbers.
@@ -25,7 +25,7 @@ export const mig = area('MIG', {
   'MIG-001': must({
     title: 'The migration driver makes only valid state transitions',
     text: 'A KRaft controller MUST go through the steps of the migration only as the table of states permits.',
-    why: 'Each step relies on the ones before: brokers must not get requests before the metadata are copied.',
+    why: 'Each step relies on the ones before: brokers must not get requests before the metadata is copied.',
     ...migrating,
     harm: 'other',
     seenBy: ['mechanism'],
@@ -51,8 +51,8 @@ export const mig = area('MIG', {
   }),
   'MIG-004': must({
     title: 'Before the metadata is copied the controller only handles membership',
-    text: `Until the metadata are copied, the controller MUST return NOT_CONTROLLER (41) to requests that change the metadata,
-      and BROKER_ID_NOT_REGISTERED (102) to the registration of a broker in KRaft mode.`,
+    text: `Until the metadata is copied, the controller MUST return NOT_CONTROLLER (41) to requests that change the
+      metadata, and BROKER_ID_NOT_REGISTERED (102) to the registration of a broker in KRaft mode.`,
     why: 'Decisions that it made without the metadata could conflict with it.',
     ...migrating,
     harm: 'data',
@@ -78,7 +78,7 @@ export const mig = area('MIG', {
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`],
   }),
   'MIG-007': must({
-    title: 'The metadata are copied in one transaction',
+    title: 'The metadata is copied in one transaction',
     text: `The controller MUST write topics with their ids, partitions with replicas, leader, ISR and epochs, configurations, and delegation
       tokens from ZooKeeper to the metadata log in one metadata transaction, which also sets the migration state to 1.`,
     why: 'A controller that fails in between leaves a transaction that the next one aborts, and not half of a cluster.',
@@ -139,8 +139,8 @@ export const mig = area('MIG', {
   }),
   'MIG-013': must({
     title: 'A new controller compares ZooKeeper with all metadata',
-    text: `A KRaft controller that continues a migration MUST bring ZooKeeper to the state of the metadata log before it writes
-      single changes.`,
+    text: `A KRaft controller that continues a migration MUST bring ZooKeeper to the state of the metadata log before it
+      writes individual changes.`,
     why: 'Its predecessor may have committed changes that it could not write to ZooKeeper any more.',
     ...migrating,
     harm: 'data',
@@ -174,7 +174,7 @@ export const mig = area('MIG', {
     text: `The first LeaderAndIsr of a KRaft controller to a broker in ZooKeeper mode MUST have type 2 and name all replicas of the
       broker. The broker MUST NOT serve other replicas from then on, and MUST keep their files in directories that end in
       -stray.`,
-    why: 'Their topics were deleted, or about to be, when the metadata were copied.',
+    why: 'Their topics were deleted, or about to be, when the metadata was copied.',
     ...migrating,
     harm: 'data',
     applies: { modes: ['zk'], since: '3.7', until: '4.0' },
@@ -197,8 +197,8 @@ export const mig = area('MIG', {
   }),
   'MIG-018': must({
     title: 'The migration ends with a controller that does not have the setting',
-    text: `A controller without zookeeper.metadata.migration.enable that is elected after the metadata were copied MUST set the
-      migration state to 3, and MUST NOT write to ZooKeeper.`,
+    text: `A controller without zookeeper.metadata.migration.enable that is elected after the metadata was copied MUST
+      set the migration state to 3, and MUST NOT write to ZooKeeper.`,
     why: 'From then on ZooKeeper is outdated, and no controller may continue the migration.',
     ...migrating,
     harm: 'data',
@@ -208,7 +208,7 @@ export const mig = area('MIG', {
     title: 'A cluster that was created in KRaft mode is not migrated',
     text: `A controller with zookeeper.metadata.migration.enable MUST refuse to lead a quorum whose metadata log was begun without
       it.`,
-    why: 'It would overwrite the metadata in ZooKeeper with those of another cluster.',
+    why: 'It would overwrite the metadata in ZooKeeper with that of another cluster.',
     ...migrating,
     harm: 'other',
     source: [`${ACTIVATION}#recordsForNonEmptyLog`],
@@ -262,7 +262,7 @@ export const mig = area('MIG', {
     source: [DRIVER, 'KIP-866'],
   }),
   'MIG-024': must({
-    title: 'The cluster serves after each further step of the migration',
+    title: 'The cluster is available after each later step of the migration',
     text: `A broker that starts in KRaft mode on the directories that it had in ZooKeeper mode MUST come back into the ISR of its
       partitions. When the migration has ended, the cluster MUST create topics.`,
     why: 'The operator restarts one broker after the other, and waits each time until its replicas are in sync.',

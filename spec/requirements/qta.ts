@@ -83,7 +83,7 @@ export const qta = area('QTA', {
   }),
   'QTA-006': must({
     title: 'A quota applies to all connections of its client id, and to no other client id',
-    text: `A broker MUST count the requests of a client id against one amount, on whichever of its connections
+    text: `A broker MUST count the requests of a client id against one shared allowance, on whichever of its connections
       they arrive. It MUST NOT throttle another client id for them.`,
     why: `A client must not multiply its quota by opening connections, and one client must not slow down another.`,
     profile: 'protocol',
@@ -127,7 +127,7 @@ export const qta = area('QTA', {
     source: [`${SERVER}/FetchSession.scala#getThrottledResponse`, 'KIP-219'],
   }),
   'QTA-010': must({
-    title: 'A fetch session loses nothing by a throttled response',
+    title: 'A fetch session loses nothing when a response is throttled',
     text: `After a throttled response without an error, a fetch session MUST continue with the next epoch. Records
       and changed offsets that the response has left out MUST be in a later one.`,
     why: 'An incremental response has only the partitions that changed. If the broker recorded changes as sent that it has withheld, the consumer would never get them.',
@@ -154,7 +154,7 @@ export const qta = area('QTA', {
     title: 'The quota of a client id replaces the default, for each key separately',
     text: `The quota of the default client id MUST apply to each client id that has no value of its own for that key.
       A value of its own MUST apply instead, even if it is larger.`,
-    why: `An operator limits all clients with one entry, and exempts single ones.`,
+    why: `An operator limits all clients with one entry, and exempts individual ones.`,
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -174,8 +174,8 @@ export const qta = area('QTA', {
   }),
   'QTA-014': must({
     title: 'The client ids of a user share its quota, and a default is not shared',
-    text: `An Apache broker MUST count all client ids of a user against the quota of that user. Under the quota of
-      the default user or default client id, each user or client id MUST have an amount of its own.`,
+    text: `An Apache broker MUST count all client ids of a user against the quota of that user. Under the quota of the
+      default user or default client id, each user or client id MUST have an allowance of its own.`,
     why: `A user must not get more by inventing client ids. A shared default would let one client slow down all others.`,
     profile: 'apache',
     harm: 'other',

@@ -1,7 +1,7 @@
 /**
  * Requirements of the metadata quorum: how controllers elect their leader and copy its log.
  *
- * Shape   spliced by id into `spec/text/34-quorum.md`. From 001 on what no response shows, from 050 on what a request shows.
+ * Shape   spliced by id into `spec/text/34-quorum.md`. Ids from 001 are not visible in responses; ids from 050 are.
  * Units   epochs are whole numbers; offsets count records, ends are exclusive; timeouts are milliseconds.
  */
 import { area, must } from './define.ts';
@@ -103,9 +103,9 @@ export const quo = area('QUO', {
   }),
   'QUO-050': must({
     title: 'A request of another quorum is refused',
-    text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch a controller MUST answer INCONSISTENT_CLUSTER_ID (104) for another
-      cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, even in addition to it, and MUST
-      keep its epoch and leader.`,
+    text: `A controller MUST answer Vote, BeginQuorumEpoch and EndQuorumEpoch with INCONSISTENT_CLUSTER_ID (104) for
+      another cluster id and with INVALID_REQUEST (42) for any partition but that of the metadata log, even in addition
+      to it, and MUST keep its epoch and leader.`,
     why: 'A node with the address of a former cluster must not disturb the new one.',
     profile: 'internal',
     harm: 'data',
@@ -115,7 +115,7 @@ export const quo = area('QUO', {
   }),
   'QUO-051': must({
     title: 'A request of an earlier epoch is refused',
-    text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch with an epoch below its own a controller MUST answer
+    text: `If Vote, BeginQuorumEpoch or EndQuorumEpoch has an epoch below its own, a controller MUST return
       FENCED_LEADER_EPOCH (74), with its own epoch and the leader that it knows.`,
     why: 'The sender was disconnected or paused, and learns the current leader from the response.',
     profile: 'internal',
@@ -126,9 +126,9 @@ export const quo = area('QUO', {
   }),
   'QUO-052': must({
     title: 'A malformed Vote changes nothing',
-    text: `To a Vote with a negative candidate id, a negative end of the log, or a last epoch that is not below that of the
-      vote, a controller MUST answer INVALID_REQUEST (42), and MUST keep its epoch and leader, whatever the epoch of the
-      vote is.`,
+    text: `If a Vote has a negative candidate id, a negative log end offset, or a last epoch that is not below that of
+      the vote, a controller MUST return INVALID_REQUEST (42), and MUST keep its epoch and leader, whatever the epoch of
+      the vote is.`,
     why: 'A vote of a later epoch makes the leader step down. No such candidate exists.',
     profile: 'internal',
     harm: 'crash',
@@ -138,7 +138,8 @@ export const quo = area('QUO', {
   }),
   'QUO-053': must({
     title: 'A voter answers only under its own id',
-    text: `To Vote and BeginQuorumEpoch with the voter id or the directory id of another node a controller MUST answer INVALID_VOTER_KEY (125).`,
+    text: `If Vote or BeginQuorumEpoch has the voter id or the directory id of another node, a controller MUST return
+      INVALID_VOTER_KEY (125).`,
     why: 'Another node had this address before. Its vote must not be counted twice.',
     profile: 'internal',
     harm: 'data',
@@ -188,8 +189,9 @@ export const quo = area('QUO', {
   }),
   'QUO-057': must({
     title: "A log that diverges from the leader's is truncated at the point of divergence",
-    text: `To a Fetch of the metadata log whose offset or last epoch is not in the log of the leader, the leader MUST answer without
-      records and with diverging_epoch: the last epoch in its log that is not above that of the Fetch, and its end offset.`,
+    text: `If the offset or last epoch in a Fetch of the metadata log is not in the log of the leader, the leader MUST
+      respond without records and with diverging_epoch: the last epoch in its log that is not above that of the Fetch,
+      and its end offset.`,
     why: 'The follower has records that were never committed, and has to remove them.',
     profile: 'internal',
     harm: 'data',
@@ -199,8 +201,9 @@ export const quo = area('QUO', {
   }),
   'QUO-058': must({
     title: 'Only the leader serves the metadata log, and others name it',
-    text: `To Fetch of the metadata log with its own epoch, a controller that does not lead MUST answer NOT_LEADER_OR_FOLLOWER (6), with
-      the leader and the epoch that it knows. A Fetch that waits at the leader when it follows another one MUST get an error, too.`,
+    text: `When a controller that does not lead gets a Fetch of the metadata log with its own epoch, it MUST return
+      NOT_LEADER_OR_FOLLOWER (6), with the leader and the epoch that it knows. A Fetch that is waiting at the leader
+      when that node becomes a follower MUST get an error, too.`,
     why: 'Brokers and voters ask any controller to find the leader.',
     profile: 'internal',
     harm: 'client',
@@ -211,9 +214,9 @@ export const quo = area('QUO', {
   }),
   'QUO-059': must({
     title: 'A snapshot is fetched in chunks',
-    text: `To FetchSnapshot the leader MUST answer at most max_bytes bytes of the snapshot from position on, and its whole size. It
-      MUST answer with an error for a snapshot that it does not have, and for a position that is negative or not below the
-      size.`,
+    text: `The leader MUST answer FetchSnapshot with at most max_bytes bytes of the snapshot from position on, and its
+      whole size. It MUST answer with an error for a snapshot that it does not have, and for a position that is negative
+      or not below the size.`,
     ambiguity: 'AMB-QUO-1',
     why: 'A snapshot can be larger than a response may be.',
     profile: 'internal',
@@ -224,8 +227,8 @@ export const quo = area('QUO', {
   }),
   'QUO-060': must({
     title: 'A node without records begins with the latest snapshot',
-    text: `To a Fetch of the metadata log from offset 0 a leader that has written a snapshot MUST answer without records and with
-      the snapshot_id of its latest snapshot.`,
+    text: `A leader that has written a snapshot MUST answer a Fetch of the metadata log from offset 0 without records
+      and with the snapshot_id of its latest snapshot.`,
     why: 'The records before the snapshot are gone or are about to be deleted.',
     profile: 'internal',
     harm: 'data',
@@ -301,8 +304,8 @@ export const quo = area('QUO', {
   }),
   'QUO-066': must({
     title: 'A snapshot is fetched with the epoch of the leader',
-    text: `To FetchSnapshot a controller MUST answer with an error for another cluster id, for any partition but that of the metadata
-      log, and for an epoch that is not its own.`,
+    text: `A controller MUST answer FetchSnapshot with an error for another cluster id, for any partition but that of
+      the metadata log, and for an epoch that is not its own.`,
     ambiguity: 'AMB-QUO-1',
     why: 'The chunks of a snapshot come from one leader.',
     profile: 'internal',
@@ -324,8 +327,8 @@ export const quo = area('QUO', {
   }),
   'QUO-068': must({
     title: 'A controller names the other controllers',
-    text: `To DescribeCluster with endpoint_type 2 a controller MUST answer with the registered controllers and with the active one. With
-      endpoint_type 1 it MUST answer MISMATCHED_ENDPOINT_TYPE (114).`,
+    text: `For DescribeCluster with endpoint_type 2, a controller MUST return the registered controllers and the active
+      one. For endpoint_type 1 it MUST return MISMATCHED_ENDPOINT_TYPE (114).`,
     why: 'Tools can reach the quorum without a broker (--bootstrap-controller).',
     profile: 'internal',
     harm: 'other',
@@ -352,8 +355,9 @@ export const quo = area('QUO', {
   }),
   'QUO-070': must({
     title: 'Brokers describe the metadata quorum',
-    text: `To DescribeQuorum for partition 0 of \`__cluster_metadata\` a broker MUST answer with the leader, its epoch, the high watermark
-      and the voters, of which the leader is one. For any other partition it MUST answer UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    text: `A broker MUST answer DescribeQuorum for partition 0 of \`__cluster_metadata\` with the leader, its epoch, the
+      high watermark and the voters, of which the leader is one. For any other partition it MUST return
+      UNKNOWN_TOPIC_OR_PARTITION (3).`,
     why: 'kafka-metadata-quorum asks a broker, even in a cluster with a single combined node.',
     profile: 'protocol',
     harm: 'other',
@@ -452,7 +456,7 @@ export const quo = area('QUO', {
     title: 'A leader that shuts down triggers an immediate election',
     text: `When the leader is stopped cleanly, it MUST send EndQuorumEpoch to the other voters, and these MUST elect
       another leader without waiting for controller.quorum.fetch.timeout.ms. The second of two preferred candidates MUST
-      leave the first one half of controller.quorum.election.backoff.max.ms.`,
+      give the first one a head start of half of controller.quorum.election.backoff.max.ms.`,
     why: 'A broker that fails during the election is not replaced until it ends.',
     profile: 'internal',
     harm: 'client',
@@ -462,9 +466,9 @@ export const quo = area('QUO', {
   }),
   'QUO-075': must({
     title: 'DescribeQuorum shows the progress of each observer',
-    text: `DescribeQuorum MUST list each node that fetches and is not a voter as an observer, with the offset and the time
-      of its last Fetch. The time at which it was caught up MUST be −1 until it has all that the leader had at this Fetch or
-      at the one before.`,
+    text: `DescribeQuorum MUST list each node that fetches and is not a voter as an observer, with the offset and the
+      time of its last Fetch. The time at which it was caught up MUST be −1 until it has every record that the leader
+      had at this Fetch or at the one before.`,
     why: 'A node is added as a voter when it has caught up.',
     profile: 'internal',
     harm: 'other',
@@ -474,8 +478,9 @@ export const quo = area('QUO', {
   }),
   'QUO-076': must({
     title: 'A malformed Fetch of the metadata log is refused',
-    text: `To a Fetch for any partition but that of the metadata log, or with a negative offset, last epoch or wait, or a
-      last epoch above its leader epoch, a controller MUST answer INVALID_REQUEST (42), and MUST NOT record its offset.`,
+    text: `If a Fetch is for any partition but that of the metadata log, or has a negative offset, last epoch or wait,
+      or a last epoch above its leader epoch, a controller MUST return INVALID_REQUEST (42), and MUST NOT record its
+      offset.`,
     why: 'The offsets of Fetch requests decide what is committed.',
     profile: 'internal',
     harm: 'data',
@@ -533,11 +538,11 @@ export const quo = area('QUO', {
   }),
   'QUO-081': must({
     title: 'The high watermark is the largest offset that a majority of the voters has reached',
-    text: `The leader MUST raise the high watermark to the largest offset that a majority of the voters has fetched, and answer a change
-      when that is above its records, not before. A node with the id of a voter and another directory MUST count as an observer.
-      DescribeQuorum MUST show the directory and the offset of each, −1 as offset and times of a voter that has
-      not fetched in the epoch, and the high watermark −1 before the first commit of the
-      epoch.`,
+    text: `The leader MUST raise the high watermark to the largest offset that a majority of the voters has fetched, and
+      acknowledge a change once the high watermark is above its records, not before. A node with the id of a voter and
+      another directory MUST count as an observer. DescribeQuorum MUST show the directory and the offset of each, −1 as
+      offset and times of a voter that has not fetched in the epoch, and the high watermark −1 before the first commit
+      of the epoch.`,
     why: 'A voter whose disk was replaced has lost the records that it had confirmed.',
     profile: 'internal',
     harm: 'data',
@@ -658,7 +663,7 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-091': must({
-    title: 'A voter without a leader grants pre-votes by the log alone',
+    title: 'A voter without a leader grants pre-votes based only on the log',
     text: `A voter that follows no leader and does not lead MUST grant a pre-vote of its epoch if the log of the candidate
       is not shorter than its own, even after it has voted, and MUST NOT grant it otherwise.`,
     why: 'A pre-vote is not binding, and the next election needs a majority of them.',

@@ -49,7 +49,8 @@ export const snp = area('SNP', {
   }),
   'SNP-004': must({
     title: 'Incomplete and deleted snapshots are not used',
-    text: `A start MUST ignore files in the directory of the metadata log that end in .checkpoint.part or .checkpoint.deleted.`,
+    text: `On startup a node MUST ignore files in the directory of the metadata log that end in .checkpoint.part or
+      .checkpoint.deleted.`,
     why: 'Their contents may be incomplete, and a crash may leave them at any time.',
     profile: 'apache',
     harm: 'data',
@@ -58,7 +59,7 @@ export const snp = area('SNP', {
     source: [`${LOG}#recoverSnapshots`],
   }),
   'SNP-005': must({
-    title: 'Without a snapshot that it needs a node does not start',
+    title: 'A node does not start without a snapshot that it needs',
     text: `When the metadata log does not begin at offset 0 and there is no snapshot that ends there or later, or when the snapshot
       has a wrong checksum or a record of an unknown type, the node MUST refuse to start.`,
     why: 'It would serve a cluster without some of its topics, and delete their records as strays.',
@@ -71,8 +72,8 @@ export const snp = area('SNP', {
   'SNP-006': must({
     title: 'Snapshots are written as the log grows',
     text: `When metadata.log.max.record.bytes.between.snapshots bytes were committed since the last snapshot, or
-      metadata.log.max.snapshot.interval.ms has passed and a further batch is committed, the node MUST write a snapshot that ends
-      with a batch. It MUST NOT end within a metadata transaction.`,
+      metadata.log.max.snapshot.interval.ms has passed and a further batch is committed, the node MUST write a snapshot
+      that ends at a batch boundary. It MUST NOT end within a metadata transaction.`,
     why: 'A start reads the log after the newest snapshot, so this limits how long a start takes.',
     profile: 'apache',
     harm: 'other',
@@ -136,7 +137,7 @@ export const snp = area('SNP', {
   }),
   'SNP-011': must({
     title: 'Snapshots are neither written nor deleted too early',
-    text: `While the limits of size are not reached, a running node MUST NOT write snapshots more often than every
+    text: `While the size limits are not reached, a running node MUST NOT write snapshots more often than every
       metadata.log.max.snapshot.interval.ms, and MUST NOT delete one that is younger than metadata.max.retention.ms.`,
     why: 'Each snapshot holds all metadata, and a node whose log was deleted must load a whole one.',
     profile: 'apache',

@@ -123,8 +123,9 @@ export const tir = area('TIR', {
   }),
   'TIR-010': must({
     title: 'local.retention.bytes limits the local segments',
-    text: `Each retention check MUST delete the oldest copied segments from the disk as long as the remaining local segments hold at least
-      local.retention.bytes, and no others for their size. The log start offset MUST stay as it is. −2 means retention.bytes.`,
+    text: `Each retention check MUST delete the oldest copied segments from the disk as long as the remaining local
+      segments hold at least local.retention.bytes, and no others because of size. The log start offset MUST stay as it
+      is. −2 means retention.bytes.`,
     why: 'The disk needs room only for the newest records.',
     profile: 'apache',
     harm: 'other',
@@ -135,9 +136,9 @@ export const tir = area('TIR', {
   }),
   'TIR-011': must({
     title: 'local.retention.ms limits the age of the local segments',
-    text: `Each retention check MUST delete the oldest copied segments from the disk whose largest timestamp is more than local.retention.ms ago, and
-      no others for their age. If the active segment is that old, the broker MUST close it, so that it is copied and deleted too. −2 means
-      retention.ms.`,
+    text: `Each retention check MUST delete the oldest copied segments from the disk whose largest timestamp is more
+      than local.retention.ms ago, and no others because of age. If the active segment is that old, the broker MUST
+      close it, so that it is copied and deleted too. −2 means retention.ms.`,
     why: 'An idle partition needs no disk space.',
     profile: 'apache',
     harm: 'other',
@@ -386,7 +387,7 @@ export const tir = area('TIR', {
     source: ['KAFKA-15802'],
   }),
   'TIR-033': must({
-    title: 'Leader epochs reach into the remote tier',
+    title: 'Leader epochs also cover the remote tier',
     text: `OffsetForLeaderEpoch, and the leader epochs in the responses of ListOffsets and Fetch, MUST be the same for remote offsets as they were
       while these were local.`,
     why: 'A consumer checks its position against them after each change of the leader.',
@@ -549,8 +550,9 @@ export const tir = area('TIR', {
   }),
   'TIR-047': must({
     title: 'After an unclean election the remote tier serves the log of the new leader',
-    text: `If an unclean election gives offsets to other records, consumers MUST get the records of the new leader there,
-      even after these have left its disk. The broker MUST NOT serve the remote records of the old leader at these offsets.`,
+    text: `If offsets are reused for different records after an unclean election, consumers MUST get the records of the
+      new leader there, even after these have left its disk. The broker MUST NOT serve the remote records of the old
+      leader at these offsets.`,
     why: 'The remote tier then has two segments for the same offsets. Only their leader epochs tell them apart.',
     profile: 'protocol',
     harm: 'data',
@@ -642,9 +644,9 @@ export const tir = area('TIR', {
   }),
   'TIR-055': must({
     title: 'Remote segments that an unclean election has cut off are removed',
-    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once the
-      log start offset has moved to a later leader epoch than all of the segment, even if its offsets are above the log
-      start offset.`,
+    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once
+      the log start offset has moved to a later leader epoch than all epochs of the segment, even if its offsets are
+      above the log start offset.`,
     why: 'No retention reaches these segments, because their records are not in the log.',
     profile: 'apache',
     harm: 'other',
@@ -707,7 +709,7 @@ export const tir = area('TIR', {
     ],
   }),
   'TIR-060': must({
-    title: 'Lost producer snapshots do not show aborted remote records',
+    title: 'Losing producer snapshots does not expose aborted remote records',
     text: `After a kill and the loss of its local producer snapshots, the broker MUST list an aborted transaction whose records are remote
       and whose marker is local.`,
     why: 'Otherwise consumers with read_committed get aborted records. The remote tier has a copy of each snapshot.',
@@ -732,7 +734,7 @@ export const tir = area('TIR', {
     source: [`${metadata}/TopicBasedRemoteLogMetadataManager.java`],
   }),
   'TIR-062': must({
-    title: 'A lost leader-epoch-checkpoint costs no remote record',
+    title: 'Losing the leader-epoch-checkpoint loses no remote records',
     text: `After a start without the leader-epoch-checkpoint of a tiered partition, the broker MUST keep its log start offset, and MUST serve
       all records from there on.`,
     why: 'The remote metadata has the leader epochs of every segment.',

@@ -1,5 +1,5 @@
 /**
- * Requirements of transactions: a producer writes to several partitions, and all of it counts or nothing.
+ * Requirements of transactions: a producer writes to several partitions atomically.
  *
  * Shape   spliced by id into `spec/text/35-transactions.md`. What a marker does in a partition is in area MARK.
  * Units   offsets count records; timeouts are milliseconds.
@@ -65,8 +65,8 @@ export const txn = area('TXN', {
   'TXN-005': must({
     title: 'EndTxn ends the transaction in all of its partitions',
     text: `After an EndTxn that was answered without an error, each partition of the transaction MUST get one marker:
-      COMMIT if the request says committed, else ABORT. READ_COMMITTED consumers MUST then get the records of all of its
-      partitions, or none.`,
+      COMMIT if the request has committed = true, otherwise ABORT. READ_COMMITTED consumers MUST then get the records of
+      all of its partitions, or none.`,
     why: 'This is what a transaction is for.',
     profile: 'protocol',
     harm: 'data',
@@ -155,7 +155,7 @@ export const txn = area('TXN', {
       that, unless a later OffsetCommit has replaced them. If it is aborted, the offsets from before MUST stay. Between
       TxnOffsetCommit and the end of the transaction an OffsetFetch with require_stable MUST return UNSTABLE_OFFSET_COMMIT (88) for
       these partitions.`,
-    why: 'The offset says up to where the output of the transaction covers the input.',
+    why: 'The offset marks how much of the input the output of the transaction covers.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -203,7 +203,7 @@ export const txn = area('TXN', {
     title: 'From version 12 on, Produce adds its partitions to the transaction',
     text: `A transactional Produce from version 12 on MUST add its partitions to the transaction of the producer, and MUST begin one if none is open.
       EndTxn MUST end it there as if AddPartitionsToTxn had added the partitions.`,
-    why: 'One request less for each partition of each transaction.',
+    why: 'This saves one request for each partition of each transaction.',
     profile: 'apache',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.0' },
@@ -351,7 +351,7 @@ export const txn = area('TXN', {
     source: [`${COORDINATOR}#endTransaction`],
   }),
   'TXN-029': must({
-    title: 'TxnOffsetCommit refuses single partitions as OffsetCommit does',
+    title: 'TxnOffsetCommit refuses individual partitions as OffsetCommit does',
     text: `TxnOffsetCommit MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist and OFFSET_METADATA_TOO_LARGE
       (12) for one whose metadata is longer than offset.metadata.max.bytes, and MUST accept the others. The former offset of a refused
       partition MUST stay, and MUST be stable.`,
@@ -377,9 +377,9 @@ export const txn = area('TXN', {
   }),
   'TXN-031': must({
     title: 'ListTransactions filters by duration and by id',
-    text: `ListTransactions MUST name the states of its filter that do not exist. With a duration of 0 or more it MUST list an open
-      transaction only if that began longer ago. From version 2 on it MUST list only ids that match its regular expression as a whole,
-      and MUST return INVALID_REGULAR_EXPRESSION (128) for an invalid one.`,
+    text: `ListTransactions MUST report the unknown states in its filter. With a duration of 0 or more it MUST list an
+      open transaction only if that began longer ago. From version 2 on it MUST list only ids that match its regular
+      expression as a whole, and MUST return INVALID_REGULAR_EXPRESSION (128) for an invalid one.`,
     why: 'Operators look for hanging transactions among thousands of ids.',
     profile: 'protocol',
     harm: 'other',
@@ -472,8 +472,9 @@ export const txn = area('TXN', {
   }),
   'TXN-039': must({
     title: 'A producer whose epochs are used up gets a new producer id',
-    text: `The last epoch that a producer gets MUST be 32,766. Where the next one would follow, InitProducerId, and EndTxn from version
-      5 on, MUST return a new producer id with epoch 0. A repeated request that names the former id and epoch MUST return the same.`,
+    text: `The last epoch that a producer gets MUST be 32,766. Instead of the next epoch, InitProducerId, and EndTxn
+      from version 5 on, MUST return a new producer id with epoch 0. A repeated request that names the former id and
+      epoch MUST return the same.`,
     why: 'The epoch has 16 bits, and the coordinator keeps the greatest one to fence the producer.',
     profile: 'apache',
     harm: 'data',
@@ -551,7 +552,7 @@ export const txn = area('TXN', {
     title: 'A producer can continue after its transactional id was forgotten',
     text: `From version 3 on, InitProducerId that names a producer id and an epoch MUST succeed for a transactional id that the
       coordinator does not know. The producer MUST be able to begin a transaction with the id and epoch of the response.`,
-    why: 'A producer that was idle for long recovers from INVALID_PRODUCER_ID_MAPPING in this way.',
+    why: 'A producer that was idle for a long time recovers from INVALID_PRODUCER_ID_MAPPING in this way.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
