@@ -36,7 +36,7 @@ export const asg = area('ASG', {
     source: [`${consumer}/RoundRobinAssignor.java#assignPartitions`],
   }),
   'ASG-003': must({
-    title: 'The sticky assignor balances the partitions and moves few',
+    title: 'The sticky assignor balances the partitions and minimises movement',
     text: `The assignor "sticky" MUST give each partition of a subscribed topic to exactly one member that subscribes to
       it. If all members subscribe to the same topics, their numbers of partitions MUST differ by one at most. As many
       partitions as this permits MUST stay with the member that owned them.`,
@@ -48,7 +48,7 @@ export const asg = area('ASG', {
     source: ['KIP-54', `${consumer}/internals/AbstractStickyAssignor.java`],
   }),
   'ASG-004': must({
-    title: 'The cooperative sticky assignor gives no partition that another member still owns',
+    title: 'The cooperative sticky assignor does not assign a partition that another member still owns',
     text: `The assignor "cooperative-sticky" MUST leave out each partition that another member of the group still owns, and
       MUST give each partition without an owner to a member that subscribes to its topic.`,
     why: `Members keep reading during a rebalance. A partition moves in two steps: its owner gives it up, and the next
@@ -60,7 +60,7 @@ export const asg = area('ASG', {
     source: ['KIP-429', `${consumer}/CooperativeStickyAssignor.java#adjustAssignment`],
   }),
   'ASG-005': must({
-    title: 'The uniform assignor balances the partitions and moves few',
+    title: 'The uniform assignor balances the partitions and minimises movement',
     text: `In the consumer protocol (KIP-848) the assignor "uniform" MUST give each partition of a subscribed topic to exactly
       one member that subscribes to it. If all members subscribe to the same topics, their numbers of partitions MUST
       differ by one at most. As many partitions as this permits MUST stay with the member that owned them.`,

@@ -48,7 +48,7 @@ export const cel = area('CEL', {
     applies: zk,
     seenBy: ['wire', 'lifecycle'],
     source: [`${CONTROLLER}#processReelect`, 'KAFKA-4229'],
-    observed: ['3.9.2: also if another client deletes the znode of a controller that runs'],
+    observed: ['3.9.2: also if another client deletes the znode of a running controller'],
   }),
   'CEL-004': must({
     title: 'A controller that is no longer named in /controller resigns',

@@ -370,7 +370,7 @@ export const cmp = area('CMP', {
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: ['KIP-724', 'KAFKA-13093'],
     observed: [
-      '4.3.1 renews each message and wrapper in the first cleaning of its segment; 3.9.2 keeps them',
+      '4.3.1 converts each message and wrapper in the first cleaning of its segment; 3.9.2 keeps them',
     ],
   }),
   'CMP-030': must({
@@ -384,7 +384,7 @@ export const cmp = area('CMP', {
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${cleaner}#cleanInto`, `${records}/MemoryRecords.java#filterTo`],
-    observed: ['3.9.2 and 4.3.1 set the log aside'],
+    observed: ['3.9.2 and 4.3.1 mark the log as uncleanable'],
     ambiguity: 'AMB-CMP-2',
   }),
   'CMP-031': should({
@@ -399,10 +399,10 @@ export const cmp = area('CMP', {
   }),
   'CMP-032': must({
     title: 'A marker without batches is removed after its delete horizon',
-    text: `A cleaning that finds no batch of a transaction MUST give its marker a delete horizon, and a cleaning after the
-      horizon MUST remove the marker. If the marker has the last epoch of a producer that has no other batch in this
-      epoch, its header MUST stay. Of the batches without records, only the last one of each producer and that at the
-      end of the last cleaning MUST stay.`,
+    text: `A cleaning that finds no batch of a transaction MUST give its marker a delete horizon, and a
+      cleaning after the horizon MUST remove the marker. If the marker has the last epoch of a producer that
+      has no other batch in this epoch, its header MUST stay. Of the batches without records, only the last
+      one of each producer and the one at the end of the last cleaning MUST stay.`,
     why: 'The log would fill with markers. The header of the last one still fences the producer.',
     profile: 'disk',
     harm: 'other',

@@ -76,7 +76,7 @@ export const ctl = area('CTL', {
     observed: ['3.9.2: as stated; a higher epoch is accepted, because the controller may know it first'],
   }),
   'CTL-011': must({
-    title: 'Requests of a former controller are refused',
+    title: 'Requests from a former controller are refused',
     text: `If the controller epoch in LeaderAndIsr, UpdateMetadata or StopReplica is lower than the highest one that the
       broker has received in any of them, the broker MUST answer STALE_CONTROLLER_EPOCH (11) and change nothing.`,
     why: 'A controller that was paused continues to send requests until it notices that it was replaced.',
@@ -129,8 +129,9 @@ export const ctl = area('CTL', {
   }),
   'CTL-015': must({
     title: 'A broker becomes leader or follower according to LeaderAndIsr',
-    text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records of producers in this epoch if it is
-      the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from the leader.`,
+    text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records from producers in this
+      epoch if it is the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from
+      the leader.`,
     why: 'This request is the only way by which a broker learns its role.',
     profile: 'internal',
     harm: 'data',
@@ -198,7 +199,7 @@ export const ctl = area('CTL', {
     observed: ['3.9.2: as stated; also if the leader epoch is lower than before'],
   }),
   'CTL-005': must({
-    title: 'A broker that does not answer delays only its own requests',
+    title: 'A broker that does not respond delays only its own requests',
     text: `While a registered broker does not answer, the controller MUST leave its partitions as they are and MUST continue
       to send requests to the other brokers. When the broker answers again, it MUST get the requests that it has missed.`,
     why: 'Only ZooKeeper decides whether a broker is alive. A slow one must not hold back the others.',

@@ -37,7 +37,9 @@ export const dir = area('DIR', {
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${replicas}#getPartitionOrError`, 'KIP-112', 'KAFKA-16234'],
-    observed: ['3.9.2 and 4.3.1 (KRaft): 56 for both, from the first write that meets the lost directory'],
+    observed: [
+      '3.9.2 and 4.3.1 (KRaft): KAFKA_STORAGE_ERROR (56) for both, from the first write to the failed directory',
+    ],
   }),
   'DIR-006': must({
     title: 'Every log directory contains its identity',
@@ -52,8 +54,8 @@ export const dir = area('DIR', {
   }),
   'DIR-007': must({
     title: 'New partitions are created in the log directory with the fewest logs',
-    text: `A new partition MUST be created in exactly one log directory. Of several it SHOULD be the one with the
-      fewest logs.`,
+    text: `A new partition MUST be created in exactly one log directory. If there are several, it SHOULD be
+      the one with the fewest logs.`,
     why: 'This distributes logs evenly. Their sizes are not considered.',
     profile: 'apache',
     harm: 'other',
@@ -247,10 +249,10 @@ export const dir = area('DIR', {
   }),
   'DIR-024': must({
     title: 'The last request determines the target directory of a moving replica',
-    text: `While a replica moves, a request for the same directory MUST keep the copy. A request for another one, including
-      the one that has the replica, and the deletion of the topic MUST remove it. The replica MUST end in the directory of
-      the last request, with the log start offset, batches, producers and transactions that it would have without a
-      move, even after a restart.`,
+    text: `While a replica moves, a request for the same directory MUST keep the copy. A request for another
+      directory, including the one that holds the replica, MUST remove the copy, and so MUST the deletion of
+      the topic. The replica MUST end up in the directory of the last request, with the log start offset,
+      batches, producers and transactions that it would have without a move, even after a restart.`,
     why: 'A move takes hours, in which clients write and delete, and operators change their plans.',
     profile: 'apache',
     harm: 'data',
@@ -259,10 +261,10 @@ export const dir = area('DIR', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
   }),
   'DIR-025': must({
-    title: 'A replica with too long a name does not move',
-    text: `If the name of the copy would have more than 255 characters, an Apache broker MUST answer AlterReplicaLogDirs
-      with INVALID_TOPIC_EXCEPTION (17) and leave the replica where it is. It MUST move a replica whose copy has a
-      name of 255.`,
+    title: 'A replica is not moved if the name of its copy would be too long',
+    text: `If the name of the copy would have more than 255 characters, an Apache broker MUST answer
+      AlterReplicaLogDirs with INVALID_TOPIC_EXCEPTION (17) and leave the replica where it is. It MUST move a
+      replica whose copy has a name of 255 characters.`,
     why: 'A directory that cannot be created would count as a failed disk.',
     profile: 'apache',
     harm: 'other',
@@ -272,9 +274,9 @@ export const dir = area('DIR', {
   }),
   'DIR-026': must({
     title: 'Moves and old consumers get an error for an offline directory',
-    text: `An Apache broker MUST answer AlterReplicaLogDirs with KAFKA_STORAGE_ERROR (56) if the replica or the target is
-      in an offline log directory. A Fetch of such a replica MUST get NOT_LEADER_OR_FOLLOWER (6) instead up to version
-      5.`,
+    text: `An Apache broker MUST answer AlterReplicaLogDirs with KAFKA_STORAGE_ERROR (56) if the replica or
+      the target is in an offline log directory. Up to version 5, a Fetch of such a replica MUST get
+      NOT_LEADER_OR_FOLLOWER (6) instead.`,
     why: 'Consumers of these versions do not know the error, and would not ask for metadata.',
     profile: 'apache',
     harm: 'client',

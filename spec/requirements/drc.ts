@@ -15,8 +15,8 @@ const replicaManager = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaMa
 export const drc = area('DRC', {
   'DRC-001': must({
     title: 'DeleteRecords moves the log start offset to the requested offset',
-    text: `After DeleteRecords succeeded for a partition, its earliest offset MUST be the requested one,
-      also inside a batch. The low_watermark in the response MUST be at least that offset. A Fetch at that
+    text: `After DeleteRecords succeeded for a partition, its earliest offset MUST be the requested one, even
+      if it is inside a batch. The low_watermark in the response MUST be at least that offset. A Fetch at that
       offset MUST be served, and a Fetch below it MUST get OFFSET_OUT_OF_RANGE (1).`,
     why: 'The caller has to be sure that deleted records can no longer be read.',
     profile: 'protocol',
@@ -98,12 +98,12 @@ export const drc = area('DRC', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
-    observed: ['4.3.1: the answer came when a paused follower had followed'],
+    observed: ['4.3.1: the response arrived when a paused follower had caught up'],
   }),
   'DRC-008': must({
-    title: 'DeleteRecords answers REQUEST_TIMED_OUT if a replica does not follow',
-    text: `If a live replica has not followed within timeout_ms, DeleteRecords MUST answer REQUEST_TIMED_OUT (7). The log
-      start offset of the leader stays where it was moved.`,
+    title: 'DeleteRecords returns REQUEST_TIMED_OUT if a replica does not catch up',
+    text: `If a live replica has not advanced its log start offset within timeout_ms, DeleteRecords MUST
+      return REQUEST_TIMED_OUT (7). The log start offset of the leader keeps its new value.`,
     why: 'The client learns that it may have to retry the request.',
     profile: 'isr',
     harm: 'other',

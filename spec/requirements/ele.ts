@@ -133,7 +133,7 @@ export const ele = area('ELE', {
     source: [`${REPLICATION}#validateAlterPartitionData`, 'KIP-497'],
   }),
   'ELE-014': must({
-    title: 'A leader can only end its recovery, not begin it',
+    title: 'A leader can complete its recovery but cannot start one',
     text: `AlterPartition with leader_recovery_state=1 MUST get INVALID_REQUEST (42) for the partition, and MUST NOT change it,
       if the partition is recovered or the new ISR has more than one replica.`,
     why: 'Only an unclean election begins a recovery. Until it ends, the other replicas may have other records.',
@@ -207,7 +207,7 @@ export const ele = area('ELE', {
     title: 'Enabling unclean elections gives a leaderless partition a leader',
     text: `If unclean.leader.election.enable becomes true for a topic with a partition that has no leader, the controller MUST
       elect any replica whose broker is available, in KRaft mode within unclean.leader.election.interval.ms.`,
-    why: 'An operator who gives up the lost records wants the partition back.',
+    why: 'An operator accepts the loss of records to make the partition available again.',
     profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -230,9 +230,9 @@ export const ele = area('ELE', {
     ],
   }),
   'ELE-018': must({
-    title: 'With eligible leader replicas all brokers have one min.insync.replicas',
-    text: `An Apache cluster with eligible leader replicas MUST return INVALID_CONFIG (40) for a request that sets
-      min.insync.replicas for one broker, or removes it from the default of all brokers.`,
+    title: 'With eligible leader replicas, all brokers have the same min.insync.replicas',
+    text: `An Apache cluster with eligible leader replicas MUST return INVALID_CONFIG (40) for a request that
+      sets min.insync.replicas for one broker, or removes it from the cluster-wide default.`,
     why: 'A leader with a lower minimum than the controller commits records that an eligible replica does not have.',
     profile: 'apache',
     harm: 'data',
@@ -268,9 +268,10 @@ export const ele = area('ELE', {
   }),
   'ELE-026': must({
     title: 'A requested unclean election elects any unfenced replica',
-    text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is not fenced, and MUST
-      make it the whole ISR. The partition MUST be recovering until this leader says otherwise. Without such a replica it MUST return
-      ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
+    text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose
+      broker is not fenced, and MUST make it the whole ISR. The partition MUST be recovering until this leader
+      reports that it has recovered. Without such a replica it MUST return ELIGIBLE_LEADERS_NOT_AVAILABLE
+      (83).`,
     why: 'The replicas that had all records may never return.',
     profile: 'internal',
     harm: 'client',
@@ -280,9 +281,9 @@ export const ele = area('ELE', {
   }),
   'ELE-027': must({
     title: 'ElectLeaders handles each partition independently',
-    text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and MUST hold the elections of the
-      other partitions that it names, and no others. With null as partitions it MUST hold all that are needed, and MUST NOT list a
-      partition that needed none.`,
+    text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and
+      MUST hold the elections of the other partitions that it names, and no others. With a null list of
+      partitions it MUST hold all that are needed, and MUST NOT list a partition that needed none.`,
     why: 'Tools report each listed partition to the operator.',
     profile: 'protocol',
     harm: 'other',
@@ -302,10 +303,11 @@ export const ele = area('ELE', {
   }),
   'ELE-029': must({
     title: 'A replica that leaves an ISR below the minimum stays eligible',
-    text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer replicas than
-      min.insync.replicas and than the partition. While its broker keeps its registration it MUST
-      stay one until it is in the ISR or the ISR has the minimum again. While the partition has no leader, the last one MUST be its last known leader.
-      DescribeTopicPartitions MUST show both lists.`,
+    text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer
+      replicas than both min.insync.replicas and the partition's replica count. While its broker keeps its
+      registration it MUST stay one until it is in the ISR or the ISR has the minimum again. While the
+      partition has no leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST
+      show both lists.`,
     why: 'No record is committed while the ISR is below the minimum, so this replica has all of them.',
     profile: 'apache',
     harm: 'data',
@@ -315,8 +317,9 @@ export const ele = area('ELE', {
   }),
   'ELE-030': must({
     title: 'A change of min.insync.replicas ends the eligibility of replicas',
-    text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas of this topic and of no
-      other. It MUST accept a change of the default of all brokers, and then clear those of all topics.`,
+    text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas
+      of this topic and of no other. It MUST accept a change of the cluster-wide default, and then clear those
+      of all topics.`,
     why: 'With a lower minimum, records are committed that these replicas do not have.',
     profile: 'apache',
     harm: 'data',
@@ -326,10 +329,10 @@ export const ele = area('ELE', {
   }),
   'ELE-031': must({
     title: 'Enabling eligible leader replicas leaves one min.insync.replicas for all brokers',
-    text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and ELE-018 does not apply.
-      When the level rises to 1, the controller MUST remove min.insync.replicas from each registered broker, and make its own value
-      the default of all brokers if there is none.`,
-    why: 'The controller decides by one value, and all leaders must use the same.',
+    text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and
+      ELE-018 does not apply. When the level rises to 1, the controller MUST remove min.insync.replicas from
+      each registered broker, and make its own value the cluster-wide default if there is none.`,
+    why: 'The controller uses a single value, and all leaders must use the same one.',
     profile: 'apache',
     harm: 'data',
     applies: eligible,
@@ -338,9 +341,10 @@ export const ele = area('ELE', {
   }),
   'ELE-032': must({
     title: 'An unclean election gives a partition to a replica outside the ISR',
-    text: `If a partition has no leader and the broker of a replica outside the ISR runs, this replica MUST become the leader and the
-      whole ISR when unclean.leader.election.enable is true for the topic, and after ElectLeaders with the type UNCLEAN. While no
-      broker of a replica runs, this request MUST get ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
+    text: `If a partition has no leader and the broker of a replica outside the ISR is running, this replica
+      MUST become the leader and the whole ISR when unclean.leader.election.enable is true for the topic, and
+      after ElectLeaders with the type UNCLEAN. While no broker with a replica is running, this request MUST
+      get ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
     why: 'An operator may prefer the loss of records to a partition that is unavailable.',
     profile: 'isr',
     harm: 'client',

@@ -34,7 +34,7 @@ export const fsn = area('FSN', {
     applies: since11,
     seenBy: ['wire'],
     source: [`${session}#newContext`, 'KIP-227'],
-    observed: ['3.9.2, 4.3.1: 71, session id 0'],
+    observed: ['3.9.2, 4.3.1: INVALID_FETCH_SESSION_EPOCH (71), session id 0'],
   }),
   'FSN-003': must({
     title: 'A wrong session epoch does not end the session',
@@ -50,8 +50,8 @@ export const fsn = area('FSN', {
   }),
   'FSN-004': must({
     title: 'The response of a session omits unchanged partitions',
-    text: `A Fetch with an epoch above 0 MUST be answered by an Apache broker without the partitions that have no
-      records, no error, and the high watermark and log start offset that the client was told last.`,
+    text: `A Fetch with an epoch above 0 MUST be answered by an Apache broker without the partitions that have
+      no records, no error, and the high watermark and log start offset that were last sent to the client.`,
     why: 'Most partitions of a large consumer or follower are idle. Their entries would be most of the traffic.',
     profile: 'apache',
     harm: 'other',
@@ -61,8 +61,9 @@ export const fsn = area('FSN', {
   }),
   'FSN-005': must({
     title: 'The response of a session contains every changed partition',
-    text: `The response to a Fetch with an epoch above 0 MUST contain each partition of the session that returns
-      records, or whose high watermark or log start offset is not the one that the client was told last.`,
+    text: `The response to a Fetch with an epoch above 0 MUST contain each partition of the session that
+      returns records, or whose high watermark or log start offset is not the one that was last sent to the
+      client.`,
     why: 'A client treats a partition that is not in the response as unchanged.',
     profile: 'protocol',
     harm: 'client',
@@ -73,9 +74,9 @@ export const fsn = area('FSN', {
   }),
   'FSN-006': must({
     title: 'The response of a session contains every partition with an error',
-    text: `Every response of a session MUST contain all its partitions that have an error, even if the last response
-      had the same error. The first response after the end of the error MUST contain the partition, even without
-      records.`,
+    text: `Every response of a session MUST contain all its partitions that have an error, even if the last
+      response had the same error. The first response after the error has cleared MUST contain the partition,
+      even without records.`,
     why: 'The client must not mistake a partition that still fails for an idle one.',
     profile: 'protocol',
     harm: 'client',
@@ -128,7 +129,7 @@ export const fsn = area('FSN', {
     applies: since11,
     seenBy: ['wire'],
     source: [`${session}#newContext`, 'KIP-227'],
-    observed: ['4.3.1: the old id then answers 70'],
+    observed: ['4.3.1: the old id then gets FETCH_SESSION_ID_NOT_FOUND (70)'],
   }),
   'FSN-011': must({
     title: 'A session without partitions ends',
@@ -140,7 +141,7 @@ export const fsn = area('FSN', {
     applies: since11,
     seenBy: ['wire'],
     source: [`${session}#newContext`],
-    observed: ['4.3.1: session id 0; the old id then answers 70'],
+    observed: ['4.3.1: session id 0; the old id then gets FETCH_SESSION_ID_NOT_FOUND (70)'],
   }),
   'FSN-012': must({
     title: 'A session uses either topic names or topic ids',
@@ -153,7 +154,7 @@ export const fsn = area('FSN', {
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
     source: [`${session}#newContext`, 'KIP-516'],
-    observed: ['4.3.1: 106, session id 0'],
+    observed: ['4.3.1: FETCH_SESSION_TOPIC_ID_ERROR (106), session id 0'],
   }),
   'FSN-013': must({
     title: 'A session reads a topic as soon as it exists',

@@ -30,10 +30,11 @@ export const gof = area('GOF', {
   }),
   'GOF-002': must({
     title: 'OffsetFetch returns −1 for a partition without an offset, and all offsets if no topics are named',
-    text: `For a partition for which the group has no offset, OffsetFetch MUST return offset −1, empty metadata and error
-      code NONE, for unknown groups too. From version 2 on, null as topics MUST return all offsets of the group and no other
-      partition. From version 8 on each group of the request MUST get its own answer.`,
-    why: 'The consumer then starts where auto.offset.reset says.',
+    text: `For a partition for which the group has no offset, OffsetFetch MUST return offset −1, empty
+      metadata and error code NONE, for unknown groups too. From version 2 on, a null list of topics MUST
+      return all offsets of the group and no other partition. From version 8 on each group of the request MUST
+      get its own result.`,
+    why: 'The consumer then starts at the position that auto.offset.reset determines.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -93,7 +94,9 @@ export const gof = area('GOF', {
     applies: always,
     seenBy: ['wire'],
     source: [`${OFFSETS}#validateOffsetCommit`],
-    observed: ['4.3.1: 69 from version 9 on, 22 before; 3.9.2: 22 in every version'],
+    observed: [
+      '4.3.1: GROUP_ID_NOT_FOUND (69) from version 9 on, ILLEGAL_GENERATION (22) before; 3.9.2: ILLEGAL_GENERATION (22) in every version',
+    ],
     ambiguity: 'AMB-GOF-1',
   }),
   'GOF-007': must({
@@ -146,7 +149,7 @@ export const gof = area('GOF', {
     observed,
   }),
   'GOF-011': must({
-    title: 'A group without members and without offsets disappears',
+    title: 'A group without members and without offsets is deleted',
     text: `An Apache broker MUST delete a group that has neither members nor offsets, at the latest
       offsets.retention.check.interval.ms after the last of them has gone.`,
     why: 'Otherwise each group id that was ever used would take memory.',
@@ -173,7 +176,7 @@ export const gof = area('GOF', {
     title: 'Deleted offsets and groups do not reappear after compaction and a restart',
     text: `After __consumer_offsets was cleaned and the coordinator killed and started again, OffsetFetch MUST return the last
       committed offset of each partition and −1 for a deleted one, and a deleted group MUST NOT exist.`,
-    why: 'The coordinator only knows what the records say, and cleaning removes most of them.',
+    why: 'The coordinator rebuilds its state from these records alone, and cleaning removes most of them.',
     profile: 'protocol',
     harm: 'data',
     applies: always,
@@ -285,7 +288,7 @@ export const gof = area('GOF', {
     source: [`${OFFSETS}#validateOffsetCommit`],
   }),
   'GOF-023': must({
-    title: 'Retention begins with the last member, or with the commit',
+    title: 'Offset retention starts when the last member leaves, or at the commit',
     text: `An Apache broker MUST keep a group that has offsets, with its protocol type and these offsets, however old they are, for
       offsets.retention.minutes after the last member has left. In a group that never had members it MUST delete each offset
       when this time has passed since its last commit, and not before. This does not apply to offsets that were committed with

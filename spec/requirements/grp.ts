@@ -35,13 +35,15 @@ export const grp = area('GRP', {
     text: `While a broker does not coordinate a group, or is still loading its state, it MUST answer requests about the
       group with COORDINATOR_LOAD_IN_PROGRESS (14), COORDINATOR_NOT_AVAILABLE (15) or NOT_COORDINATOR (16). A
       Heartbeat MAY be answered without an error instead.`,
-    why: 'Every other answer would be wrong: the broker does not know the group yet.',
+    why: 'Any other response would be wrong: the broker does not know the group yet.',
     profile: 'protocol',
     harm: 'client',
     applies: always,
     seenBy: ['wire', 'lifecycle'],
     source: [`${SERVICE}#handleOperationException`],
-    observed: ['4.3.1: 16, then 14; Heartbeat 0 while loading'],
+    observed: [
+      '4.3.1: NOT_COORDINATOR (16), then COORDINATOR_LOAD_IN_PROGRESS (14); Heartbeat gets NONE while loading',
+    ],
   }),
   'GRP-003': must({
     title: 'A new member gets its id before it joins',
@@ -57,7 +59,7 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-004': must({
-    title: 'All members of a generation get the same answer, and only the leader the list of members',
+    title: 'All members of a generation get the same response, and only the leader gets the member list',
     text: `When a rebalance completes, JoinGroup MUST return the same generation, protocol and leader to all members. The
       leader MUST get every member with its metadata for this protocol, and all others an empty list.`,
     why: 'The leader assigns the partitions for everybody; the generation identifies this assignment.',
@@ -327,7 +329,7 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-026': must({
-    title: 'The member id of a client without instance id cannot be used with one',
+    title: 'The member id of a dynamic member cannot be used with an instance id',
     text: `JoinGroup MUST return an error for an instance id with a member id that MEMBER_ID_REQUIRED (79) gave to a client
       without instance id, and the client MUST NOT become a member.`,
     why: 'Otherwise two members could have the same instance id, and fence each other.',
@@ -410,7 +412,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#completeClassicGroupJoin`, 'KIP-345'],
   }),
   'GRP-033': must({
-    title: 'A static leader that has restarted does not assign',
+    title: 'A static leader that has restarted does not compute a new assignment',
     text: `When the leader of a stable group is replaced as in GRP-013, JoinGroup MUST name it as the leader, with all members and
       skip_assignment, from version 9 on, and MUST NOT name it as the leader or list members in earlier versions. If the protocols of the new client
       change the protocol of the group, a rebalance MUST start.`,
@@ -459,7 +461,7 @@ export const grp = area('GRP', {
     ],
   }),
   'GRP-037': must({
-    title: 'A removed member gets an answer to its waiting JoinGroup',
+    title: 'A removed member gets a response to its waiting JoinGroup',
     text: `When LeaveGroup removes a member whose JoinGroup waits, this JoinGroup MUST be answered with UNKNOWN_MEMBER_ID (25), and the
       member MUST NOT be in the next generation.`,
     why: 'The client would wait until its request times out, and could not join again meanwhile.',
@@ -540,7 +542,7 @@ export const grp = area('GRP', {
     source: [`${GROUP}#supportsProtocols`],
   }),
   'GRP-044': must({
-    title: 'The leader stays the leader',
+    title: 'The leader of a group stays its leader after it rejoins',
     text: `An Apache broker MUST name the same leader in the next generation if this member has joined again, even after
       it was replaced as in GRP-013.`,
     why: 'An assignor can then use what it remembers of the former assignment.',
@@ -562,7 +564,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#tryCompleteInitialRebalanceElseSchedule`],
   }),
   'GRP-046': must({
-    title: 'In a rebalance only members that have joined fill the group',
+    title: 'During a rebalance only members that have joined count towards group.max.size',
     text: `While members join, an Apache broker MUST accept a new client as long as fewer than group.max.size members have joined.
       A member of a full group that is stable MUST be able to join again.`,
     why: 'Consumers that have crashed must not keep out those that replace them.',

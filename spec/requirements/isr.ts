@@ -14,9 +14,9 @@ const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
 export const isr = area('ISR', {
   'ISR-001': must({
     title: 'A follower that is behind for too long leaves the ISR',
-    text: `If a follower in the ISR has not had all records of the leader for longer than replica.lag.time.max.ms, the leader MUST begin
-      to remove it from the ISR, at the latest after one and a half times this period. A follower that has all records MUST stay,
-      however long nothing is written.`,
+    text: `If a follower in the ISR has not had all records of the leader for longer than
+      replica.lag.time.max.ms, the leader MUST begin to remove it from the ISR, at the latest after one and a
+      half times this period. A follower that has all records MUST stay, however long the partition is idle.`,
     why: 'Writes with acks=all wait for every replica in the ISR.',
     profile: 'isr',
     harm: 'client',
@@ -60,15 +60,17 @@ export const isr = area('ISR', {
   }),
   'ISR-005': must({
     title: 'The high watermark does not advance below min.insync.replicas',
-    text: `While the ISR has fewer replicas than min.insync.replicas, or than there are replicas if that is less, the high
-      watermark MUST NOT rise, also for records written with acks=1.`,
+    text: `While the ISR has fewer replicas than min.insync.replicas, or than the partition's replica count if
+      that is lower, the high watermark MUST NOT advance, even for records written with acks=1.`,
     why: 'A record that consumers have read must not be lost with one replica.',
     profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#isUnderMinIsr`, 'KAFKA-15583', 'KIP-966'],
-    observed: ['4.3.1: a Produce that waits when the ISR shrinks gets REQUEST_TIMED_OUT (7), not 20'],
+    observed: [
+      '4.3.1: a Produce that waits when the ISR shrinks gets REQUEST_TIMED_OUT (7), not NOT_ENOUGH_REPLICAS_AFTER_APPEND (20)',
+    ],
   }),
   'ISR-006': must({
     title: 'A leader proposes one change of the ISR at a time',
@@ -101,7 +103,7 @@ export const isr = area('ISR', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#checkEnoughReplicasReachOffset`],
-    observed: ['4.3.1: REQUEST_TIMED_OUT (7) after timeout_ms while a follower gets nothing'],
+    observed: ['4.3.1: REQUEST_TIMED_OUT (7) after timeout_ms while a follower receives no records'],
   }),
   'ISR-021': must({
     title: 'Below min.insync.replicas acks=−1 is refused before the append',
@@ -116,7 +118,7 @@ export const isr = area('ISR', {
     observed: ['4.3.1: as stated'],
   }),
   'ISR-022': must({
-    title: 'Only the leader appends records of producers',
+    title: 'Only the leader appends records from producers',
     text: `A broker that has a replica of the partition but does not lead it MUST answer Produce with
       NOT_LEADER_OR_FOLLOWER (6) and append nothing.`,
     why: 'Two brokers that append would give one offset to two records.',

@@ -32,7 +32,7 @@ export const mark = area('MARK', {
       `${server}/KafkaApis.scala#handleWriteTxnMarkersRequest`,
       `${record}/MemoryRecords.java#withEndTransactionMarker`,
     ],
-    observed: ['4.3.1: 10, and no marker, where max.message.bytes is below the 78 bytes of one'],
+    observed: ['4.3.1: MESSAGE_TOO_LARGE (10) and no marker if max.message.bytes is below its 78 bytes'],
     ambiguity: 'AMB-MARK-2',
   }),
   'MARK-002': must({
@@ -88,9 +88,7 @@ export const mark = area('MARK', {
       'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp',
       'KAFKA-9807',
     ],
-    observed: [
-      '3.9.2, 4.3.1: −1 also when records with a smaller timestamp are stable, where the largest one is not',
-    ],
+    observed: ['3.9.2, 4.3.1: −1 if the record with the largest timestamp is not stable, even if others are'],
   }),
   'MARK-006': must({
     title: 'A marker ends only the transaction of its own producer',
@@ -132,7 +130,7 @@ export const mark = area('MARK', {
     seenBy: ['wire'],
     source: [`${storage}/TransactionIndex.java#collectAbortedTxns`],
     observed: [
-      '3.9.2, 4.3.1: transactions that begin behind the data are listed where the index is too sparse to tell',
+      '3.9.2, 4.3.1: transactions that begin after the returned data are listed if the index is too sparse to tell',
     ],
   }),
   'MARK-009': must({
@@ -162,8 +160,8 @@ export const mark = area('MARK', {
     title: 'A marker can increase the epoch of a producer',
     text: `After a marker with a higher producer epoch, a batch with an older epoch MUST get INVALID_PRODUCER_EPOCH
       (47), and the first batch with the new epoch MUST have sequence number 0.`,
-    why: `This is how a coordinator fences a producer that no longer responds. A late batch of it would open a
-      transaction that is never ended.`,
+    why: `This is how a coordinator fences a producer that no longer responds. A late batch from it would open
+      a transaction that is never ended.`,
     profile: 'protocol',
     harm: 'data',
     applies: both,
@@ -185,17 +183,18 @@ export const mark = area('MARK', {
   }),
   'MARK-013': must({
     title: 'Under transaction version 2 a marker has a higher epoch than the records it ends',
-    text: `A marker with transaction_version 2 whose producer epoch equals that of the open transaction, and is below
-      32,767, MUST be answered with INVALID_PRODUCER_EPOCH (47) and MUST NOT be appended. With a higher epoch, or
-      when nothing is open, it MUST be answered without an error.`,
-    why: `There the coordinator raises the epoch with every transaction. A marker of the same epoch is the
-      late one of the transaction before, and must not end this one; with nothing open it is a retry.`,
+    text: `A marker with transaction_version 2 whose producer epoch equals that of the open transaction, and
+      is below 32,767, MUST be answered with INVALID_PRODUCER_EPOCH (47) and MUST NOT be appended. With a
+      higher epoch, or when no transaction is open, it MUST be answered without an error.`,
+    why: `In this version the coordinator bumps the epoch with every transaction. A marker with the same epoch
+      is a delayed marker of the previous transaction, and must not end this one; with no open transaction it
+      is a retry.`,
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['kraft'], since: '4.3' },
     seenBy: ['wire'],
     source: ['KIP-890', 'KAFKA-19446', 'KAFKA-19999'],
-    observed: ['4.3.1: a repetition is answered with 0 and appended once more'],
+    observed: ['4.3.1: a retry gets error code NONE and is appended again'],
   }),
   'MARK-014': must({
     title: 'WriteTxnMarkers treats each partition independently',
@@ -228,12 +227,12 @@ export const mark = area('MARK', {
   }),
   'MARK-016': must({
     title: 'The transaction index has one entry for each aborted transaction',
-    text: `A segment in which the marker of an aborted transaction lies MUST have a .txnindex file that holds,
-      for each of them in the order of the markers, 34 bytes: the int16 version 0 and, int64 each, producer
-      id, offset of the first record, offset of the marker, and the last stable offset: the first offset of
-      the earliest transaction that was open then, or the offset after the marker. Commits, and markers that
-      ended nothing, MUST have none. The entry MAY be missing once compaction has removed every batch of the
-      transaction, while its marker is still there.`,
+    text: `A segment that contains the marker of an aborted transaction MUST have a .txnindex file that holds
+      34 bytes for each such transaction, in the order of the markers: the int16 version 0 and, each as an
+      int64, the producer id, offset of the first record, offset of the marker, and the last stable offset:
+      the first offset of the earliest transaction that was open then, or the offset after the marker.
+      Commits, and markers that ended no transaction, MUST NOT have an entry. The entry MAY be missing once
+      compaction has removed every batch of the transaction, while its marker is still there.`,
     why: 'Readers use the index instead of the log: without the entry they are given aborted records.',
     profile: 'disk',
     harm: 'data',
@@ -248,10 +247,10 @@ export const mark = area('MARK', {
     observed: ['4.3.1: the second cleaning writes no entry for a marker that waits for delete.retention.ms'],
   }),
   'MARK-017': must({
-    title: 'A producer snapshot holds open transactions and coordinators',
+    title: 'A producer snapshot holds open transactions and coordinator epochs',
     text: `The entry of a producer in a .snapshot MUST hold the first offset of its open transaction, −1 for
       none, and the epoch of the coordinator that sent its last marker, −1 for none; a producer that is known
-      by a marker alone MUST have last sequence −1 and last offset −1.`,
+      only from a marker MUST have last sequence −1 and last offset −1.`,
     why: 'After a clean shutdown only the snapshot is read, so any state that it omits is lost.',
     profile: 'disk',
     harm: 'data',
@@ -345,7 +344,7 @@ export const mark = area('MARK', {
     seenBy: ['wire'],
     source: [`${log}/UnifiedLog.scala#maybeStartTransactionVerification`, 'KIP-890'],
     observed: [
-      '4.3.1: Produce 12 and 13 ask the coordinator all the same, to add the partition (19 when there is none)',
+      '4.3.1: Produce 12 and 13 still ask the coordinator to add the partition, and get NOT_ENOUGH_REPLICAS (19) if there is none',
     ],
   }),
   'MARK-025': must({
@@ -375,7 +374,7 @@ export const mark = area('MARK', {
     ],
   }),
   'MARK-027': must({
-    title: 'A marker of the last producer epoch ends its transaction',
+    title: 'A marker with the highest producer epoch ends its transaction',
     text: `A marker with transaction_version 2 and producer epoch 32,767 MUST be answered without an error and MUST end
       the open transaction of that epoch.`,
     why: `No higher epoch exists. If the marker were refused as late, the transaction could never end and would hold
@@ -385,10 +384,10 @@ export const mark = area('MARK', {
     applies: { modes: ['kraft'], since: '4.3' },
     seenBy: ['wire'],
     source: ['KAFKA-20090'],
-    observed: ['4.3.1: 0, and the last stable offset moves behind the marker'],
+    observed: ['4.3.1: error code NONE, and the last stable offset advances past the marker'],
   }),
   'MARK-028': must({
-    title: 'A follower answers DescribeProducers too',
+    title: 'A follower also serves DescribeProducers',
     text: `A broker that follows a partition MUST answer DescribeProducers with the producers of its replica.`,
     why: 'Operators compare the replicas when a transaction seems to block only some of them.',
     profile: 'apache',

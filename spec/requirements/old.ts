@@ -29,7 +29,7 @@ export const old = area('OLD', {
     applies: converting,
     seenBy: ['wire'],
     source: [`${validator}#convertAndAssignOffsetsNonCompressed`, 'KIP-724'],
-    observed: ['3.9.2: as said, for one message and for many'],
+    observed: ['3.9.2: as stated, for one message and for many'],
   }),
   'OLD-002': must({
     title: 'A record of format 0 is stored without a timestamp',
@@ -272,7 +272,10 @@ export const old = area('OLD', {
     applies: { ...converting, since: '2.1' },
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`, 'KIP-110'],
-    observed: ['3.9.2: 76 in versions 0 to 9', '4.3.1: the batches themselves in versions 4 to 9'],
+    observed: [
+      '3.9.2: UNSUPPORTED_COMPRESSION_TYPE (76) in versions 0 to 9',
+      '4.3.1: the batches themselves in versions 4 to 9',
+    ],
   }),
   'OLD-022': must({
     title: 'Segments with formats 0 and 1 are served unchanged',
@@ -309,8 +312,8 @@ export const old = area('OLD', {
   }),
   'OLD-025': must({
     title: 'ListOffsets by time finds format 1 and skips format 0',
-    text: `ListOffsets by time MUST find the first message of format 1 with that timestamp or a later one, also
-      inside a wrapper, and MUST NOT return a message of format 0.`,
+    text: `ListOffsets by time MUST find the first message of format 1 with that timestamp or a later one,
+      even inside a wrapper, and MUST NOT return a message of format 0.`,
     why: 'Messages of format 0 have no timestamp.',
     profile: 'disk',
     harm: 'data',
@@ -340,7 +343,9 @@ export const old = area('OLD', {
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${record}/FileLogInputStream.java#nextBatch`],
-    observed: ['3.9.2: the batch stays in the log and is served, for its checksum does not cover its format'],
+    observed: [
+      '3.9.2: the batch stays in the log and is served, because its checksum does not cover its format',
+    ],
     ambiguity: 'AMB-OLD-1',
   }),
   'OLD-028': must({
@@ -368,14 +373,14 @@ export const old = area('OLD', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     source: ['KIP-896'],
-    observed: ['4.3.1: as said'],
+    observed: ['4.3.1: as stated'],
   }),
   'OLD-030': must({
     title: 'A message whose lengths exceed its size is rejected',
-    text: `A broker MUST reject with an error, and MUST NOT append, a set with a message that is too short for its format,
-      its key or its value, also inside a wrapper and with a valid checksum. The same holds for a wrapper of format 1
-      whose offset is above 0 and below that of its last message. A wrapper whose value cannot be decompressed MUST be
-      rejected too.`,
+    text: `A broker MUST reject with an error, and MUST NOT append, a set with a message that is too short for
+      its format, its key or its value, even inside a wrapper and with a valid checksum. The same holds for a
+      wrapper of format 1 whose offset is above 0 and below that of its last message. A wrapper whose value
+      cannot be decompressed MUST be rejected too.`,
     why: 'A checksum shows that a message arrived as it was sent, and not that its lengths are right.',
     profile: 'protocol',
     harm: 'data',

@@ -55,8 +55,8 @@ export const ras = area('RAS', {
     observed: ['4.3.1: as stated'],
   }),
   'RAS-004': must({
-    title: 'The leader epoch rises when a replica is removed',
-    text: `When a reassignment removes a replica, the leader epoch MUST rise, even if the leader stays.`,
+    title: 'The leader epoch increases when a replica is removed',
+    text: `When a reassignment removes a replica, the leader epoch MUST increase, even if the leader stays.`,
     why: 'The removed replica can still send requests; the old epoch identifies them.',
     profile: 'apache',
     harm: 'other',
@@ -81,7 +81,7 @@ export const ras = area('RAS', {
     title: 'ListPartitionReassignments lists the reassignments in progress',
     text: `ListPartitionReassignments MUST list each partition whose reassignment is in progress, with all its replicas,
       and no other partition.`,
-    why: 'Tools wait for the end of a reassignment by this list.',
+    why: 'Tools poll this list to wait for a reassignment to complete.',
     profile: 'protocol',
     harm: 'other',
     applies: bothModes,
@@ -236,7 +236,7 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#changePartitionReassignment`],
   }),
   'RAS-019': must({
-    title: 'Replicas that are being added do not count for the replication factor',
+    title: 'Replicas that are being added do not count towards the replication factor',
     text: `Without allow_replication_factor_change, an Apache controller MUST compare the number of new replicas with that of the
       replicas that are not being added, and MUST accept a cancellation.`,
     why: 'During a reassignment Metadata shows more replicas than the partition is meant to have.',

@@ -59,8 +59,8 @@ export const reg = area('REG', {
   }),
   'REG-004': must({
     title: 'A broker is fenced until it has applied its own registration',
-    text: `The controller MUST keep a registered broker fenced until a heartbeat says that the broker has applied the
-      metadata up to its registration and wants to be unfenced.`,
+    text: `The controller MUST keep a registered broker fenced until a heartbeat reports that the broker has
+      applied the metadata up to its registration and wants to be unfenced.`,
     why: 'A broker that has not loaded the topics yet would report to clients that they do not exist.',
     profile: 'internal',
     harm: 'client',
@@ -104,7 +104,9 @@ export const reg = area('REG', {
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleFetchRequest`, `${RAFT}#validateLeaderOnlyRequest`, 'KIP-595'],
-    observed: ['4.3.1: a broker begins with epoch 0, gets 74, and fetches again with epoch 1'],
+    observed: [
+      '4.3.1: a broker begins with epoch 0, gets FENCED_LEADER_EPOCH (74), and fetches again with epoch 1',
+    ],
   }),
   'REG-011': must({
     title: 'A Fetch at the end of the metadata log waits for the next record',
@@ -118,7 +120,7 @@ export const reg = area('REG', {
     source: [`${RAFT}#tryCompleteFetchRequest`, 'KIP-595'],
     observed: [
       '4.3.1: within 3 ms',
-      '4.3.1 and 4.4.0: now and then the response has no records, and the next one has them',
+      '4.3.1 and 4.4.0: occasionally the response has no records, and the next one has them',
     ],
   }),
   'REG-012': must({
@@ -133,8 +135,8 @@ export const reg = area('REG', {
   }),
   'REG-013': must({
     title: 'A broker reports whether its previous process shut down cleanly',
-    text: `BrokerRegistration MUST name the broker epoch with which all log directories were closed cleanly, and −1 if
-      one of them was not.`,
+    text: `BrokerRegistration MUST contain the broker epoch with which all log directories were closed
+      cleanly, and −1 if one of them was not.`,
     why: 'After a crash, records that were not flushed may be missing. The broker is then no longer an eligible leader.',
     profile: 'internal',
     harm: 'data',
@@ -234,8 +236,9 @@ export const reg = area('REG', {
   }),
   'REG-032': must({
     title: 'A broker that asks to be fenced is fenced',
-    text: `To a heartbeat of an unfenced broker with want_fence=true and want_shut_down=false, the controller MUST answer
-      is_fenced=true and should_shut_down=false, and Metadata MUST NOT list the broker any more.`,
+    text: `For a heartbeat from an unfenced broker with want_fence=true and want_shut_down=false, the
+      controller MUST return is_fenced=true and should_shut_down=false, and Metadata MUST NOT list the broker
+      any more.`,
     why: 'The broker knows before its session expires that it cannot serve.',
     profile: 'internal',
     harm: 'other',
@@ -244,9 +247,9 @@ export const reg = area('REG', {
     source: [`${HEARTBEATS}#calculateNextBrokerState`, 'KIP-631'],
   }),
   'REG-033': must({
-    title: 'A broker that leads nothing may stop at once',
-    text: `To a heartbeat with want_shut_down=true of a broker that is fenced, or that leads no partition, the controller
-      MUST answer should_shut_down=true.`,
+    title: 'A broker that leads no partitions may stop at once',
+    text: `For a heartbeat with want_shut_down=true from a broker that is fenced, or that leads no partition,
+      the controller MUST return should_shut_down=true.`,
     why: 'No leadership has to move, so there is nothing to wait for.',
     profile: 'internal',
     harm: 'other',
@@ -256,8 +259,9 @@ export const reg = area('REG', {
   }),
   'REG-034': must({
     title: 'A stopping leader waits until the other brokers know the new leaders',
-    text: `To a heartbeat with want_shut_down=true of a broker whose partitions got new leaders, the controller MUST answer
-      should_shut_down=false until every other active broker has applied the metadata up to the start of this shutdown.`,
+    text: `For a heartbeat with want_shut_down=true from a broker whose partitions got new leaders, the
+      controller MUST return should_shut_down=false until every other active broker has applied the metadata
+      up to the start of this shutdown.`,
     why: 'Clients that ask another broker for the leader would be sent to the process that has exited.',
     profile: 'internal',
     harm: 'other',
@@ -288,9 +292,10 @@ export const reg = area('REG', {
   }),
   'REG-037': must({
     title: 'A feature cannot be set to a level that a registered controller does not support',
-    text: `After ControllerRegistration was answered without an error, UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) for a
-      feature that the controller has not named, and for a level outside the range that it has named. A later registration with the
-      same controller id MUST replace the earlier one.`,
+    text: `After ControllerRegistration was answered without an error, UpdateFeatures MUST return
+      INVALID_UPDATE_VERSION (95) for a feature that the controller has not listed, and for a level outside
+      the range that it has listed. A later registration with the same controller id MUST replace the earlier
+      one.`,
     why: 'A standby controller could not read the metadata any more, and could not take over.',
     profile: 'internal',
     harm: 'crash',
@@ -361,7 +366,7 @@ export const reg = area('REG', {
     title: 'A broker reports its metadata offset in regular heartbeats',
     text: `A running broker MUST send a BrokerHeartbeat every broker.heartbeat.interval.ms, with its id, its broker epoch, the offset of
       the last committed metadata record that it has applied, and without want_fence and want_shut_down.`,
-    why: 'The controller lets another broker stop when all have applied the change of its leaders.',
+    why: 'The controller lets another broker shut down once all brokers have applied its leader changes.',
     profile: 'internal',
     harm: 'client',
     applies: kraft,
@@ -373,8 +378,8 @@ export const reg = area('REG', {
   }),
   'REG-020': must({
     title: 'A broker creates a missing topic on behalf of the client',
-    text: `A broker MUST send the CreateTopics for a missing topic of a Metadata request in an Envelope, and that for the topic of a
-      coordinator without one.`,
+    text: `A broker MUST send the CreateTopics for a missing topic of a Metadata request in an Envelope, and
+      the CreateTopics for the internal topic of a coordinator without an Envelope.`,
     why: 'The controller applies the permissions and quotas of the client to the first, and no client needs any for the second.',
     profile: 'internal',
     harm: 'other',
@@ -423,9 +428,9 @@ export const reg = area('REG', {
   }),
   'REG-044': must({
     title: 'A controller failover leaves partitions unchanged',
-    text: `If the active one of several nodes that are only controllers is lost while all brokers run, the leader, the leader epoch and
-      the ISR of each partition MUST stay as they are.`,
-    why: 'A new controller that distrusts the brokers makes every partition unavailable at once.',
+    text: `If the active one of several controller-only nodes is lost while all brokers are running, the
+      leader, the leader epoch and the ISR of each partition MUST stay as they are.`,
+    why: 'A new controller that treats the brokers as failed makes every partition unavailable at once.',
     profile: 'isr',
     harm: 'client',
     applies: { modes: ['kraft'], since: '3.3' },

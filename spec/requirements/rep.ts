@@ -97,9 +97,9 @@ export const rep = area('REP', {
   }),
   'REP-008': must({
     title: 'A follower reads up to the log end offset',
-    text: `To a Fetch of a replica of the partition the leader MUST return the records up to its log end offset, including
-      those at or above the high watermark.`,
-    why: 'The high watermark can only rise when the followers have these records.',
+    text: `For a Fetch from a replica of the partition, the leader MUST return the records up to its log end
+      offset, including those at or above the high watermark.`,
+    why: 'The high watermark can only advance when the followers have these records.',
     profile: 'internal',
     harm: 'client',
     applies: both,
@@ -161,8 +161,8 @@ export const rep = area('REP', {
   }),
   'REP-013': must({
     title: 'A follower ignores Fetch responses from an earlier leader epoch',
-    text: `A follower MUST NOT append, truncate or move its high watermark by a Fetch response that it had asked for in an
-      earlier leader epoch of the partition.`,
+    text: `A follower MUST NOT append, truncate or move its high watermark based on the response to a Fetch
+      that it sent in an earlier leader epoch of the partition.`,
     why: 'The former leader may have had other records.',
     profile: 'internal',
     harm: 'data',
@@ -259,9 +259,9 @@ export const rep = area('REP', {
   }),
   'REP-021': must({
     title: 'A follower retries a Fetch after a transient error',
-    text: `If its partition is answered with NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH
-      (75), an Apache follower MUST ignore the records and offsets in the answer, and MUST fetch from the same offset
-      again, but not before replica.fetch.backoff.ms has passed.`,
+    text: `If its partition gets NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH
+      (75), an Apache follower MUST ignore the records and offsets in the response, and MUST fetch from the
+      same offset again, but not before replica.fetch.backoff.ms has passed.`,
     why: 'A leader often learns of its election later than its followers.',
     profile: 'apache',
     harm: 'data',
@@ -298,10 +298,11 @@ export const rep = area('REP', {
   }),
   'REP-024': must({
     title: 'The fetch session of a follower contains exactly the partitions that it follows',
-    text: `A follower MUST bring its fetch session to exactly the partitions that it follows from this leader, each with
-      its log start offset and log end offset. This MUST also hold after a topic was created or deleted, after a
-      transient error or OFFSET_OUT_OF_RANGE (1) for a partition, and after a closed connection.`,
-    why: 'The leader commits records and answers DeleteRecords by the offsets in the session.',
+    text: `A follower MUST update its fetch session to contain exactly the partitions that it follows from
+      this leader, each with its log start offset and log end offset. This MUST also hold after a topic was
+      created or deleted, after a transient error or OFFSET_OUT_OF_RANGE (1) for a partition, and after a
+      closed connection.`,
+    why: 'The leader commits records and completes DeleteRecords based on the offsets in the session.',
     profile: 'internal',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
@@ -338,7 +339,7 @@ export const rep = area('REP', {
     ],
   }),
   'REP-027': must({
-    title: 'A replica that has truncated its log answers from the remaining batches',
+    title: 'A replica that has truncated its log derives its state from the remaining batches',
     text: `If a replica has removed records that its leader did not have, and leads later, its last stable offset, its aborted
       transactions, its producers, its offsets by time and the ends of its leader epochs MUST be those that follow from the batches
       in its log.`,

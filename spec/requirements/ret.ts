@@ -24,7 +24,7 @@ export const ret = area('RET', {
     applies: both,
     seenBy: ['wire'],
     source: [`${log}#deleteRetentionMsBreachedSegments`],
-    observed: ['4.3.1, 3.9.2: a segment stays whole while one of its records is young enough'],
+    observed: ['4.3.1, 3.9.2: a segment stays whole while one of its records is within the retention time'],
   }),
   'RET-002': must({
     title: 'Size-based retention deletes down to retention.bytes, never below',
@@ -82,7 +82,7 @@ export const ret = area('RET', {
     applies: both,
     seenBy: ['wire', 'disk'],
     source: [`${log}#deleteSegments`],
-    observed: ['4.3.1, 3.9.2: the only segment of an idle topic goes'],
+    observed: ['4.3.1, 3.9.2: the only segment of an idle topic is deleted'],
   }),
   'RET-007': must({
     title: 'The log start offset never decreases',
@@ -131,8 +131,8 @@ export const ret = area('RET', {
   }),
   'RET-012': must({
     title: 'A change of another broker setting keeps the retention time',
-    text: `After a change of another setting for all brokers, a topic without its own retention.ms MUST keep its records for the time that
-      the configuration of the broker gives in log.retention.hours.`,
+    text: `After a cluster-wide change of another setting, a topic without its own retention.ms MUST keep its
+      records for the time that log.retention.hours specifies in the broker configuration.`,
     why: 'A broker that falls back to the default of seven days deletes records, while DescribeConfigs shows the longer time.',
     profile: 'protocol',
     harm: 'data',
@@ -142,7 +142,8 @@ export const ret = area('RET', {
   }),
   'RET-013': must({
     title: 'Retention is checked at its interval',
-    text: `An Apache broker MUST check retention once in every log.retention.check.interval.ms, and not more often.`,
+    text: `An Apache broker MUST check retention once every log.retention.check.interval.ms, and not more
+      often.`,
     why: 'Each check looks at all logs.',
     profile: 'apache',
     harm: 'other',

@@ -77,7 +77,7 @@ export const stm = area('STM', {
     title: 'A change of the ISR keeps the leader epoch',
     text: `For a valid AlterPartition the controller MUST write the new ISR to the state znode with the same leader epoch,
       and then send UpdateMetadata to all brokers.`,
-    why: 'The leader stays the same, so that clients and followers need not start again.',
+    why: 'The leader stays the same, so that clients and followers are not interrupted.',
     profile: 'apache',
     harm: 'other',
     applies: { ...zk, since: '3.0' },
@@ -249,9 +249,10 @@ export const stm = area('STM', {
   }),
   'STM-023': must({
     title: 'Before protocol version 2.7 the leader writes the ISR itself',
-    text: `With an inter.broker.protocol.version below 2.7, a leader MUST write a new ISR to the state znode, only if that has the
-      version that the leader knows, and MUST keep its ISR if it has not. It MUST report the change in /isr_change_notification.
-      The controller MUST then send UpdateMetadata and delete the notification.`,
+    text: `With an inter.broker.protocol.version below 2.7, a leader MUST write a new ISR to the state znode,
+      only if the znode has the version that the leader knows, and MUST keep its ISR otherwise. It MUST report
+      the change in /isr_change_notification. The controller MUST then send UpdateMetadata and delete the
+      notification.`,
     why: 'A leader that was replaced must not shrink the ISR to itself and acknowledge records alone.',
     profile: 'apache',
     harm: 'data',
@@ -372,9 +373,9 @@ export const stm = area('STM', {
   }),
   'STM-031': must({
     title: 'Leaders are rebalanced only above the permitted imbalance',
-    text: `With auto.leader.rebalance.enable the controller MUST elect a broker for the partitions whose first replica it is only
-      if others lead more than leader.imbalance.per.broker.percentage of them. It MUST then do so for those in whose ISR the
-      broker is, and for no others.`,
+    text: `With auto.leader.rebalance.enable the controller MUST elect a broker for the partitions of which it
+      is the preferred leader only if other brokers lead more than leader.imbalance.per.broker.percentage of
+      them. It MUST then do so for those whose ISR contains the broker, and for no others.`,
     why: 'Each election interrupts clients.',
     profile: 'apache',
     harm: 'other',
@@ -397,9 +398,9 @@ export const stm = area('STM', {
   }),
   'STM-035': must({
     title: 'Older versions of AlterPartition change the ISR too',
-    text: `AlterPartition of the versions 0 to 2 MUST store and return a valid ISR. For a replica that is not live it MUST return
-      INELIGIBLE_REPLICA (107) in version 2, and before it OPERATION_NOT_ATTEMPTED (55). An unknown topic name MUST get
-      UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    text: `AlterPartition of the versions 0 to 2 MUST store and return a valid ISR. For a replica that is not
+      live it MUST return INELIGIBLE_REPLICA (107) in version 2, and OPERATION_NOT_ATTEMPTED (55) in earlier
+      versions. An unknown topic name MUST get UNKNOWN_TOPIC_OR_PARTITION (3).`,
     why: 'During an upgrade older brokers lead partitions, and they do not know the newer error.',
     profile: 'internal',
     harm: 'data',
@@ -420,9 +421,9 @@ export const stm = area('STM', {
   }),
   'STM-037': must({
     title: 'A leader ends its recovery before its ISR grows',
-    text: `After an unclean election the state znode MUST have leader_recovery_state 1 until AlterPartition names the state 0, and
-      a successful response MUST have the stored state. AlterPartition with the state 1 and several replicas MUST return
-      INVALID_REQUEST (42).`,
+    text: `After an unclean election the state znode MUST have leader_recovery_state 1 until AlterPartition
+      reports the state 0, and a successful response MUST have the stored state. AlterPartition with the state
+      1 and several replicas MUST return INVALID_REQUEST (42).`,
     why: 'Followers must not count as in sync with a log that is not recovered.',
     profile: 'internal',
     harm: 'data',

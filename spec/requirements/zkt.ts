@@ -65,9 +65,10 @@ export const zkt = area('ZKT', {
     source: [`${SERVER}/DataTree.java#killSession`],
   }),
   'ZKT-006': must({
-    title: 'A silent session expires',
-    text: `If a server hears nothing from a client for the timeout of its session, it MUST end the session and delete its
-      ephemeral znodes. It MUST answer the next connect request of this session with timeout 0.`,
+    title: 'A session without heartbeats expires',
+    text: `If a server receives nothing from a client for the timeout of its session, it MUST end the session
+      and delete its ephemeral znodes. It MUST answer the next connect request of this session with timeout
+      0.`,
     why: 'This is how lost brokers and controllers are detected. The server decides, because the client may be paused.',
     ...ofZooKeeper,
     harm: 'client',
@@ -102,7 +103,7 @@ export const zkt = area('ZKT', {
   }),
   'ZKT-010': must({
     title: 'A watch event arrives before any response that shows the change',
-    text: `A client MUST get the event of a watch before any answer that shows the change.`,
+    text: `A client MUST get the event of a watch before any response that shows the change.`,
     why: 'A controller that reads a new state without its event would attribute the event to another change.',
     ...ofZooKeeper,
     harm: 'client',
@@ -119,16 +120,16 @@ export const zkt = area('ZKT', {
   }),
   'ZKT-012': must({
     title: 'A multi is atomic',
-    text: `All operations of a multi MUST take effect with one zxid, or none of them if one fails. The answer to a failed
-      multi MUST have the error of the operation that failed, RuntimeInconsistency (−2) for those after it, and 0 for
-      those before it.`,
+    text: `All operations of a multi MUST take effect with one zxid, or none of them if one fails. The
+      response to a failed multi MUST have the error of the operation that failed, RuntimeInconsistency (−2)
+      for those after it, and 0 for those before it.`,
     why: 'Every write of a controller checks /controller_epoch in the same multi, so a former controller cannot write.',
     ...ofZooKeeper,
     harm: 'data',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest`, `${SERVER}/DataTree.java#processTxn`],
   }),
   'ZKT-013': must({
-    title: 'Answered writes and sessions survive a restart',
+    title: 'Acknowledged writes and sessions survive a restart',
     text: `A server MUST store a write or a new session on disk before it answers. After a restart it MUST have all of
       them, and give each session its whole timeout again.`,
     why: 'Topics exist only in ZooKeeper. Sessions that ended with the server would take all brokers out of the cluster.',
@@ -148,7 +149,7 @@ export const zkt = area('ZKT', {
   'ZKT-015': must({
     title: 'A client that has seen later changes is not served',
     text: `A server MUST close the connection of a client whose last seen zxid is above its own.`,
-    why: 'The server has lost data, or is another one. The client would go back in time.',
+    why: 'The server has lost data, or is a different server. The client would go back in time.',
     ...ofZooKeeper,
     harm: 'data',
     source: [`${SERVER}/ZooKeeperServer.java#processConnectRequest`],
