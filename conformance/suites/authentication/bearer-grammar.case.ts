@@ -34,7 +34,7 @@ function invalidTokens(sub: string, seconds: number): Record<string, string> {
     'two parts': `${header}.${claims}`,
     'four parts': `${header}.${claims}..${claims}`,
     'a signature': `${header}.${claims}.${part('signed')}`,
-    'a signature that is no base64': `${header}.${claims}.a`,
+    'a signature that is not valid base64': `${header}.${claims}.a`,
     'an algorithm': `${part('{"alg":"HS256"}')}.${claims}.`,
     'a header that is no JSON': `${part('{')}.${claims}.`,
     'claims that are no JSON': `${header}.${part('{')}.`,
@@ -49,7 +49,7 @@ function invalidTokens(sub: string, seconds: number): Record<string, string> {
 
 export default defineCase({
   id: 'authentication/bearer-grammar',
-  why: 'A malformed message is an error at once, and an invalid token gets a status first.',
+  why: 'A malformed message fails immediately, while an invalid token first gets an error status.',
   checks: ['AUN-049', 'AUN-050'],
   needs: ['sasl'],
   apis: saslApis,
@@ -64,7 +64,7 @@ export default defineCase({
       expect('AUN-049', await bearerReply(context, message), `answer to ${text}`).equals(wanted);
     }
     const basic = utf8(`n,,\x01auth=Basic ${token}\x01\x01`);
-    expect('AUN-049', await bearerReply(context, basic), 'answer to the word Basic').notEquals('accepted');
+    expect('AUN-049', await bearerReply(context, basic), 'response to auth=Basic').notEquals('accepted');
 
     for (const [what, invalid] of Object.entries(invalidTokens(sub, seconds)))
       expect(

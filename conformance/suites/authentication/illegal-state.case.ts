@@ -5,7 +5,7 @@ import { afterHandshake, endOf, isServed, saslApis } from '../../testkit/securit
 
 export default defineCase({
   id: 'authentication/illegal-state',
-  why: 'SASL requests and others are valid only in their own part of a connection.',
+  why: 'SASL requests are valid only during authentication, and other requests only outside it.',
   checks: ['AUN-003', 'AUN-009'],
   needs: ['sasl'],
   apis: saslApis,
@@ -22,7 +22,7 @@ export default defineCase({
     const connection = await security.connect();
     const outcome = await logIn(connection, await security.mechanism(ann, 'PLAIN'));
     if (outcome.kind !== 'accepted' || outcome.sessionLifetimeMs > 0)
-      untestable('the subject gives no session without an end');
+      untestable('the subject does not grant a session that never expires');
     const authBytes = plainMessage(ann.name, ann.password!);
     expect(
       'AUN-009',

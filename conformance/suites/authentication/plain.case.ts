@@ -4,7 +4,7 @@ import { accepted, attempt, refused, saslApis } from '../../testkit/security/log
 
 export default defineCase({
   id: 'authentication/plain',
-  why: 'The password decides, and all of it counts.',
+  why: 'A PLAIN login succeeds only if the whole password matches.',
   checks: ['AUN-004', 'AUN-005'],
   needs: ['sasl'],
   apis: saslApis,

@@ -22,7 +22,7 @@ const invalid = (user: string): Rows => ({
   'a blank in the nonce': { bare: `n=${user},r=kt ck` },
   'an extension without a value': { bare: `n=${user},r=ktck,one=a,two` },
   'another letter for the binding': { final: (nonce) => `d=biws,r=${nonce}` },
-  'a binding that is no base64': { final: (nonce) => `c=bi*s,r=${nonce}` },
+  'a binding that is not valid base64': { final: (nonce) => `c=bi*s,r=${nonce}` },
   'a binding without its padding': { final: (nonce) => `c=biw,r=${nonce}` },
   'another letter for the final nonce': { final: (nonce) => `c=biws,s=${nonce}` },
   'only the nonce of the client': { final: () => 'c=biws,r=ktck' },
@@ -33,7 +33,7 @@ const invalid = (user: string): Rows => ({
 
 export default defineCase({
   id: 'authentication/scram-grammar',
-  why: 'With a right proof only the parser can refuse a message.',
+  why: 'A malformed SCRAM message must be rejected even if its proof is correct.',
   checks: ['AUN-045', 'AUN-014'],
   needs: ['sasl'],
   apis: saslApis,
@@ -64,7 +64,7 @@ export default defineCase({
     expect(
       'AUN-014',
       (await attempt(context, login)).isServed,
-      'Metadata is served after a right proof with the nonce of another login',
+      'Metadata is served after a correct proof with the nonce of another login',
     ).equals(false);
     await client.expectAlive();
   },

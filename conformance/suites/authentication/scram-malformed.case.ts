@@ -36,7 +36,7 @@ export default defineCase({
     for (const [what, proof] of Object.entries({
       'no proof': '',
       'an empty proof': ',p=',
-      'a proof that is no base64': ',p=*',
+      'a proof that is not valid base64': ',p=*',
     })) {
       const connection = await afterHandshake(context, name);
       const server = parseServerFirst((await replyTo(connection, utf8(first))) ?? utf8(''));

@@ -10,7 +10,7 @@ const [lost, behind] = [901, 902];
 
 export default defineCase({
   id: 'broker-failure/unclean-by-request',
-  why: 'An operator can prefer a partition that works to its last records, when the broker that has them is gone.',
+  why: 'An operator can give up the latest records to bring a partition back online when the broker that has them is gone.',
   checks: ['FAI-009'],
   needs: ['zookeeper', 'listen'],
   apis: { ElectLeaders: 1 },

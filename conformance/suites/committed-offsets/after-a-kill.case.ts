@@ -21,7 +21,7 @@ async function groupError(client: Client, node: number, groupId: string, topic: 
 
 export default defineCase({
   id: 'committed-offsets/after-a-kill',
-  why: 'Consumers go on where they were when their coordinator comes back.',
+  why: 'Consumers resume from their committed offsets after their coordinator restarts.',
   checks: ['GOF-001', 'GRP-002', 'GRP-017'],
   apis: { ...groupApis, ...offsetApis },
   needs: ['lifecycle', 'crash'],
@@ -65,7 +65,7 @@ export default defineCase({
     expect(
       'GRP-002',
       others,
-      'error codes while the coordinator was loading, other than 14, 15 and 16',
+      'error codes while the coordinator was loading, other than the retriable coordinator errors',
     ).equals([]);
     expect('GOF-001', [found.committedOffset, found.metadata], 'last offset of a simple consumer').equals([
       70n,

@@ -40,7 +40,7 @@ export default defineCase({
     await expectNoEffect(context, stored, [
       {
         id: 'GOF-017',
-        what: 'OffsetDelete while a member is no consumer',
+        what: 'OffsetDelete while a member is not a consumer',
         error: 'NON_EMPTY_GROUP',
         send: async () => (await remove(0)).errorCode,
       },

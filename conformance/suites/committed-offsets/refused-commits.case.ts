@@ -80,7 +80,7 @@ export default defineCase({
     const { generation: now, id: memberId } = a!;
     const refused = [
       ['without a membership', { memberId: '', generationId: -1 }, 'UNKNOWN_MEMBER_ID'],
-      ['of nobody', { memberId: 'ktck-nobody', generationId: now }, 'UNKNOWN_MEMBER_ID'],
+      ['of an unknown member', { memberId: 'ktck-nobody', generationId: now }, 'UNKNOWN_MEMBER_ID'],
       ['of the generation before', { memberId, generationId: now - 1 }, 'ILLEGAL_GENERATION'],
       ['of the next generation', { memberId, generationId: now + 1 }, 'ILLEGAL_GENERATION'],
     ] as const;

@@ -25,7 +25,7 @@ async function withoutFollowers(
 
 export default defineCase({
   id: 'committed-offsets/unreplicated',
-  why: 'What only the coordinator has stored is lost with it, so nobody may act on it.',
+  why: 'Unreplicated state is lost if the coordinator fails, so it must not take effect.',
   checks: ['GOF-018', 'TXN-034'],
   nodes: 3,
   apis: { ...groupApis, ...offsetApis, ...transactionApis },

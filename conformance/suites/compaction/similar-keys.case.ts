@@ -16,7 +16,7 @@ const short = Array.from({ length: 1_500 }, (_, at) => `${at}`);
 
 export default defineCase({
   id: 'compaction/similar-keys',
-  why: 'A cleaner that takes two keys for one removes the last value of the first.',
+  why: 'A cleaner that treats two different keys as equal removes the last value of the first.',
   checks: ['CMP-001', 'CMP-002', 'CMP-019'],
   waitsFor: ['compaction'],
 

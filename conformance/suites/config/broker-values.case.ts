@@ -47,9 +47,9 @@ export default defineCase({
       const what = `${cleaners} from ${cleaning} to ${count}`;
       expect('CFG-025', await change([cleaners, SET, String(count)]), what).isError('INVALID_REQUEST');
     }
-    expect('CFG-025', await change([threads, SET, String(current + 1)]), 'one more').equals(0);
+    expect('CFG-025', await change([threads, SET, String(current + 1)]), 'adding one thread').equals(0);
     const now = await untilValue(client, [BROKER, node, threads], String(current + 1));
-    expect('CFG-025', now, 'the number in force').equals(String(current + 1));
+    expect('CFG-025', now, 'effective number of threads').equals(String(current + 1));
     await change([threads, DELETE, null]);
     await waitForConfig(client, 'CFG-017', [BROKER, node, threads], String(current));
     await client.expectAlive();

@@ -5,7 +5,7 @@ const ofTheTopic = 1;
 
 export default defineCase({
   id: 'config/not-overridden',
-  why: 'Tools take each configuration with the source 1 for an override, and copy or remove it.',
+  why: 'Tools treat each configuration with the source DYNAMIC_TOPIC_CONFIG as an override, and copy or remove it.',
   checks: ['CFG-017'],
   apis: { DescribeConfigs: 1 },
 
@@ -17,7 +17,7 @@ export default defineCase({
     const overrides = entries
       .filter(({ configSource }) => configSource === ofTheTopic)
       .map(({ name }) => name);
-    expect('CFG-017', overrides, 'configurations with the source 1 of a topic that sets none').equals([]);
+    expect('CFG-017', overrides, 'overrides reported for a topic that has none').equals([]);
 
     const other = topicName('other');
     await client.createTopic(other, {

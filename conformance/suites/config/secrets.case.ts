@@ -24,7 +24,7 @@ export default defineCase({
       ).equals([null, true]);
     }
     const open = entries.get('num.io.threads');
-    expect('CFG-021', [typeof open?.value, open?.isSensitive], 'num.io.threads is no secret').equals([
+    expect('CFG-021', [typeof open?.value, open?.isSensitive], 'num.io.threads is not sensitive').equals([
       'string',
       false,
     ]);

@@ -4,7 +4,7 @@ import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/
 
 export default defineCase({
   id: 'consumer-groups/back-to-classic',
-  why: 'An application takes back its change of the protocol with a rolling restart.',
+  why: 'An application rolls back to the classic protocol with a rolling restart.',
   checks: ['CGP-023'],
   apis: { ...groupApis, ...consumerApis, OffsetCommit: 2 },
   since: consumersSince,

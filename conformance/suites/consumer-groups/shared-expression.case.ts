@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'consumer-groups/shared-expression',
-  why: 'The group reads the same topics as before when one of two members drops their expression, but that member does not.',
+  why: 'When one of two members drops a shared regular expression, its subscription changes although that of the group does not.',
   checks: ['CGP-003'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
   since: consumersSince,

@@ -14,7 +14,7 @@ import { openProducer, transactionApis } from '../../testkit/producers/transacti
 
 export default defineCase({
   id: 'consumer-groups/transactional-offsets',
-  why: 'Producers know only the errors of the classic protocol, and take others for fatal.',
+  why: 'Producers know only the errors of the classic protocol, and treat all others as fatal.',
   checks: ['TXN-013', 'CGP-043'],
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis },
   since: consumersSince,

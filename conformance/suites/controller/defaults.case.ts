@@ -27,7 +27,7 @@ export default defineCase({
     );
     const partitions = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
     const replicas = partitions.map((row) => (row.replicaNodes as readonly number[]).length);
-    expect('TOP-019', Math.min(partitions.length, ...replicas), 'least of partitions and replicas').atLeast(
+    expect('TOP-019', Math.min(partitions.length, ...replicas), 'lowest partition or replica count').atLeast(
       1,
     );
     const count = await brokerSetting(context, 'num.partitions');

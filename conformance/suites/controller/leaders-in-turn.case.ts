@@ -9,7 +9,7 @@ const topics = 20;
 
 export default defineCase({
   id: 'controller/leaders-in-turn',
-  why: 'A broker that leads more partitions than the others has more work, also if each topic has only one.',
+  why: 'Leadership must be spread over the brokers, even if each topic has only one partition.',
   checks: ['TOP-043', 'TOP-044'],
   nodes: 3,
   apis: { CreateTopics: 2 },
@@ -40,6 +40,6 @@ export default defineCase({
       firstBrokers.add(preferred[0]!);
       evidence('topics');
     }
-    expect('TOP-044', firstBrokers.size, 'number of brokers that a partition 0 begins with').atLeast(2);
+    expect('TOP-044', firstBrokers.size, 'distinct preferred leaders of partition 0').atLeast(2);
   },
 });

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'election/altered-partitions',
-  why: 'A leader takes the response for the state of its partition, and makes its next proposal with it.',
+  why: 'A leader adopts the partition state in the AlterPartition response and bases its next request on it.',
   checks: ['ELE-025', 'ELE-006'],
   controllers: 1,
   config: fakeBrokerConfig,
@@ -57,7 +57,7 @@ export default defineCase({
     expect('ELE-025', missing?.errorCode, 'error code for an unknown partition').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
-    expect('ELE-025', shrunk, 'response for the partition beside them')
+    expect('ELE-025', shrunk, 'response for the valid partition in the request')
       .equals(state([leader.id], 1))
       .orStop();
     const [same] = await alter([topicId, proposal([leader.id], 1)]);

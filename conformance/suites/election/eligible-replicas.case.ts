@@ -18,7 +18,7 @@ type State = readonly [leader: number, isr: Ids, eligible: Ids, lastKnown: Ids];
 
 export default defineCase({
   id: 'election/eligible-replicas',
-  why: 'A replica that is wrongly eligible loses records when it is elected, and one that is wrongly not keeps its partition offline.',
+  why: 'Electing a replica that is wrongly marked eligible loses records, and omitting an eligible one keeps the partition offline.',
   checks: ['ELE-004', 'ELE-020', 'ELE-029', 'ELE-030', 'ELE-031', 'FEA-001'],
   since: '4.1',
   apis: { DescribeTopicPartitions: 0, UpdateFeatures: 2 },

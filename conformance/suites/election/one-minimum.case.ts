@@ -5,7 +5,7 @@ const name = 'min.insync.replicas';
 
 export default defineCase({
   id: 'election/one-minimum',
-  why: 'The controller and the leaders must agree on when the high watermark stands still.',
+  why: 'The controller and the leaders must agree on when the high watermark stops advancing.',
   checks: ['ELE-018'],
   nodes: 3,
   apis: { IncrementalAlterConfigs: 0 },

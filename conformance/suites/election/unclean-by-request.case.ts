@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'election/unclean-by-request',
-  why: 'An operator can prefer a partition that works to its last records, when the broker that has them is gone.',
+  why: 'An operator can give up the latest records to bring a partition back online when the broker that has them is gone.',
   checks: ['ELE-026', 'ELE-014'],
   controllers: 1,
   apis: { ElectLeaders: 1 },

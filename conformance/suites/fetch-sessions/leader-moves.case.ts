@@ -10,7 +10,7 @@ const lastOnlyForLeaders = 10;
 
 export default defineCase({
   id: 'fetch-sessions/leader-moves',
-  why: 'A consumer that lists nothing learns only from an error that its partition has another leader.',
+  why: 'A consumer whose incremental Fetch lists no partitions learns of a leader change only from an error.',
   checks: ['FSN-006', 'FSN-005'],
   apis: { ...electingApis, Fetch: 7 },
   nodes: 2,

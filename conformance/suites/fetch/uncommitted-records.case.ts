@@ -5,7 +5,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'fetch/uncommitted-records',
-  why: 'A new leader may know a lower high watermark than consumers have read up to. They must wait, and not begin anew.',
+  why: 'The high watermark of a new leader may be below the position of a consumer, which must wait instead of resetting its offset.',
   checks: ['FET-001', 'FET-003', 'FET-036'],
   controllers: 1,
   config: fakeBrokerConfig,
@@ -28,7 +28,7 @@ export default defineCase({
       expect('FET-036', answer, `${what} offset ${offset}, above the high watermark`).equals([0, 0n, 0]);
     }
     expect('FET-001', await answerAt(3n), `${what} the log end offset`).equals([0, 0n, 0]);
-    expect('FET-001', (await answerAt(4n))[0], 'error code behind the log end offset').isError(
+    expect('FET-001', (await answerAt(4n))[0], 'error code beyond the log end offset').isError(
       'OFFSET_OUT_OF_RANGE',
     );
   },

@@ -36,7 +36,7 @@ export default defineCase({
       expect('GRP-003', present, 'members before the client joined with its id').equals([]);
       const leave = { groupId: group.id, members: [{ memberId: first.memberId }] };
       await asking.connection.call('LeaveGroup', 3, leave);
-    } else expect('GRP-003', version, 'version without this round').atMost(3);
+    } else expect('GRP-003', version, 'version without MEMBER_ID_REQUIRED').atMost(3);
 
     await group.gather(members);
     const answers = members.map(({ joined }) => joined);

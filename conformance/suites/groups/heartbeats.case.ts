@@ -27,9 +27,11 @@ export default defineCase({
       expect('GRP-014', refused.errorCode, `SyncGroup ${what}`).isError('ILLEGAL_GENERATION');
     }
     const memberId = 'ktck-nobody';
-    expect('GRP-006', await a!.heartbeat({ memberId }), 'Heartbeat of nobody').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-006', await a!.heartbeat({ memberId }), 'Heartbeat of an unknown member').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
     const nobody = await a!.sync({}, { memberId });
-    expect('GRP-014', nobody.errorCode, 'SyncGroup of nobody').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-014', nobody.errorCode, 'SyncGroup of an unknown member').isError('UNKNOWN_MEMBER_ID');
     if (client.version('SyncGroup') >= 5) {
       for (const other of [{ protocolName: 'other' }, { protocolType: 'other' }]) {
         const refused = await a!.sync({}, other);
@@ -42,10 +44,10 @@ export default defineCase({
 
     const c = await group.member();
     await c.sendJoin();
-    expect('GRP-006', await a!.heartbeatUntilError(), 'Heartbeat while c joins').isError(
+    expect('GRP-006', await a!.heartbeatUntilError(), 'Heartbeat while a third member joins').isError(
       'REBALANCE_IN_PROGRESS',
     );
-    expect('GRP-014', (await b!.sync()).errorCode, 'SyncGroup while c joins').isError(
+    expect('GRP-014', (await b!.sync()).errorCode, 'SyncGroup while a third member joins').isError(
       'REBALANCE_IN_PROGRESS',
     );
     evidence('states');
@@ -62,7 +64,7 @@ export default defineCase({
     const d = await group.member();
     await d.sendJoin();
     const ended = await follower.receiveSync();
-    expect('GRP-009', ended.errorCode, 'SyncGroup that waited when d joined').isError(
+    expect('GRP-009', ended.errorCode, 'pending SyncGroup when a fourth member joins').isError(
       'REBALANCE_IN_PROGRESS',
     );
   },

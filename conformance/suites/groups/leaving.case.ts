@@ -21,7 +21,7 @@ export default defineCase({
       if (version < 3) return [answer.errorCode];
       return ids.map((id) => answer.members!.find(({ memberId }) => memberId === id)?.errorCode);
     };
-    expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of nobody').equals([25]);
+    expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of an unknown member').equals([25]);
     expect('GRP-016', await a!.heartbeat(), 'Heartbeat after it').equals(0);
     if (version >= 3)
       expect('GRP-016', await ask('ktck-nobody', b!.id, c!.id), 'LeaveGroup of three').equals([25, 0, 0]);

@@ -6,7 +6,7 @@ const topic = '__consumer_offsets';
 
 export default defineCase({
   id: 'groups/slow-followers',
-  why: 'Consumers that start together must meet, even if the followers of their coordinator are slow.',
+  why: 'Consumers that start together must join the same generation, even if the followers of their coordinator are slow.',
   checks: ['GRP-025'],
   nodes: 3,
   apis: { ...groupApis, OffsetCommit: 1 },

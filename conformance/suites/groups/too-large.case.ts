@@ -7,7 +7,7 @@ const metadataBytes = 4_000;
 
 export default defineCase({
   id: 'groups/too-large',
-  why: 'What the coordinator cannot store is lost with its next restart, so nobody may be told that it counts.',
+  why: 'State that the coordinator cannot store is lost at its next restart, so it must not be acknowledged.',
   checks: ['GRP-036', 'GOF-020'],
   apis: { ...groupApis, ...offsetApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
   config: limitedRecords,

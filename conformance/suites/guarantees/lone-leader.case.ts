@@ -21,7 +21,7 @@ async function firstBatchOf(partition: Partition, node: number): Promise<Uint8Ar
 
 export default defineCase({
   id: 'guarantees/lone-leader',
-  why: 'A leader that acknowledges or shows records before they are safe is found out only if no other broker can have them.',
+  why: 'A leader that acknowledges or exposes unreplicated records can be detected only while no other broker can fetch them.',
   checks: ['GUA-016', 'GUA-015', 'GUA-022'],
   nodes: 3,
   needs: ['crash', 'pause'],

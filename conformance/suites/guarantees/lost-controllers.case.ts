@@ -24,7 +24,7 @@ async function cutOff(
 
 export default defineCase({
   id: 'guarantees/lost-controllers',
-  why: 'A controller that was cut off has records that no other has, and lacks the later ones. It must count again before the next is lost.',
+  why: 'An isolated controller has a divergent log. It must catch up and rejoin the quorum before the next controller fails.',
   checks: ['GUA-080', 'GUA-061'],
   controllers: 3,
   needs: ['controllers', 'crash'],

@@ -9,7 +9,7 @@ const missed = 20;
 
 export default defineCase({
   id: 'guarantees/stale-replica',
-  why: 'A cluster must rather have no leader than one that lacks acknowledged records.',
+  why: 'A partition must stay offline rather than get a leader that lacks acknowledged records.',
   checks: ['GUA-018'],
   nodes: 3,
   needs: ['crash', 'pause'],

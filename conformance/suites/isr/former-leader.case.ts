@@ -97,7 +97,7 @@ async function errorsOfLatest({ client }: CaseContext, topic: string): Promise<n
 
 export default defineCase({
   id: 'isr/former-leader',
-  why: 'Requests that wait at a leader must not succeed or hang when it loses the partition, and the next leader must not name too low an end.',
+  why: 'Pending requests must not succeed or hang when a broker loses leadership, and the next leader must not return a stale latest offset.',
   checks: ['ISR-024', 'PURG-009', 'DRC-010', 'LOF-016'],
   nodes: 3,
   needs: ['pause'],

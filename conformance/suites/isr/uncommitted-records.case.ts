@@ -65,7 +65,7 @@ function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<
     NONE,
     0,
   ]);
-  expect('FET-001', behind.errorCode, 'error code behind the log end offset').isError('OFFSET_OUT_OF_RANGE');
+  expect('FET-001', behind.errorCode, 'error code beyond the log end offset').isError('OFFSET_OUT_OF_RANGE');
   expect('LOF-001', reads.latest, 'latest offset by isolation level').equals([highWatermark, highWatermark]);
   expect('LOF-004', reads.byTime, 'offset for the time of a record that is not committed').equals(-1n);
 }

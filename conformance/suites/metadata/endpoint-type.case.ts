@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 
 export default defineCase({
   id: 'metadata/endpoint-type',
-  why: 'A tool that was given the address of a broker as that of a controller can say so.',
+  why: 'A tool that expects a controller but connects to a broker needs an error that identifies the mistake.',
   checks: ['META-021'],
   axes: { version: { api: 'DescribeCluster', from: 1 } },
 

@@ -52,7 +52,7 @@ const ofFeatures: typeof ofOldestClients = [
 
 export default defineCase({
   id: 'metadata/versions-of-common-clients',
-  why: 'A client that finds no common version of an API takes the API for missing.',
+  why: 'A client that finds no common version of an API treats the API as unsupported.',
   checks: ['META-027', 'META-028', 'META-034'],
 
   async run({ client, expect }) {

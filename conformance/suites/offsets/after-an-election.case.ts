@@ -9,7 +9,7 @@ import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/after-an-election',
-  why: 'A consumer must not be told an end that is before what it has already read.',
+  why: 'After an election, the latest offset must not be lower than an offset that a consumer has already read.',
   checks: ['LOF-016'],
   nodes: 3,
   needs: ['links', 'crash', 'disk'],

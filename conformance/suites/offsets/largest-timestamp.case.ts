@@ -19,9 +19,7 @@ const steps: readonly { readonly agesS: readonly number[]; readonly largestAt: b
 
 export default defineCase({
   id: 'offsets/largest-timestamp',
-  why:
-    'Monitoring asks for the youngest record of a topic; among equals it is the first, and compression ' +
-    'changes nothing.',
+  why: 'Monitoring tools look up the record with the largest timestamp. On a tie the first one is returned, with any codec.',
   checks: ['LOF-005'],
   apis: { ListOffsets: 7 },
   axes: { codec: codecs, version: ['lowest', 'highest'] },

@@ -7,7 +7,7 @@ const instanceId = 'instance-1';
 
 export default defineCase({
   id: 'protocol/fields-classic-member',
-  why: 'The leader assigns partitions by what JoinGroup says of the members, and clients end when the protocol is not theirs.',
+  why: 'The leader assigns partitions from the member metadata in the JoinGroup response, and clients fail if the protocol does not match theirs.',
   checks: ['RSP-001', 'RSP-002', 'RSP-003', 'RSP-007'],
   apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 0 },
 

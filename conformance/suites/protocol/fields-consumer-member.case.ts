@@ -9,7 +9,7 @@ import { expectFields, inEachVersion, only } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-consumer-member',
-  why: 'Operators find a consumer by its client id, instance id and rack, and see by the epochs whether its group has come to rest.',
+  why: 'Operators find a consumer by its client id, instance id and rack, and use the epochs to check whether its group is stable.',
   checks: ['CGP-013', 'RSP-001', 'RSP-003', 'RSP-007'],
   since: consumersSince,
   apis: { ...consumerApis, ConsumerGroupDescribe: 0, ListGroups: 5 },

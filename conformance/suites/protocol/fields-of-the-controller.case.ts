@@ -7,7 +7,7 @@ import { expectFields } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-of-the-controller',
-  why: 'A broker begins to serve, and takes the new state of its partitions, by the responses of the controller.',
+  why: 'A broker relies on the responses of the controller to start serving and to update the state of its partitions.',
   checks: ['RSP-010', 'RSP-013', 'RSP-014'],
   controllers: 1,
   config: fakeBrokerConfig,

@@ -96,7 +96,7 @@ export default defineCase({
         currentLeaderEpoch: epoch + 1,
       }),
       refusal('UpdateRaftVoter', 'without a listener', 'INVALID_REQUEST', { listeners: [] }),
-      refusal('UpdateRaftVoter', 'for a node that is no voter', 'VOTER_NOT_FOUND', { voterId: 70 }),
+      refusal('UpdateRaftVoter', 'for a node that is not a voter', 'VOTER_NOT_FOUND', { voterId: 70 }),
     ]);
 
     const added = await untilAccepted(

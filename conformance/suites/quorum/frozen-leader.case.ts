@@ -8,7 +8,7 @@ import { listedTopics } from './listed-topics.ts';
 
 export default defineCase({
   id: 'quorum/frozen-leader',
-  why: 'A process can stand still for seconds at any point, and does not notice it.',
+  why: 'A process can stall for seconds at any point without noticing.',
   checks: ['QUO-063'],
   controllers: 3,
   needs: ['pause'],
@@ -41,7 +41,7 @@ export default defineCase({
       async () => await untilLed(context),
       ({ voters, highWatermark }) => (voters.get(before.leader) ?? -1n) >= highWatermark,
     );
-    expect('QUO-063', quorum.epoch, 'epoch after the former leader went on').atLeast(after.epoch);
+    expect('QUO-063', quorum.epoch, 'epoch after the former leader resumed').atLeast(after.epoch);
     const state = await describeQuorum(former);
     if (quorum.leader !== before.leader)
       expect('QUO-063', state, 'answer of the former leader to DescribeQuorum').isError(

@@ -7,7 +7,7 @@ const [brokers, controllers] = [1, 2];
 
 export default defineCase({
   id: 'quorum/listed-controllers',
-  why: 'An administrator must reach the controllers when no broker serves.',
+  why: 'An administrator must be able to reach the controllers when no broker is available.',
   checks: ['QUO-068'],
   controllers: 3,
   config: patient,
@@ -34,7 +34,7 @@ export default defineCase({
         ...cluster.controllers,
       ]);
       const { leader } = await untilLed(context);
-      expect('QUO-068', answer.controllerId, `active one by controller ${node}`).equals(leader);
+      expect('QUO-068', answer.controllerId, `active controller according to node ${node}`).equals(leader);
       const { errorCode } = await describe(brokers);
       expect('QUO-068', errorCode, 'error code for the brokers').isError('MISMATCHED_ENDPOINT_TYPE');
       await controller.close();

@@ -7,7 +7,7 @@ const pausedMs = 6_500;
 
 export default defineCase({
   id: 'quorum/slow-controller',
-  why: 'A controller stands still during a long garbage collection or a slow flush.',
+  why: 'A controller can stall during a long garbage collection or a slow flush.',
   checks: ['QUO-071'],
   controllers: 1,
   apis: { CreateTopics: 2 },

@@ -18,7 +18,7 @@ const rounds = 6;
 
 export default defineCase({
   id: 'quotas/fetch-session',
-  why: 'News that a throttled response leaves out must not count as told.',
+  why: 'A fetch session must later send the changes that a throttled response omitted.',
   checks: ['QTA-010'],
   apis: { ...trafficApis, DeleteRecords: 0 },
   minEvidence: { 'throttled responses': 1 },
@@ -68,7 +68,7 @@ export default defineCase({
         response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
       }
       expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(NONE).orStop();
-      expect('QTA-010', toldLogStart, 'last log start offset that the session was told').equals(offset);
+      expect('QTA-010', toldLogStart, 'last log start offset returned in the session').equals(offset);
       return;
     }
   },

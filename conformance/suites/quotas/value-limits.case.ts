@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'quotas/value-limits',
-  why: 'A value that does not fit would become another one.',
+  why: 'A quota value that does not fit its type would be silently truncated.',
   checks: ['QTA-036'],
   since: '3.9',
   apis: quotaApis,

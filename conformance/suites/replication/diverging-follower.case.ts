@@ -11,7 +11,7 @@ const version = 12;
 
 export default defineCase({
   id: 'replication/diverging-follower',
-  why: 'A replica that returns after an election must learn where its log differs, and get the records behind that.',
+  why: 'A replica that returns after an election must learn where its log differs, and fetch the records from that offset on.',
   checks: ['REP-008', 'REP-010'],
   nodes: 3,
   needs: ['links'],
@@ -47,7 +47,7 @@ export default defineCase({
       evidence('diverging');
     }
     const common = await fetchAsReplica(2n, before.leaderEpoch);
-    expect('REP-010', valuesOf(common.batches), 'records behind the common part').equals(['b0', 'b1']);
+    expect('REP-010', valuesOf(common.batches), 'records after the common prefix').equals(['b0', 'b1']);
 
     const other = leader === next ? last : next;
     await cluster.cut(leader, other);

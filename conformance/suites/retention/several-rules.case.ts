@@ -51,7 +51,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 
 export default defineCase({
   id: 'retention/several-rules',
-  why: 'A segment that goes for one reason must neither count for retention.bytes nor keep expired segments after it.',
+  why: 'A segment that one rule deletes must not count toward retention.bytes or block the deletion of later expired segments.',
   checks: ['RET-001', 'RET-002'],
   apis: { DeleteRecords: 0 },
   waitsFor: ['retention'],

@@ -12,7 +12,7 @@ const [leader, absent] = [901, 902];
 
 export default defineCase({
   id: 'state-machines/answers-to-a-leader',
-  why: 'A leader takes the response for the state of its partition, and sends a request again if it gets none.',
+  why: 'A leader adopts the partition state in the response, and retries a request that gets no response.',
   checks: ['STM-018', 'STM-019', 'STM-038'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, AllocateProducerIds: 0 },

@@ -8,7 +8,7 @@ const orders = '/admin/delete_topics';
 
 export default defineCase({
   id: 'state-machines/deletion-switched-off',
-  why: 'An order that stayed would delete its topic on the day on which deletion is switched on.',
+  why: 'A leftover deletion znode would delete its topic as soon as topic deletion is enabled.',
   checks: ['STM-021'],
   needs: ['zookeeper'],
   config: { 'delete.topic.enable': 'false' },

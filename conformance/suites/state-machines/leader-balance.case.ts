@@ -7,7 +7,7 @@ const [leader, atTheLimit, aboveIt, behind] = [901, 902, 903, 904];
 
 export default defineCase({
   id: 'state-machines/leader-balance',
-  why: 'Each election interrupts clients, so that an operator says how much imbalance is worth one.',
+  why: 'Each election interrupts clients, so the operator configures how much leader imbalance triggers one.',
   checks: ['STM-031'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, AlterPartitionReassignments: 0 },

@@ -11,7 +11,7 @@ const produceVersion = 12;
 
 export default defineCase({
   id: 'transactions/after-a-timeout',
-  why: 'An application that was slow once loses its transaction, and must not have to end.',
+  why: 'A producer whose transaction timed out must be able to continue without a restart.',
   checks: ['TXN-021'],
   since: '4.0',
   apis: {

@@ -38,8 +38,8 @@ export default defineCase({
         (code) => code === 0,
       );
       const others = [...repeated].filter((code) => code !== 0 && code !== 51);
-      expect('TXN-006', others, 'error codes of the repeated EndTxn, other than 0 and 51').equals([]);
-      expect('TXN-006', repeated.has(0), 'whether it was answered with 0 in the end').equals(true);
+      expect('TXN-006', others, 'retried EndTxn: errors other than CONCURRENT_TRANSACTIONS').equals([]);
+      expect('TXN-006', repeated.has(0), 'whether the retried EndTxn eventually succeeded').equals(true);
       const opposite = await producer.tryEnd(!isCommitted);
       expect('TXN-006', opposite.errorCode, 'error code of EndTxn with the other result').isError(
         'INVALID_TXN_STATE',

@@ -10,7 +10,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'transactions/epochs',
-  why: 'A producer that was taken for dead may still write. Only its epoch shows that another one has taken its place.',
+  why: 'A producer that is presumed dead may still write. Only its epoch shows that another one has taken its place.',
   checks: ['TXN-002', 'TXN-003'],
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
   axes: { version: [0, 1, 2, 3] },

@@ -17,7 +17,7 @@ const names = ['fenced', 'open', 'committed', 'aborted'] as const;
 
 export default defineCase({
   id: 'transactions/state-after-a-kill',
-  why: 'Whatever a coordinator has told a producer, its successor must stand by.',
+  why: 'A new coordinator must preserve all transaction state that the previous one acknowledged.',
   checks: ['TXN-027', 'TXN-010'],
   since: '3.0',
   apis: { ...transactionApis, ...groupOffsetApis, DescribeTransactions: 0 },
