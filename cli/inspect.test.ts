@@ -76,7 +76,7 @@ describe('ktck check', () => {
     [64, `ktck check '${cluster}/`, [cluster]],
 
     [65, 'no such file', [join(folder, 'absent')]],
-    [65, 'It has no files of Kafka', [nothing]],
+    [65, 'It has no Kafka files', [nothing]],
     [65, 'is a file', [join(clean, 'meta.properties')]],
   ])('%i: %s', (status, sentence, args) => {
     const ran = ktck('check', ...args);

@@ -121,7 +121,7 @@ test('a time limit that is too short for any case is undecided', () => {
     2,
     expect.stringMatching(/^not ok .* every selected case was decided$/m),
   ]);
-  expect(short.stderr).toContain('not run: the time of --budget was up.');
+  expect(short.stderr).toContain('not run: the --budget time ran out.');
 });
 
 test('failures are judged again without the broker', () => {

@@ -82,7 +82,7 @@ test.each<[string, () => string[], number, string]>([
       return [root];
     },
     65,
-    'begins at offset 9, and no snapshot has what came before',
+    'begins at offset 9, and no snapshot covers the earlier records',
   ],
   [
     'a damaged snapshot',
@@ -93,7 +93,7 @@ test.each<[string, () => string[], number, string]>([
       return [root];
     },
     65,
-    `The snapshot ${SNAPSHOT} has no end`,
+    `The snapshot ${SNAPSHOT} is incomplete`,
   ],
 ])('says what is wrong with %s', (_, args, status, words) => {
   const { stderr, ...ended } = shell(...args());

@@ -53,7 +53,7 @@ function verdictOf(result: SoakResult): string[] {
       ? 'Every group has its last committed offset.'
       : 'Not checked: the cluster did not acknowledge any offset commit.',
     transactions > 0
-      ? 'Every committed transaction was read whole, and no aborted one.'
+      ? 'Every committed transaction was read completely, and no aborted one.'
       : 'Not checked: the cluster did not acknowledge the end of any transaction.',
     ...(audits > 0 ? [`The mixed workload passed ${number(audits)} audits.`] : []),
   ];

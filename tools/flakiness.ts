@@ -23,7 +23,7 @@ const help = `Repeats a run, each time with another seed, and lists the cases wh
   npm run flakiness -- --subject apache-kafka@4.3.1      on any subject of npm run test:external
   npm run flakiness -- --select 'fetch/*'                only these cases
   npm run flakiness -- --write                           also writes the result into docs/generated/verdicts
-  npm run flakiness -- --continue --runs 10              goes on with the last series; cases that changed since run again
+  npm run flakiness -- --continue --runs 10              continues the last series; cases that changed since run again
 `;
 
 const { values: asked } = flagsOf(help, {
@@ -39,7 +39,7 @@ const root = join(import.meta.dirname, '..');
 const screen = standardScreen();
 const runs = wholeNumber(help, 'runs', asked.runs, 2);
 const subject = externalSubjects(root).find(({ name }) => name === asked.subject);
-if (!subject) refuse(help, `'${asked.subject}' is no subject of npm run test:external.`);
+if (!subject) refuse(help, `'${asked.subject}' is not a subject of npm run test:external.`);
 const series = join('.ktck/flakiness', subject.file);
 if (asked.write && asked.select.length > 0) refuse(help, '--write needs a run of all cases.');
 

@@ -14,15 +14,15 @@ import { flagsOf, wholeNumber } from './flags.ts';
 import { inParallel } from './mutants/in-parallel.ts';
 import { tryMutant } from './mutants/kill.ts';
 
-const help = `Looks for planted bugs of replication with the simulator, the cases and the model.
+const help = `Looks for planted replication bugs with the simulator, the cases and the model.
 
   npm run planted-bugs                              all bugs, with new seeds
   npm run planted-bugs -- --seed 1000 --jobs 4      from this seed on, four at a time
   npm run planted-bugs -- --only join-before        bugs whose name contains it
-  npm run planted-bugs -- --runs 1000               more simulations without a bug; 40 unless it says so
-  npm run planted-bugs -- --minutes 120             ends after this time; 30 minutes unless it says so
+  npm run planted-bugs -- --runs 1000               more simulations without a bug; default: 40
+  npm run planted-bugs -- --minutes 120             ends after this time; default: 30 minutes
 
-What is still looked for when the time is over counts as not found.
+A bug whose search is still running at the time limit counts as not found.
 `;
 
 const { values } = flagsOf(help, {

@@ -20,13 +20,13 @@ import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { canonicalPretty } from '../conformance/runner/canonical.ts';
 import { flagsOf } from './flags.ts';
 
-const help = `Records what the nodes of a cluster say to each other, on Apache Kafka and on the reference, and compares it.
+const help = `Records the requests between the nodes of a cluster, on Apache Kafka and on the reference, and compares them.
 
   npm run recordings                         all scenarios, on both
   npm run recordings -- --only killed        scenarios whose name contains killed
   npm run recordings -- --subject reference  only the reference, compared with the committed recording of Apache Kafka
   npm run recordings -- --mode zk            scenarios of ZooKeeper mode, on Apache Kafka 3.9.2 and the reference
-  npm run recordings -- --write              also renews docs/generated/recordings
+  npm run recordings -- --write              also updates docs/generated/recordings
 `;
 const { values: asked } = flagsOf(help, {
   options: {

@@ -44,9 +44,9 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
   npm run test:external -- --brief               everything, the first value of each axis
   npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, without restarts; a case that fails runs once more
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
-  npm run test:external -- --write               also renews docs/generated/verdicts
+  npm run test:external -- --write               also updates docs/generated/verdicts
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
-  npm run test:external -- --only kfake --budget 20m     what checks most comes first, for 20 minutes
+  npm run test:external -- --only kfake --budget 20m     runs for 20 minutes; cases that check the most come first
 `;
 
 const { values: asked } = flagsOf(help, {
@@ -65,9 +65,8 @@ const quick = asked.quick;
 const brief = asked.brief || quick;
 const write = asked.write;
 if (asked.continue && (brief || asked.budget !== undefined))
-  refuse(help, '--continue completes a whole run: not with --quick, --brief or --budget.');
-if (write && quick)
-  refuse(help, '--write commits what all cases say: not with --quick, which leaves some out.');
+  refuse(help, '--continue completes a full run: it cannot be used with --quick, --brief or --budget.');
+if (write && quick) refuse(help, '--write needs the results of all cases: it cannot be used with --quick.');
 
 exitWhenInterrupted();
 
@@ -141,7 +140,7 @@ async function onceMore(request: RunRequest, first: SubjectRun): Promise<Subject
   const failed = first.report!.cases.filter(({ verdict }) => !settled.includes(verdict));
   if (failed.length === 0) return first;
   const select = failed.map(({ caseId, axes }) => caseName(caseId, axes));
-  screen.write(`\nOnce more, because they did not pass: ${select.join(', ')}\n`);
+  screen.write(`\nRetrying the cases that did not pass: ${select.join(', ')}\n`);
   return await runSubject({
     ...request,
     selection: { ...request.selection, select },

@@ -29,7 +29,7 @@ The numbers are those of all rounds together, for each cluster.
   npm run test:mixed -- --controller two-reference    two controllers of the reference and one of Apache Kafka; two-apache: the reverse
   npm run test:mixed -- --protocol 2.6                inter.broker.protocol.version of all brokers in ZooKeeper mode
   npm run test:mixed -- --seed 7                      the faults of an earlier run
-  npm run test:mixed -- --write                       also renews docs/generated/mixed-cluster.md
+  npm run test:mixed -- --write                       also updates docs/generated/mixed-cluster.md
 `;
 const { values: asked } = flagsOf(help, {
   options: {

@@ -20,7 +20,7 @@ import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
-const help = `Renews docs/generated/verdicts. Only cases run whose files, requirements or product have changed. Then run npm run update.
+const help = `Updates docs/generated/verdicts. Runs only the cases whose files, requirements or product have changed. Then run npm run update.
 
   npm run verdicts                                   every product; after Ctrl-C the same command continues
   npm run verdicts -- --list                         how many cases each product has to run
@@ -46,7 +46,7 @@ function chosenSubjects(): readonly ExternalSubject[] {
   const names = all.map(({ name }) => name);
   const unknown = flags.only.find((name) => !names.includes(name));
   if (unknown !== undefined)
-    refuse(help, `There is no product ${unknown}. These exist: ${names.join(', ')}.`);
+    refuse(help, `There is no product ${unknown}. Known products: ${names.join(', ')}.`);
   if (flags.from !== undefined && flags.only.length !== 1)
     refuse(help, '--from needs one product: add --only.');
   return all.filter(({ name }) => flags.only.length === 0 || flags.only.includes(name));
@@ -101,7 +101,7 @@ await whileInterruptible(async (signal) => {
       // Cases that were running may wait for minutes.
       if (signal.aborted) process.exit(exitCodes.interrupted);
       if (open === 0) continue;
-      say(`${subject.name}: ${open} cases have no lasting result, and will run again.`);
+      say(`${subject.name}: ${open} cases have no conclusive result, and will run again.`);
       process.exitCode = 1;
     } catch (error) {
       if (!(error instanceof SubjectUnavailable)) throw error;

@@ -26,7 +26,7 @@ export function parseApacheAddress(address: string): ApacheAddress | string {
   if (!/^\d+\.\d+\.\d+$/.test(release)) {
     return address.includes('?')
       ? `"${address}" cannot be read${didYouMean(query ?? '', ['mode=zk', 'mode=mixed', 'mode=kraft', 'controllers=3'])}: write it like apache-kafka@3.9.2?mode=zk or apache-kafka@4.3.1?controllers=3.`
-      : `"${address}" needs a release of three numbers: write it like apache-kafka@4.3.1.`;
+      : `"${address}" needs a three-part release number: write it like apache-kafka@4.3.1.`;
   }
   const options = new URLSearchParams(query);
   const mode = options.get('mode') ?? (needsZooKeeper(release) ? 'zk' : 'kraft');

@@ -19,7 +19,7 @@ export async function prepareClassArchive(
 ): Promise<void> {
   const { classArchive } = toolchain;
   if (existsSync(classArchive) || !toolchain.hasHost) return;
-  progress(`Preparing quick starts of Apache Kafka ${release} (once) …`);
+  progress(`Preparing faster startup of Apache Kafka ${release} (once) …`);
   const draft = `${classArchive}.${process.pid}`;
   const flags = [`-XX:ArchiveClassesAtExit=${draft}`];
   const jvms = new BrokerJvms({ toolchain, release, directory, flags, reuse: true });

@@ -18,6 +18,6 @@ test.each([
 test('keeps the cause of any other failure, without the address of the repository', () => {
   const output = `${failed}Cannot access central (https://repo.example/maven2) in offline mode -> [Help 1]\n`;
   expect(whyUnresolved('4.3.1', output)).toMatch(
-    /Check the connection .* Maven said: .*Cannot access central in offline mode$/,
+    /Check the connection .* Maven reported: .*Cannot access central in offline mode$/,
   );
 });

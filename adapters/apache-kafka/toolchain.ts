@@ -110,7 +110,7 @@ export function whyUnresolved(release: string, output: string): string {
     .replace(/https?:\/\/\S+/g, 'the repository')
     .replace(/ -> \[Help \d+\]$/, '')
     .slice(0, 300);
-  return `Maven could not download Apache Kafka ${release}. Check the connection and the mirrors in ~/.m2/settings.xml, then try again. Maven said: ${reason}`;
+  return `Maven could not download Apache Kafka ${release}. Check the connection and the mirrors in ~/.m2/settings.xml, then try again. Maven reported: ${reason}`;
 }
 
 function pomOf(release: string): string {

@@ -34,7 +34,7 @@ export function fileHandlers(
   const at = ({ node, path, directory = 0 }: DiskPath): string => {
     const inside = normalize(path);
     if (inside.startsWith('..') || inside.startsWith(sep))
-      throw new Refused('BAD_PATH', `${path} leaves the log directory`);
+      throw new Refused('BAD_PATH', `${path} is outside the log directory`);
     return join(directoryOf(node, directory), inside);
   };
   const onlyStopped = (node: number): void => {

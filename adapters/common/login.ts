@@ -91,7 +91,7 @@ function explained(failure: LoginFailure, mechanism: string): string {
   if (error === 'UNSUPPORTED_SASL_MECHANISM')
     return `does not offer ${mechanism}: set sasl.mechanism to one of ${failure.mechanisms?.toSorted().join(', ')}`;
   if (error === 'ILLEGAL_SASL_STATE' && failure.mechanisms)
-    return 'asks for no SASL login: set security.protocol to PLAINTEXT or SSL';
+    return 'does not require a SASL login: set security.protocol to PLAINTEXT or SSL';
   return `refused the login with ${mechanism}: ${error}${failure.message ? ` (${failure.message})` : ''}`;
 }
 

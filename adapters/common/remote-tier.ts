@@ -46,7 +46,7 @@ export const objectsBelow = (home: string): string => join(home, 'remote', 'kafk
 export function remoteHandlers(root: () => string): Handlers {
   const at = (key: string): string => {
     if (normalize(key).startsWith('..') || isAbsolute(key))
-      throw new Refused('BAD_PATH', `${key} leaves the remote tier`);
+      throw new Refused('BAD_PATH', `${key} is outside the remote tier`);
     return join(root(), key);
   };
   return {

@@ -110,7 +110,7 @@ export class StatedAccess {
 
   #trustedAuthority(): Promise<Authority> {
     const stated = this.#security?.authority;
-    if (!stated) throw lacking('the case makes a certificate, and needs security.certificateAuthority');
+    if (!stated) throw lacking('the case issues a certificate, and needs security.certificateAuthority');
     this.#authority ??= makeAuthority(stated);
     return this.#authority;
   }

@@ -16,14 +16,14 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   [/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)|CERT_SIGNATURE_FAILURE/, untrusted],
   [
     /ALTNAME_INVALID/,
-    'its certificate is for another host: use that name, or set ssl.endpoint.identification.algorithm to nothing',
+    'its certificate is for another host: use that name, or set ssl.endpoint.identification.algorithm to an empty string',
   ],
   [/CERT_HAS_EXPIRED/, 'its certificate has expired'],
   [
     /ALERT_.*CERTIFICATE|ALERT_UNKNOWN_CA/,
-    'it wants another certificate of the client: check ssl.keystore.location',
+    'it requires a different certificate of the client: check ssl.keystore.location',
   ],
-  [/ECONNRESET|WRONG_VERSION_NUMBER|PACKET_LENGTH/, 'the listener may have no TLS: check security.protocol'],
+  [/ECONNRESET|WRONG_VERSION_NUMBER|PACKET_LENGTH/, 'the listener may not use TLS: check security.protocol'],
 ];
 
 export async function withTls(
@@ -45,7 +45,7 @@ export async function withTls(
     const fail = (code: string, why: string): void => {
       clearTimeout(timer);
       secured.destroy();
-      reject(new Refused(code, `${host}:${port} gave no TLS connection: ${why}`));
+      reject(new Refused(code, `${host}:${port} failed the TLS handshake: ${why}`));
     };
     const timer = setTimeout(
       () => fail('CONNECTION_SLOW', `nothing happened for ${handshakeTimeoutMs / 1000} s`),

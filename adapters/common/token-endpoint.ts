@@ -48,7 +48,7 @@ async function requestToken(endpoint: TokenEndpoint): Promise<Token> {
     new Refused('LOGIN_REFUSED', `the token endpoint ${origin}${pathname} ${why}`);
   const signal = AbortSignal.timeout(timeoutMs);
   const { status, json } = await retried(() => post(endpoint, signal), signal).catch((error: Error) => {
-    throw refusal(signal.aborted ? `gave no token within ${timeoutMs / 1000} s` : whyFailed(error));
+    throw refusal(signal.aborted ? `returned no token within ${timeoutMs / 1000} s` : whyFailed(error));
   });
   const { access_token: value, expires_in: lifeSeconds } = json;
   if (status >= 300) throw refusal(`answered ${status}: check the URL, the client id and the secret`);

@@ -157,7 +157,7 @@ class Clusters {
   }
 
   get current(): LaunchedCluster {
-    if (!this.#cluster) throw new Refused('NO_CLUSTER', 'no cluster runs');
+    if (!this.#cluster) throw new Refused('NO_CLUSTER', 'no cluster is running');
     return this.#cluster;
   }
 

@@ -43,10 +43,10 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
       const limit = `${timeoutMs / 1000} s (readyTimeoutMs)`;
       const cause =
         answer instanceof Error && !signal?.aborted ? await securityFault(endpoint, answer) : undefined;
-      if (cause !== undefined) return `${node.name} runs, but ${cause}`;
+      if (cause !== undefined) return `${node.name} is running, but ${cause}`;
       const why = brokers
         ? `answers on ${where}, but after ${limit} its Metadata ${lacking}`
-        : `runs, but did not answer on ${where} within ${limit}`;
+        : `is running, but did not answer on ${where} within ${limit}`;
       return withOutput(`${node.name} ${why}.`, node);
     }
     await sleep(pollMs);
@@ -73,7 +73,7 @@ export async function untilServing(
     await requireRunning(node, where);
     if (isReady) return undefined;
     if (performance.now() > deadline || signal?.aborted) {
-      const why = `runs, but did not answer on ${where} (KTCK_LISTEN) within ${timeoutMs / 1000} s (readyTimeoutMs)`;
+      const why = `is running, but did not answer on ${where} (KTCK_LISTEN) within ${timeoutMs / 1000} s (readyTimeoutMs)`;
       return withOutput(`${node.name} ${why}.`, node);
     }
     await sleep(pollMs);

@@ -32,5 +32,5 @@ function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { code } = error as NodeJS.ErrnoException;
   if (code !== 'ERR_UNKNOWN_FILE_EXTENSION') return error.message.split('\n')[0]!;
-  return `Node.js ${process.versions.node} runs no TypeScript. Compile it, or use Node.js 24`;
+  return `Node.js ${process.versions.node} cannot run TypeScript. Compile it, or use Node.js 24`;
 }

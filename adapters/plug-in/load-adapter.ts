@@ -35,7 +35,7 @@ export async function loadAdapter(file: string): Promise<Adapter<Subject | Libra
   const exported = await defaultExportOf(file, (sentence) => new BadAdapter(sentence));
   const adapter = exported as Partial<PlugIn> | undefined;
   if (typeof adapter?.open !== 'function' || typeof adapter.scheme !== 'string')
-    throw new BadAdapter(`${file} is no adapter: expected \`${example}\`.`);
+    throw new BadAdapter(`${file} is not an adapter: expected \`${example}\`.`);
   if (adapter.adapterVersion !== adapterVersion) {
     const found = `version ${adapter.adapterVersion} of the adapter interface`;
     throw new BadAdapter(`${file} was written for ${found}; this ktck has version ${adapterVersion}.`);
@@ -56,7 +56,7 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
       throw error instanceof AdapterFault ? new SubjectUnavailable(`${error.message}.`) : error;
     });
     const fault = subjectFault(subject);
-    if (fault !== undefined) throw new SubjectUnavailable(`${file} opened no subject: ${fault}.`);
+    if (fault !== undefined) throw new SubjectUnavailable(`${file} did not open a subject: ${fault}.`);
     return 'operations' in subject
       ? { ...watchedLibrary(file, subject, scale), source: file }
       : watchedBroker(file, subject, options);
@@ -77,7 +77,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     const answer = await guarded(file, operation, limitMs, async () => await subject.call(operation, args));
     const fault = brokerAnswerFault(operation, answer);
     if (fault === undefined) return answer;
-    throw new AdapterFault(`${file} answered ${operation} in another form: ${fault}`);
+    throw new AdapterFault(`${file} answered ${operation} in the wrong format: ${fault}`);
   };
   const { openAnother } = subject;
   const watchedSubject: Subject = {

@@ -96,7 +96,7 @@ export async function openMutant(mutant: Mutant, address: string, seed: number):
 /** The result of an operation after the node hung: it is not alive, and all other operations fail. */
 function gone<Name extends OperationName>(name: Name): Answer<Name> {
   if (name === 'node.alive') return { ok: { alive: false, exit: 'it hung' } } as unknown as Answer<Name>;
-  return { error: { code: 'HUNG', definite: false, message: 'the node hung and was ended' } };
+  return { error: { code: 'HUNG', definite: false, message: 'the node hung and was terminated' } };
 }
 
 /** One thread and the operations that wait for it. */
@@ -124,7 +124,7 @@ class MutantThread {
     await new Promise<void>((resolve, reject) => {
       worker.once('message', () => resolve());
       worker.once('error', (error) =>
-        reject(new SubjectUnavailable(`The mutant cannot be made: ${error.message}.`)),
+        reject(new SubjectUnavailable(`The mutant cannot be built: ${error.message}.`)),
       );
     });
     return thread;

@@ -65,7 +65,8 @@ export function simHandlers(
     if (refused !== undefined) throw new Refused('START_REFUSED', refused);
   };
   const awaitServing = (node: number): void => {
-    if (!here().awaitRunning(node)) throw new Refused('HUNG', `node ${node} was started and does not serve`);
+    if (!here().awaitRunning(node))
+      throw new Refused('HUNG', `node ${node} was started but does not serve requests`);
     const { exit } = here().alive(node);
     if (exit !== undefined) throw new Refused('START_REFUSED', exit);
   };

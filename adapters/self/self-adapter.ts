@@ -9,7 +9,7 @@ export const selfAdapter: Adapter = {
     const subject = selfSubject(name);
     if (!subject)
       throw new SubjectUnavailable(
-        `There is no subject of our own called ${name}; there are ${selfNames.join(', ')}.`,
+        `There is no self-test subject called ${name}; choose one of ${selfNames.join(', ')}.`,
       );
     return subject;
   },

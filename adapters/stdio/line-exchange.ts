@@ -85,7 +85,7 @@ export class LineExchange {
       const line = this.#lines.shift();
       if (line !== undefined) return line;
       if (this.#size > longestLine)
-        throw this.#fault(`wrote more than ${longestLine >> 20} MiB without the end of a line`, operation);
+        throw this.#fault(`wrote more than ${longestLine >> 20} MiB without a newline`, operation);
       if (this.#end !== undefined) throw this.#ended(this.#end, operation);
       const leftMs = deadline - performance.now();
       if (leftMs <= 0) throw this.#fault(`wrote no line within ${timeoutMs / 1000} s`, operation);
@@ -131,7 +131,7 @@ export class LineExchange {
     if (typeof answer !== 'object' || answer === null || !('id' in answer))
       throw this.#fault(`wrote ${shown(line)}, which has no "id"`, operation);
     const { id: found, ...rest } = answer;
-    if (found !== id) throw this.#fault(`wrote ${shown(line)} with another id than ${id}`, operation);
+    if (found !== id) throw this.#fault(`wrote ${shown(line)} with an id other than ${id}`, operation);
     return rest;
   }
 }

@@ -34,7 +34,7 @@ export function permittedAddresses(address: string, allowRemote: readonly string
   const remote = addresses.find(({ host }) => !isPermitted(host, allowRemote))?.host;
   if (remote === undefined) return addresses;
   throw new SubjectUnavailable(
-    `${remote} is not on this machine. The run creates and deletes topics; if that is wanted there, add --allow-remote ${remote}.`,
+    `${remote} is not on this machine. The run creates and deletes topics; to allow that, add --allow-remote ${remote}.`,
   );
 }
 

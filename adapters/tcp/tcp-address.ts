@@ -35,7 +35,7 @@ export function tcpAddressFault(list: string): string | undefined {
   const entries = entriesOf(list);
   if (entries.length === 1) return entryFault(list);
   if (entries.every((entry) => parseTcpAddress(entry))) return undefined;
-  return `"${list}" is no bootstrap list: write it like tcp:127.0.0.1:9092,127.0.0.1:9093.`;
+  return `"${list}" is not a bootstrap list: write it like tcp:127.0.0.1:9092,127.0.0.1:9093.`;
 }
 
 function entryFault(address: string): string | undefined {

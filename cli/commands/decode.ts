@@ -92,7 +92,8 @@ function argumentsOf(
   [what, second, third]: readonly (string | undefined)[],
   flags: CodecFlags,
 ): { target: Target; input: string | undefined } {
-  if (what === undefined) throw new CommandError(exitCodes.usage, `Say what the input is: ${whatText}.`);
+  if (what === undefined)
+    throw new CommandError(exitCodes.usage, `Specify the type of the input: ${whatText}.`);
   const isVersion = second !== undefined && /^\d{1,5}$/.test(second);
   if (third !== undefined && !isVersion)
     throw new CommandError(exitCodes.usage, `A version is a whole number such as 9, not "${second}".`);

@@ -152,7 +152,7 @@ function templateOf(lang: keyof typeof languages): Template {
   if (lang !== 'typescript') return languages[lang];
   if (process.features.typescript) return isCommonJs() ? inCommonJs : languages.typescript;
   process.stdout.write(
-    `Node.js ${process.versions.node} runs no TypeScript, so the adapter is JavaScript.\n`,
+    `Node.js ${process.versions.node} cannot run TypeScript, so the adapter is JavaScript.\n`,
   );
   return languages.javascript;
 }

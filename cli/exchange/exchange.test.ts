@@ -79,17 +79,17 @@ test('reports records that the reader lost, changed or moved', () => {
     'the batch at 1 is not served',
   ]);
   expect(differences(sound, { ...sound, batches: [sound.batches[0]!, batch(1n, 'c')] })).toEqual([
-    'the batch at 1 has other bytes',
+    'the batch at 1 has different bytes',
   ]);
   expect(differences(sound, { ...sound, earliest: 1n })).toEqual(['the earliest offset was 0 and is 1']);
   expect(differences(sound, { ...sound, byTime: new Map([[5n, [1n, 5n] as const]]) })).toEqual([
-    'what time 5 finds was 0 at 5 and is 1 at 5',
+    'the offset for timestamp 5 was 0 at 5 and is 1 at 5',
   ]);
   expect(differences(sound, { ...sound, epochEnds: new Map([[0, 1n]]) })).toEqual([
     'the end of epoch 0 was 2 and is 1',
   ]);
   expect(differences(sound, { ...sound, producers: [[7n, 0, 0, -1, -1n]] })).toEqual([
-    'what is known of producers was 7,0,1,-1,-1 and is 7,0,0,-1,-1',
+    'the producer state was 7,0,1,-1,-1 and is 7,0,0,-1,-1',
   ]);
   expect(compactedDifferences(sound, { ...sound, batches: [sound.batches[0]!] })).toHaveLength(1);
 });

@@ -150,7 +150,7 @@ export class Exchange {
     if (copiedTopics.length === 0 && !isOneWay) return;
     const partner = await this.#partner(workDirectory, address);
     if (isOneWay) {
-      this.#options.progress(`${partner.name} starts once more`);
+      this.#options.progress(`${partner.name} restarts`);
       return await this.#down(partner, 'clean');
     }
     this.#options.progress(`${partner.name} reads back ${copiedTopics.length} topics`);

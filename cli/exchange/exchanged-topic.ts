@@ -4,6 +4,7 @@
  * Shape   `writeAll` creates one topic of each kind; `inspect` adds findings to a cell.
  * Errors  a partition that cannot be read is a finding.
  */
+import { errorText } from './error-text.ts';
 import { createFor, type Kind, kinds, Load } from './load.ts';
 import {
   compactedDifferences,
@@ -96,17 +97,17 @@ async function goOn({ client }: Partner, topic: string, load: Load, end: bigint)
   const found: string[] = [];
   if (load.isNumbered) {
     const repeated = await client.produce(topic, 0, load.last);
-    if (repeated.errorCode !== 0) found.push(`a repeated batch is answered with error ${repeated.errorCode}`);
+    if (repeated.errorCode !== 0) found.push(`a repeated batch got ${errorText(repeated.errorCode)}`);
     const gap = await client.produce(topic, 0, load.gap());
     if (gap.errorCode !== 45)
-      found.push(`a gap in the sequence is answered with error ${gap.errorCode}, not 45`);
+      found.push(`a gap in the sequence got ${errorText(gap.errorCode)}, not OUT_OF_ORDER_SEQUENCE_NUMBER`);
     const after = (await client.listOffset(topic, 0, -1n)).offset;
-    if (after !== end) found.push(`after both the log ends at ${after}, not at ${end}`);
+    if (after !== end) found.push(`after the duplicate and the gap, the log ends at ${after}, not at ${end}`);
   }
   const next = await client.produce(topic, 0, load.next());
   if (next.errorCode !== 0 || next.baseOffset !== end)
     found.push(
-      `the next batch is answered with error ${next.errorCode} and offset ${next.baseOffset}, not ${end}`,
+      `the next batch got ${errorText(next.errorCode)} and offset ${next.baseOffset}, not NONE and ${end}`,
     );
   else await load.write(client, topic, laterBatches);
   if (load.open === undefined || !hasMarkers(client)) return found;

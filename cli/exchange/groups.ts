@@ -8,6 +8,7 @@
 import { findGroup, type Group, type Member, text } from '../../conformance/testkit/groups/classic-member.ts';
 import { commit, fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
+import { errorText } from './error-text.ts';
 import type { Cell } from './exchanged-topic.ts';
 import type { Partner } from './partner.ts';
 
@@ -76,14 +77,14 @@ export async function inspectGroups(
   const stable = await fetchOffset(partner.client, group.id, topic);
   compare('the offset of a member', stable.committedOffset, offsets[0]);
   const member = Object.assign(await group.member(times), left.classic);
-  compare('the answer to a Heartbeat of the member', await member.heartbeat(), 0);
+  compare('the error code of Heartbeat', errorText(await member.heartbeat()), 'NONE');
   const { assignment } = await member.sync();
   compare('the assignment of the member', text(assignment), 'm0');
   if (left.consumer === undefined) return;
   const consumer = Object.assign(await consumerOf(partner, topic), left.consumer);
   const before = consumer.has().join();
   const { errorCode } = await consumer.beat();
-  compare('the answer to a heartbeat with the consumer protocol', errorCode, 0);
+  compare('the error code of ConsumerGroupHeartbeat', errorText(errorCode), 'NONE');
   compare('the epoch of this member', consumer.epoch, left.consumer.epoch);
   compare('its partitions', consumer.has().join(), before);
 }

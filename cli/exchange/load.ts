@@ -17,6 +17,7 @@ import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
 import { createInSmallSegments } from '../../conformance/testkit/files/partition-directory.ts';
 import { type Codec, codecs } from '../../conformance/testkit/records/batches.ts';
 import { buildBatch, type RecordSpec } from '../../conformance/wire/batch.ts';
+import { errorText } from './error-text.ts';
 
 export const kinds = ['plain', 'numbered', 'stamped', 'trimmed', 'compacted', 'transactional'] as const;
 export type Kind = (typeof kinds)[number];
@@ -157,7 +158,7 @@ export class Load {
   async write(client: KafkaClient, topic: string, count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       const { errorCode } = await client.produce(topic, 0, this.next());
-      if (errorCode !== 0) throw new Error(`${topic}: a batch was refused with error ${errorCode}`);
+      if (errorCode !== 0) throw new Error(`${topic}: a batch was rejected with ${errorText(errorCode)}`);
     }
   }
 

@@ -139,14 +139,14 @@ export function differences(writer: PartitionContents, reader: PartitionContents
     const other = reader.byTime.get(time);
     const mayHaveChanged = hasGrown && (offset < 0n || time < 0n);
     if (other !== undefined && !mayHaveChanged)
-      tell(`what time ${time} finds`, `${offset} at ${timestamp}`, other.join(' at '));
+      tell(`the offset for timestamp ${time}`, `${offset} at ${timestamp}`, other.join(' at '));
   }
   for (const [epoch, end] of writer.epochEnds) {
     const expected = hasGrown && end === writer.end ? reader.end : end;
     tell(`the end of epoch ${epoch}`, expected, reader.epochEnds.get(epoch));
   }
   if (writer.producers && reader.producers && !hasGrown)
-    tell('what is known of producers', writer.producers.join('; '), reader.producers.join('; '));
+    tell('the producer state', writer.producers.join('; '), reader.producers.join('; '));
   return found;
 }
 
@@ -156,7 +156,7 @@ export function compactedDifferences(writer: PartitionContents, reader: Partitio
   const found = [...before.entries()]
     .filter(([key, value]) => after.get(key) !== value)
     .map(([key, value]) => `key ${key} was ${value} and is ${after.get(key) ?? 'gone'}`);
-  if (writer.end !== reader.end) found.push(`the end was ${writer.end} and is ${reader.end}`);
+  if (writer.end !== reader.end) found.push(`the log end offset was ${writer.end} and is ${reader.end}`);
   return found;
 }
 
@@ -178,5 +178,5 @@ function batchDifferences(before: ParsedBatch, after: ParsedBatch): string[] {
   const names = ['baseOffset', 'lastOffsetDelta', 'partitionLeaderEpoch', 'codec', 'recordsCount'] as const;
   const changed = names.filter((name) => before[name] !== after[name]);
   const what = changed.map((name) => `${name} ${before[name]} → ${after[name]}`).join(', ');
-  return [`the batch at ${before.baseOffset} has other bytes${what === '' ? '' : `: ${what}`}`];
+  return [`the batch at ${before.baseOffset} has different bytes${what === '' ? '' : `: ${what}`}`];
 }

@@ -8,6 +8,7 @@
 import type { CaseContext } from '../../conformance/case.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
 import { Txn, writeMarkers } from '../../conformance/testkit/producers/markers.ts';
+import { errorText } from './error-text.ts';
 import type { Load, OpenTransaction } from './load.ts';
 
 const contextOf = (client: KafkaClient): CaseContext =>
@@ -55,7 +56,7 @@ export async function endTransaction(
   const marker = { ...open, committed: true, coordinatorEpoch: 1, partitions };
   const codes = Object.values(await writeMarkers(contextOf(client), [marker]));
   if (codes.some((code) => code !== 0))
-    return [`the marker of the open transaction is answered with error ${codes}`];
+    return [`the marker of the open transaction got ${codes.map(errorText).join(', ')}`];
   const end = (await client.listOffset(topic, 0, -1n)).offset;
   const stable = (await client.listOffset(topic, 0, -1n, { isolationLevel: 1 })).offset;
   return stable === end ? [] : [`after the marker the last stable offset is ${stable}, not the end ${end}`];

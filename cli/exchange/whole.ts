@@ -109,11 +109,11 @@ async function readAll(address: string, left: readonly Left[], surroundings: Sur
 
 async function readOne(partner: Partner, { files, topics, members }: Left, cell: Cell): Promise<void> {
   if (![...files.entries()].some(([path]) => SNAPSHOT.test(path)))
-    cell.findings.push('the directory has no snapshot of the metadata');
+    cell.findings.push('the directory has no metadata snapshot');
   try {
     await partner.up();
   } catch (error) {
-    cell.findings.push(`the start: ${error instanceof Error ? error.message : String(error)}`);
+    cell.findings.push(`startup: ${error instanceof Error ? error.message : String(error)}`);
     return;
   }
   for (const written of topics) {

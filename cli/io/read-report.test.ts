@@ -26,11 +26,11 @@ beforeAll(() => {
 const text = (): string => readFileSync(join(good, 'report.json'), 'utf8');
 
 test.each<[string, () => string, string]>([
-  ['a cut file', () => text().slice(0, 5000), 'expected a whole JSON document, but it is cut off'],
+  ['a cut file', () => text().slice(0, 5000), 'expected a complete JSON document, but it is truncated'],
   [
     'a file that is cut behind a brace',
     () => text().slice(0, text().indexOf('}') + 1),
-    'expected a whole JSON document',
+    'expected a complete JSON document',
   ],
   [
     'another version',

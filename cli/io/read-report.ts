@@ -59,7 +59,9 @@ export function readReport(path: string): Report {
     () => JSON.parse(text) as unknown,
     (why) =>
       refuse(
-        isCutOff(text, why) ? 'expected a whole JSON document, but it is cut off' : `expected JSON: ${why}`,
+        isCutOff(text, why)
+          ? 'expected a complete JSON document, but it is truncated'
+          : `expected JSON: ${why}`,
       ),
   );
   return schemaChecked(file, content);

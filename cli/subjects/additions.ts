@@ -62,7 +62,7 @@ const setUps: readonly Addition[] = [
     after: 'nodes',
   },
   {
-    text: 'topology: {nodes: [3, 5]}: a majority is left when two brokers are down',
+    text: 'topology: {nodes: [3, 5]}: a majority remains when two brokers are down',
     facts: { mostBrokers: 5 },
     after: 'nodes',
   },

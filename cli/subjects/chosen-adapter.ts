@@ -102,6 +102,6 @@ export const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
     const subject = await open(address, options);
     if (!('operations' in subject)) return subject;
     await subject.stop();
-    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
+    throw new CommandError(exitCodes.usage, `${address} is not a broker, and this command needs one.`);
   },
 });

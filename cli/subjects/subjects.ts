@@ -80,7 +80,7 @@ export type AnySubject = Subject | LibrarySubject;
 export async function adapterFor(address: string): Promise<Adapter> {
   if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
   if (/^(stdio|dir):/.test(address) || isClientAddress(address))
-    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
+    throw new CommandError(exitCodes.usage, `${address} is not a broker, and this command needs one.`);
   const fault = addressFault(address);
   if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
   return await loaders.find(([form]) => form.test(address))![1]();

@@ -7,6 +7,6 @@ export async function requireEmpty(client: Client, topic: string): Promise<void>
   if (errorCode === 0 && highWatermark === 0n) return;
   throw new CaseEnded({
     kind: 'inconclusive',
-    reason: `--topic ${topic} names no empty topic: create it, or create it anew`,
+    reason: `--topic ${topic} is not an empty topic: create or recreate it`,
   });
 }

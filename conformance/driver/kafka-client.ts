@@ -315,7 +315,10 @@ export class KafkaClient implements Client {
       (response) => !startingCoordinatorErrors.has(response.errorCode),
     );
     if (errorCode === NONE) return { producerId, producerEpoch };
-    throw new CaseEnded({ kind: 'inconclusive', reason: `InitProducerId answered error ${errorCode}` });
+    throw new CaseEnded({
+      kind: 'inconclusive',
+      reason: `InitProducerId returned ${errorName(errorCode) ?? `error ${errorCode}`}`,
+    });
   }
 
   /** Uses new connections, because the broker may have closed the shared one. */

@@ -5,6 +5,7 @@
  * Errors  an account, mechanism or listener that the subject does not have ends the case as untestable.
  */
 import { createHash } from 'node:crypto';
+import { errorName } from '../../spec/protocol/errors.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Client, Connection } from './client.ts';
 import { CaseEnded, untestable } from './endings.ts';
@@ -111,7 +112,10 @@ export class CaseSecurity implements Security {
     const { results } = await this.#client.requestToController(api, this.#client.version(api), body);
     const errorCode = (results as readonly Tree[])[0]?.errorCode;
     if (errorCode !== 0)
-      throw new CaseEnded({ kind: 'inconclusive', reason: `${api} answered error ${errorCode} for ${name}` });
+      throw new CaseEnded({
+        kind: 'inconclusive',
+        reason: `${api} returned ${errorName(Number(errorCode)) ?? `error ${errorCode}`} for ${name}`,
+      });
   }
 
   async #untilAccepted(account: Account, mechanism: ScramName, node: number): Promise<void> {

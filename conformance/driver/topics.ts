@@ -167,7 +167,7 @@ async function createByRequest(
     )
       unexpected(
         'not-created',
-        `${refusal}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
+        `${refusal}; if the cluster needs a value other than 1, state it as limits.replicationFactor`,
       );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `${refusesConfigs} ${JSON.stringify(said)}: ${refusal}`);

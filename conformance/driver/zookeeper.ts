@@ -77,7 +77,7 @@ async function openSession({ client, cluster }: Place): Promise<Connection> {
   const answer = await connection.receiveFrame(answerTimeoutMs);
   // An id of 0 is that of a session that has ended.
   const isOpen = answer.kind === 'frame' && decodeConnected(answer.frame).sessionId !== 0n;
-  return isOpen ? connection : unexpected('no-session', 'ZooKeeper opened no session');
+  return isOpen ? connection : unexpected('no-session', 'ZooKeeper did not open a session');
 }
 
 export class ZooKeeper {

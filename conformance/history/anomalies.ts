@@ -4,20 +4,20 @@
  * Source  Jepsen's workload for Kafka (jepsen/tests/kafka.clj), in our words, and invariants of this project. Names in brackets are Jepsen's.
  */
 export const anomalies = {
-  'lost-record': 'an acknowledged record is missing where a process has read on (lost-write, unseen)',
+  'lost-record': 'an acknowledged record is missing although a process has read past it (lost-write, unseen)',
   'skipped-record': 'a process reads past a record that others have read (poll-skip)',
   'changed-record': 'an offset has two different values (inconsistent-offsets)',
   'duplicate-record': 'the value of an idempotent producer is at two offsets (duplicate)',
   'aborted-read': 'a process reads a value whose send failed, or whose transaction was aborted (G1a)',
   'own-uncommitted-read': 'a transaction reads its own records with read_committed (precommitted-read)',
-  'circular-read': 'transactions have read records of each other (G1c)',
+  'circular-read': 'transactions have read records from each other (G1c)',
   'unreplicated-read': 'a response has a record at or above its high watermark',
   'send-order': 'a later send of a process is at a lower offset (nonmonotonic-send)',
   'read-order': 'a process reads a lower offset after a higher one (nonmonotonic-poll)',
   'watermark-back': 'the high watermark goes back within a leader epoch',
   'watermark-order': 'log start, last stable offset and high watermark are out of order',
-  'two-owners': 'two members have a partition in one generation of a group',
-  'lost-commit': 'a group has another committed offset than the one that was acknowledged last',
+  'two-owners': 'two members own the same partition in one generation of a group',
+  'lost-commit': 'the committed offset of a group differs from the last acknowledged one',
 } as const;
 
 export type AnomalyKind = keyof typeof anomalies;

@@ -50,7 +50,7 @@ export class Groups {
       this.#report(
         'lost-commit',
         line,
-        `${group} has committed offset ${known.possible[0]} of ${placeOf(committed)}, and the broker answers ${offset}`,
+        `${group} has committed offset ${known.possible[0]} of ${placeOf(committed)}, but the broker returns ${offset}`,
       );
   }
 }

@@ -58,6 +58,10 @@ export class Transactions {
     }
     const names = [...path];
     const circle = names.slice(names.indexOf(at));
-    this.#report('circular-read', line, `transactions ${circle.join(', ')} have read records of each other`);
+    this.#report(
+      'circular-read',
+      line,
+      `transactions ${circle.join(', ')} have read records from each other`,
+    );
   }
 }

@@ -126,7 +126,7 @@ function judgeRow(
       },
     );
   } else if (stop === 'clean' && kind === 'recoveryPoint' && row.offset < end)
-    add('CKP-001', 'error', `After a clean stop the recovery point of ${name} is its end`, {
+    add('CKP-001', 'error', `After a clean stop the recovery point of ${name} must be its log end offset`, {
       expected: end,
       actual: row.offset,
     });

@@ -80,7 +80,7 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
   const paths = logDirectories(tree, '', entries, deepest);
   const remote = remoteOf(tree, options, paths);
   if (paths.length === 0 && remote === undefined)
-    throw new NotKafka('It has no files of Kafka: no meta.properties, no checkpoint, no partition');
+    throw new NotKafka('It has no Kafka files: no meta.properties, no checkpoint, no partition');
   const partitions: { path: string; name: string }[] = [];
   const identities: Identity[] = [];
   const images = new Map<string, ClusterImage>();

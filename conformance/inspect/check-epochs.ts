@@ -48,9 +48,10 @@ export class EpochFollower implements LogVisitor {
     for (const [at, entry] of this.#entries.entries()) {
       const before = this.#entries[at - 1];
       if (entry.epoch < 0 || entry.startOffset < 0n) this.#wrong('An entry is negative', entry);
-      if (before && entry.epoch <= before.epoch) this.#wrong('The epoch is not above the one before', entry);
+      if (before && entry.epoch <= before.epoch)
+        this.#wrong('The epoch is not greater than the previous one', entry);
       if (before && entry.startOffset <= before.startOffset)
-        this.#wrong('The start offset is not above the one before', entry);
+        this.#wrong('The start offset is not greater than the previous one', entry);
     }
   }
 
@@ -113,7 +114,7 @@ export class EpochFollower implements LogVisitor {
     }
     const earliest = this.#seen < 0 ? 0n : (this.#next ?? 0n);
     if (entry.startOffset > latest || entry.startOffset < earliest)
-      this.#wrong(`Epoch ${epoch} begins at another offset in the log`, entry, {
+      this.#wrong(`Epoch ${epoch} begins at a different offset in the log`, entry, {
         expected: earliest === latest ? latest : `${earliest} to ${latest}`,
         actual: entry.startOffset,
       });

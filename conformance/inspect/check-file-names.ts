@@ -34,7 +34,7 @@ const leftovers: Readonly<Record<string, readonly [LeftoverRule, string]>> = {
   ],
   part: ['RCV-005', 'An incomplete snapshot; it is ignored'],
   temporary: ['CKP-002', 'An incomplete write; it is ignored'],
-  unknown: ['RCV-005', 'Not a file of Kafka; it is ignored'],
+  unknown: ['RCV-005', 'Not a Kafka file; it is ignored'],
 };
 
 export function checkFileNames({ findings, path }: Partition, files: readonly Listed[]): void {

@@ -77,4 +77,4 @@ export function checkIdentity(
 
 /** An explanation for a value that ends in a blank, which editors do not show. */
 const blankBehind = (property: Property | undefined): string =>
-  property !== undefined && /\s$/.test(property.value) ? ' because of the blank after it' : '';
+  property !== undefined && /\s$/.test(property.value) ? ' because of trailing whitespace' : '';

@@ -67,7 +67,7 @@ abstract class IndexFollower<Entry> implements LogVisitor {
         end: sizeBytes,
       });
     } else if (mustBeTrimmed && this.used * this.#entryBytes < sizeBytes) {
-      const why = segment.end === undefined ? 'after a clean stop' : 'of a segment that is closed';
+      const why = segment.end === undefined ? 'after a clean stop' : 'of a closed segment';
       const span = { start: this.used * this.#entryBytes, end: sizeBytes };
       this.wrong('LOG-007', `An index ${why} ends in empty entries`, span);
     }
@@ -97,7 +97,7 @@ abstract class IndexFollower<Entry> implements LogVisitor {
     this.#wrongEntries += 1;
     if (this.#wrongEntries < mostWrong || this.at >= this.used - 1) return;
     const rest = { start: start + this.#entryBytes, end: this.used * this.#entryBytes };
-    this.wrong(this.#requirement, `The entries from ${this.at + 1} on are not looked at`, rest);
+    this.wrong(this.#requirement, `The entries from ${this.at + 1} on are not checked`, rest);
     this.at = this.used;
   }
 
@@ -149,16 +149,16 @@ export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
   #begin(entry: OffsetEntry, { batch }: WalkedBatch, segment: Segment): void {
     const offset = segment.base + BigInt(entry.relative);
     if (batch.baseOffset > offset)
-      this.wrongEntry(`offset ${offset} lies before the batch it leads to, at ${batch.baseOffset}`, [0, 4]);
+      this.wrongEntry(`offset ${offset} is before the batch it points to, at ${batch.baseOffset}`, [0, 4]);
     else this.#open = { at: this.at, relative: entry.relative, endsOne: false };
   }
 
   #ascends(entry: OffsetEntry): void {
     const before = this.#before;
     if (before && entry.relative <= before.relative)
-      this.wrongEntry('its offset is not above that of the entry before', [0, 4]);
+      this.wrongEntry('its offset is not greater than that of the previous entry', [0, 4]);
     if (before && entry.position <= before.position)
-      this.wrongEntry('its position is not above that of the entry before', [4, 8]);
+      this.wrongEntry('its position is not greater than that of the previous entry', [4, 8]);
     this.#before = entry;
   }
 
@@ -180,7 +180,7 @@ export class OffsetIndexFollower extends IndexFollower<OffsetEntry> {
     if (last && segment.base + BigInt(last.relative) >= nextOffset) {
       this.at -= 1;
       this.wrongEntry(
-        `offset ${segment.base + BigInt(last.relative)} lies behind the segment, which ends at ${nextOffset}`,
+        `offset ${segment.base + BigInt(last.relative)} is beyond the segment, which ends at ${nextOffset}`,
         [0, 4],
       );
       this.at += 1;
@@ -228,7 +228,7 @@ export class TimeIndexFollower extends IndexFollower<TimeEntry> {
     // A batch that ends after the offset may have a later timestamp, because older releases index the record, not the batch.
     const bound = segment.base + BigInt(relative) < this.#last ? this.#largestBefore : this.#largest;
     if (timestamp < bound)
-      this.wrongEntry(`time ${timestamp} lies before ${bound}, which is at or before its offset`, [0, 8]);
+      this.wrongEntry(`time ${timestamp} is earlier than ${bound}, which is at or before its offset`, [0, 8]);
     else if (timestamp !== this.#largest)
       this.oddEntry(`nothing up to its offset has the time ${timestamp}; the largest is ${this.#largest}`);
     this.#before = entry;
@@ -237,23 +237,24 @@ export class TimeIndexFollower extends IndexFollower<TimeEntry> {
   }
 
   #ascends({ timestamp, relative }: TimeEntry): void {
-    if (relative < 0) this.wrongEntry('its offset lies before the segment', [8, 12]);
+    if (relative < 0) this.wrongEntry('its offset is before the segment', [8, 12]);
     if (this.#before && timestamp <= this.#before.timestamp)
-      this.wrongEntry('it is not later than the entry before', [0, 8]);
+      this.wrongEntry('it is not later than the previous entry', [0, 8]);
     if (this.#before && relative < this.#before.relative)
-      this.wrongEntry('its offset lies before that of the entry before', [8, 12]);
+      this.wrongEntry('its offset is lower than that of the previous entry', [8, 12]);
   }
 
   segmentEnd(segment: Segment, nextOffset: bigint): void {
     while (this.#decide(segment, nextOffset - 1n));
     for (; this.current() !== undefined; this.at += 1) {
-      this.wrongEntry(`its offset lies behind the segment, which ends at ${nextOffset}`, [8, 12]);
+      this.wrongEntry(`its offset is beyond the segment, which ends at ${nextOffset}`, [8, 12]);
     }
     const isOver = segment.end !== undefined || this.partition.stop === 'clean';
     const last = this.#before?.timestamp ?? -1n;
     if (!isOver || !this.#sawBatches || last >= this.#largest) return;
     if (this.window.sizeBytes === 0) {
-      const message = 'It is empty: a start makes a lost time index so, and lookups read the segment instead';
+      const message =
+        'It is empty: a lost time index is recreated empty at startup, and lookups scan the segment';
       this.partition.findings.add('IDX-003', 'note', this.file, message);
       return;
     }

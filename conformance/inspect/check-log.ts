@@ -108,7 +108,7 @@ class LogWalk {
         ? 'Zeros follow the last batch'
         : 'The tail is torn'
       : 'There is no batch here';
-    const mend = isCrash ? '; the next start cuts it off' : '';
+    const mend = isCrash ? '; the next start truncates it' : '';
     this.#isDamaged = true;
     const { findings, path } = this.#partition;
     if (!isCrash) findings.addCause(path, segment.file);
@@ -130,7 +130,7 @@ class LogWalk {
         isMended(this.#partition, undefined) &&
         !isMarked; // Then the batch was complete when the node stopped.
       if (!isCrash) findings.addCause(path, segment.file);
-      const mend = isCrash ? '; the next start cuts it off' : '';
+      const mend = isCrash ? '; the next start truncates it' : '';
       const message = `The checksum of the batch at offset ${batch.baseOffset} is wrong${mend}`;
       findings.add(isCrash ? 'RCV-003' : 'LOG-002', isCrash ? 'note' : 'error', segment.file, message, span, {
         actual: hex32(batch.crc),
@@ -170,7 +170,7 @@ class LogWalk {
     else if (!this.#isFirst && batch.baseOffset < this.#next)
       wrong('LOG-002', 'The batch overlaps the previous one', `${this.#next} or more`, batch.baseOffset);
     if (batch.lastOffsetDelta < 0)
-      wrong('LOG-002', 'The last offset lies before the base offset', '0 or more', batch.lastOffsetDelta);
+      wrong('LOG-002', 'The last offset is lower than the base offset', '0 or more', batch.lastOffsetDelta);
     if (lastOffset(batch) - segment.base > int32)
       wrong(
         'LOG-006',

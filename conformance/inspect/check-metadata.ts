@@ -108,9 +108,9 @@ export function checkQuorumState(
     findings.add('CKP-010', 'error', file, message, spanOfKey(bytes, key), compared);
   const version = state.data_version;
   if (version !== 0 && version !== 1) wrong('data_version', 'data_version is neither 0 nor 1');
-  if (!isInt(state.leaderId, -1)) wrong('leaderId', 'leaderId is no node id');
-  if (!isInt(state.leaderEpoch, -1)) wrong('leaderEpoch', 'leaderEpoch is no epoch');
-  if (!isInt(state.votedId, -1)) wrong('votedId', 'votedId is no node id');
+  if (!isInt(state.leaderId, -1)) wrong('leaderId', 'leaderId is not a node id');
+  if (!isInt(state.leaderEpoch, -1)) wrong('leaderEpoch', 'leaderEpoch is not an epoch');
+  if (!isInt(state.votedId, -1)) wrong('votedId', 'votedId is not a node id');
   const known =
     version === 0
       ? ['clusterId', 'leaderId', 'leaderEpoch', 'votedId', 'appliedOffset', 'currentVoters', 'data_version']
@@ -127,7 +127,7 @@ export function checkQuorumState(
     'votedDirectoryId' in state &&
     !(typeof state.votedDirectoryId === 'string' && isUuidText(state.votedDirectoryId))
   )
-    wrong('votedDirectoryId', 'votedDirectoryId is no uuid');
+    wrong('votedDirectoryId', 'votedDirectoryId is not a uuid');
   if (state.clusterId)
     findings.add(
       'CKP-012',
@@ -163,14 +163,15 @@ function checkVersion0(state: Record<string, unknown>, wrong: (key: string, mess
     voters !== null &&
     (!Array.isArray(voters) || !ids.every((id) => isInt(id, 0)))
   )
-    wrong('currentVoters', 'currentVoters is no list of node ids');
+    wrong('currentVoters', 'currentVoters is not a list of node ids');
   else if (ids.length > 0) {
     for (const key of ['leaderId', 'votedId']) {
       const id = state[key];
-      if (isInt(id, 0) && !ids.includes(id)) wrong(key, `${key} ${id} is none of the voters`);
+      if (isInt(id, 0) && !ids.includes(id)) wrong(key, `${key} ${id} is not one of the voters`);
     }
   }
   if ('appliedOffset' in state && state.appliedOffset !== 0)
     wrong('appliedOffset', 'appliedOffset is not 0, which it has always been');
-  if ('clusterId' in state && typeof state.clusterId !== 'string') wrong('clusterId', 'clusterId is no text');
+  if ('clusterId' in state && typeof state.clusterId !== 'string')
+    wrong('clusterId', 'clusterId is not a string');
 }

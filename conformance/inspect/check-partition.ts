@@ -42,7 +42,7 @@ export function checkPartition(partition: Partition): PartitionResult {
   const listed = partition.tree.list(path).map((entry) => ({ entry, is: fileName(entry.name) }));
   const files = listed.filter(({ entry }) => entry.kind === 'file');
   if (state === 'delete') {
-    const message = `The partition was deleted; its ${listed.length} files wait to be removed`;
+    const message = `The partition was deleted; its ${listed.length} files are awaiting removal`;
     findings.add('LOG-009', 'note', path, message);
     checkFileNames(partition, files);
     return { log: undefined };

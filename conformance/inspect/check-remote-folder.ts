@@ -79,7 +79,7 @@ function withoutFailedCopies(place: RemotePlace, stored: Stored): RemoteSegment[
   return [...stored.values()].filter((segment) => {
     const isFailed = !isWhole(segment) && wholeBases.has(segment.base);
     if (isFailed)
-      noteLeftover(place, segment, 'The copy lacks objects, and another copy of the segment has all');
+      noteLeftover(place, segment, 'The copy lacks objects, and another copy of the segment is complete');
     return !isFailed;
   });
 }

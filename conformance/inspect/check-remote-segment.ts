@@ -79,7 +79,7 @@ function checkSize({ findings, path }: Partition, { recorded, sizes }: RemoteSeg
   const actual = sizes.get('log');
   if (recorded === undefined || actual === undefined || actual === recorded.sizeBytes) return;
   const expected = recorded.sizeBytes;
-  const message = `The object is ${actual < expected ? 'shorter' : 'longer'} than it was written`;
+  const message = `The object is ${actual < expected ? 'shorter' : 'longer'} than when it was written`;
   findings.addCause(path, `${path}.log`);
   findings.add('TIR-050', 'error', `${path}.log`, message, undefined, {
     expected: `${expected} bytes`,
@@ -92,7 +92,13 @@ function checkSnapshot({ tree, findings, path }: Partition): void {
   const bytes = readSmall(tree, file);
   const flaw = bytes && readSnapshot(bytes).flaw;
   if (flaw)
-    findings.add('TIR-050', 'error', file, `A new follower cannot read the producers: ${flaw.message}`, flaw);
+    findings.add(
+      'TIR-050',
+      'error',
+      file,
+      `A new follower cannot read the producer state: ${flaw.message}`,
+      flaw,
+    );
 }
 
 function walkObjects(view: Partition, segment: RemoteSegment, producers: ProducerTable): LogSummary {

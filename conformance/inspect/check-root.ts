@@ -180,14 +180,8 @@ function checkMarker(tree: DirectoryTree, findings: Findings, file: string): voi
   const isSound =
     marker !== undefined && Number.isInteger(marker.version) && Number.isInteger(marker.brokerEpoch);
   if (!isSound)
-    findings.add(
-      'RCV-007',
-      'note',
-      file,
-      'The file has no broker epoch; it counts as a marker all the same',
-      {
-        start: 0,
-        end: bytes?.length ?? 0,
-      },
-    );
+    findings.add('RCV-007', 'note', file, 'The file has no broker epoch; it still counts as a marker', {
+      start: 0,
+      end: bytes?.length ?? 0,
+    });
 }

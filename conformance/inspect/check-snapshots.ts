@@ -41,7 +41,7 @@ export function readSnapshot(bytes: Uint8Array): Snapshot {
     flaw: { message, start, end },
   });
   if (bytes.length < snapshotHeadBytes)
-    return flawed(`${bytes.length} bytes are fewer than a head has`, 0, bytes.length);
+    return flawed(`${bytes.length} bytes are too few for a header`, 0, bytes.length);
   const [version, crc, count] = [view.getInt16(0), view.getUint32(2), view.getInt32(6)];
   if (version !== 1) return flawed(`version ${version} is unknown`, 0, 2);
   const room = Math.floor((bytes.length - snapshotHeadBytes) / snapshotEntryBytes);

@@ -84,20 +84,20 @@ export class TransactionFollower implements LogVisitor {
       this.#wrongEntry(at, 'its version is unknown', [0, 2], { expected: 0, actual: entry.version });
     if (entry.producerId < 0n) this.#wrongEntry(at, 'its producer id is negative', [2, 10]);
     if (entry.firstOffset < 0n || entry.firstOffset > entry.lastOffset)
-      this.#wrongEntry(at, 'its first offset is not at or before its last', [10, 18], {
+      this.#wrongEntry(at, 'its first offset is negative or after its last offset', [10, 18], {
         expected: `0 to ${entry.lastOffset}`,
         actual: entry.firstOffset,
       });
     if (entry.lastOffset < segment.base)
-      this.#wrongEntry(at, 'its last offset lies before the segment', [18, 26]);
+      this.#wrongEntry(at, 'its last offset is before the segment', [18, 26]);
     if (entry.lastStableOffset < 0n || entry.lastStableOffset > entry.lastOffset + 1n)
-      this.#wrongEntry(at, 'its last stable offset lies behind its last offset', [26, 34], {
+      this.#wrongEntry(at, 'its last stable offset is beyond its last offset', [26, 34], {
         expected: `${entry.lastOffset + 1n} or less`,
         actual: entry.lastStableOffset,
       });
     const before = this.#entries[at - 1];
     if (before && entry.lastOffset <= before.lastOffset)
-      this.#wrongEntry(at, 'its last offset is not above that of the entry before', [18, 26]);
+      this.#wrongEntry(at, 'its last offset is not greater than that of the previous entry', [18, 26]);
   }
 
   batch({ batch }: WalkedBatch): void {
@@ -125,7 +125,7 @@ export class TransactionFollower implements LogVisitor {
       actual: bigint,
     ): void => {
       if (expected !== actual)
-        this.#wrongEntry(entry.at, `its ${what} is not what the log says`, part, { expected, actual });
+        this.#wrongEntry(entry.at, `its ${what} does not match the log`, part, { expected, actual });
     };
     compare('producer id', [2, 10], producerId, entry.producerId);
     if (ended === undefined || this.#producers.isFull) return;
@@ -138,6 +138,10 @@ export class TransactionFollower implements LogVisitor {
 
   segmentEnd(): void {
     for (const entry of this.#entries.filter(({ isMatched }) => !isMatched))
-      this.#wrongEntry(entry.at, `no ABORT marker stands at its last offset, ${entry.lastOffset}`, [18, 26]);
+      this.#wrongEntry(
+        entry.at,
+        `there is no ABORT marker at its last offset, ${entry.lastOffset}`,
+        [18, 26],
+      );
   }
 }

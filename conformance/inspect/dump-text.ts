@@ -78,7 +78,7 @@ function line({ kind, start, end, fields }: DumpItem, cutAfter: number): string 
     case 'line':
       return `  ${fields.text}`;
     case 'bytes':
-      return `  ${end} bytes that are no text`;
+      return `  ${end} bytes that are not text`;
   }
 }
 

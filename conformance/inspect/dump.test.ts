@@ -194,6 +194,6 @@ test('prints markers, entries with their bytes, and binary values', () => {
   const shown = [...dumpFile(memoryTree(bell), 'bell\u0007', {})].map((item) => itemText(item)).join('');
   expect(shown).toBe('bell·: file, 4 bytes\n  a·c\n');
   expect([...dumpFile(tree, 'odd', {})].map((item) => itemText(item)).join('')).toContain(
-    '3 bytes that are no text',
+    '3 bytes that are not text',
   );
 });

@@ -124,10 +124,10 @@ const titles: Readonly<Record<PartitionFile['kind'], string>> = {
   timeindex: 'time index',
   txnindex: 'transaction index',
   snapshot: 'producer snapshot',
-  checkpoint: 'snapshot of metadata',
+  checkpoint: 'metadata snapshot',
   epochs: 'leader epochs',
   metadata: 'partition metadata',
-  'quorum-state': 'state of the quorum',
+  'quorum-state': 'quorum state',
   temporary: 'unfinished write',
   unknown: 'file',
 };
@@ -135,7 +135,7 @@ const titles: Readonly<Record<PartitionFile['kind'], string>> = {
 function whatOf(name: string, is: PartitionFile): string {
   if (name === 'meta.properties') return 'identity of the directory';
   if (name.endsWith('-checkpoint') && is.kind === 'unknown') return 'offset checkpoint';
-  if (name === rootFiles.cleanShutdown) return 'marker of a clean stop';
+  if (name === rootFiles.cleanShutdown) return 'clean shutdown marker';
   if (remoteObjectName(name)) return `${titles[is.kind]} in the remote tier`;
   if (cachedIndexName(name)) return `cached ${titles[is.kind]} of a remote segment`;
   const leftover = 'leftover' in is && is.leftover !== undefined ? `, ${is.leftover}` : '';

@@ -66,7 +66,7 @@ export function readProperties(bytes: Uint8Array): { properties: Map<string, Pro
       flaws.push({ message: `${shown(line.text)} has a \\u without four digits`, span: spanOf(line) });
       continue;
     }
-    if (properties.has(key)) flaws.push({ message: `${shown(key)} is there twice`, span: spanOf(line) });
+    if (properties.has(key)) flaws.push({ message: `${shown(key)} occurs twice`, span: spanOf(line) });
     properties.set(key, { value, ...spanOf(line) });
   }
   return { properties, flaws };

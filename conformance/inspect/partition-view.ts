@@ -33,7 +33,7 @@ export function addWeighed(
   compared?: Compared,
 ): void {
   const severity = weigh(partition, place.segmentEnd);
-  const text = severity === 'note' ? `${message}; the next start makes it anew` : message;
+  const text = severity === 'note' ? `${message}; the next start rebuilds it` : message;
   const follows = severity === 'error' ? partition.findings.causeIn(partition.path) : undefined;
   partition.findings.add(requirement, severity, place.file, text, span, {
     ...compared,

@@ -86,7 +86,7 @@ class Reader {
     const snapshot = bases('checkpoint').at(-1);
     const end = snapshot?.base ?? 0n;
     if ((segments[0]?.base ?? 0n) > end) {
-      const what = `The metadata log begins at offset ${segments[0]?.base}, and no snapshot has what came before`;
+      const what = `The metadata log begins at offset ${segments[0]?.base}, and no snapshot covers the earlier records`;
       throw new NoMetadata(`${what}. Look at the directory of another controller`);
     }
     if (snapshot !== undefined) this.#readSnapshot(snapshot);
@@ -121,7 +121,7 @@ class Reader {
       this.#apply(batch);
     });
     if (damagedAt !== undefined || !isComplete) {
-      const what = damagedAt === undefined ? 'has no end' : `is damaged at byte ${damagedAt}`;
+      const what = damagedAt === undefined ? 'is incomplete' : `is damaged at byte ${damagedAt}`;
       throw new NoMetadata(`The snapshot ${file} ${what}. Look at the directory of another controller`);
     }
     this.#snapshot = file;
@@ -159,7 +159,7 @@ class Reader {
 
   result(): ReadMetadata {
     const root = this.#state.tree();
-    if (this.#last === undefined) throw new NoMetadata('There are no records of metadata in it');
+    if (this.#last === undefined) throw new NoMetadata('It contains no metadata records');
     const { offset, epoch, timestamp } = this.#last;
     if (offset >= 0n) {
       root.put('provenance/offset', String(offset));

@@ -67,11 +67,11 @@ export function checkRecords({ findings, topic }: Partition, walked: WalkedBatch
 function offsetFlaw(batch: ParsedBatch): string | undefined {
   let before = batch.baseOffset - 1n;
   for (const { offset } of batch.records) {
-    if (offset <= before) return `the record at offset ${offset} stands behind ${before}`;
+    if (offset <= before) return `the record at offset ${offset} comes after ${before}`;
     before = offset;
   }
   const last = lastOffset(batch);
-  if (before > last) return `the record at offset ${before} lies behind the last offset, ${last}`;
+  if (before > last) return `the record at offset ${before} is beyond the last offset, ${last}`;
   return batch.recordsCount > batch.lastOffsetDelta + 1
     ? `${batch.recordsCount} records have ${batch.lastOffsetDelta + 1} offsets`
     : undefined;

@@ -112,7 +112,7 @@ function hugeBatch(
   head: Uint8Array,
   isSound = isSoundFar(window, at, end, head),
 ): WalkedBatch | string {
-  if (head[16] !== 2) return 'a message of format 0 or 1 is larger than any broker takes';
+  if (head[16] !== 2) return 'a message of format 0 or 1 is larger than any broker accepts';
   const shell = new Uint8Array(head); // A copy, because the window reuses its buffer.
   new DataView(shell.buffer).setInt32(8, headerBytes - lengthEnd);
   new DataView(shell.buffer).setInt32(57, 0);

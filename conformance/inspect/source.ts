@@ -62,7 +62,7 @@ export function memoryTree(files: ReadonlyMap<string, Uint8Array>): DirectoryTre
     list: entriesOf,
     open(path) {
       const bytes = files.get(path);
-      if (bytes === undefined) throw new Unreadable(path, `${path} is not there`, true);
+      if (bytes === undefined) throw new Unreadable(path, `${path} does not exist`, true);
       return {
         sizeBytes: bytes.length,
         read: (position, length) => bytes.subarray(position, position + length),

@@ -89,7 +89,7 @@ function readRemoteMetadata(record: ParsedRecord): StoredRecord {
 function readKeyed(family: KeyFamily, record: ParsedRecord): StoredRecord {
   if (record.key === null) return { name: 'record', flaw: 'it has no key' };
   if (isOfUnknownType(family, record.key)) {
-    const flaw = 'its key is of a type that only a later release knows; coordinators pass over it';
+    const flaw = 'its key is of a type that only a later release knows; coordinators skip it';
     return { name: 'record', flaw, isPassedOver: true };
   }
   const key = decodeStored(family, record.key);

@@ -28,10 +28,10 @@ export function readCheckpoint(bytes: Uint8Array, words: number): { rows: Checkp
   if (version === undefined) return { rows: [], flaws };
   if (javaInteger(version.text, 32) !== 0n)
     flaws.push({ message: 'the version is not 0', span: spanOf(version) });
-  if (count === undefined) flaws.push({ message: 'there is no number of entries', span: wholeOf(bytes) });
+  if (count === undefined) flaws.push({ message: 'the entry count is missing', span: wholeOf(bytes) });
   else if (javaInteger(count.text, 32) !== BigInt(rest.length))
     flaws.push({
-      message: `${shown(count.text)} entries are announced, ${rest.length} are there`,
+      message: `${shown(count.text)} entries are declared, but ${rest.length} are present`,
       span: spanOf(count),
     });
   const rows: CheckpointRow[] = [];
@@ -39,7 +39,7 @@ export function readCheckpoint(bytes: Uint8Array, words: number): { rows: Checkp
     const parts = wordsOf(line.text);
     const numbers = [javaInteger(parts.at(-2) ?? '', 32), javaInteger(parts.at(-1) ?? '', 64)];
     if (parts.length !== words || parts[0] === '' || numbers.includes(undefined))
-      flaws.push({ message: `${shown(line.text)} is no entry of ${words} words`, span: spanOf(line) });
+      flaws.push({ message: `${shown(line.text)} is not an entry with ${words} fields`, span: spanOf(line) });
     else rows.push({ words: [...parts.slice(0, -2), ...numbers.map(String)], ...spanOf(line) });
   }
   return { rows, flaws };

@@ -27,7 +27,7 @@ export function fillMarkers(path: string, text: string, render: (id: string) => 
     const [, bare, commented] = marker.exec(line.trim()) ?? [];
     const id = bare ?? commented;
     if (id === undefined && line.includes('{{'))
-      throw new Error(`${path}:${at + 1}: a marker such as {{PRD-001}} stands on a line of its own`);
+      throw new Error(`${path}:${at + 1}: a marker such as {{PRD-001}} must be on a line of its own`);
     filled.push(id === undefined ? line : render(id));
     if (commented !== undefined) at = endOfBlock(path, lines, at);
   }

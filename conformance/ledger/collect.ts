@@ -73,7 +73,7 @@ async function readCases(root: string): Promise<CaseEntry[]> {
     const module: { default: CaseDefinition } = await import(pathToFileURL(join(root, path)).href);
     const { id, why, checks } = module.default;
     const frozen = path.replace(/^conformance\/(suites\/)?/, '').replace(/\.(case|property)\.ts$/, '');
-    if (id !== frozen) throw new Error(`${path} calls itself ${id}: a case id is its path`);
+    if (id !== frozen) throw new Error(`${path} has the id ${id}: a case id must match its path`);
     cases.push({ id, path, why, checks });
   }
   for (const path of files(root, 'conformance/client/{cases/*-cases.ts,fuzz/mixed-faults.ts}'))

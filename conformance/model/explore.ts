@@ -100,7 +100,7 @@ function retrace<State, Bounds>(
       };
       apply(steps.at(-1)?.state ?? initial, emit, bounds);
     }
-    if (!step) throw new Error('the layout packs states alike that behave differently');
+    if (!step) throw new Error('the layout gives the same encoding to states that behave differently');
     steps.push(step);
   }
   return steps;

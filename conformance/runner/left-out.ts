@@ -4,7 +4,7 @@ import type { CaseResult, LeftOut, Verdict } from './result.ts';
 import type { RunOutcome } from './run.ts';
 
 /** Why a run with a time limit ends; the reason of its abort signal. */
-export const timeIsUp = 'the time of --budget was up';
+export const timeIsUp = 'the --budget time ran out';
 
 const without: readonly Verdict[] = ['inapplicable', 'untestable'];
 

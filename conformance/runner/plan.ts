@@ -101,7 +101,7 @@ export function selectCases<Case extends CaseFacts>(all: readonly Case[], select
       (reqs.length === 0 || definition.checks.some((id) => reqs.includes(id))) &&
       (selection.levels.length === 0 || selection.levels.includes(levelOf(definition))),
   );
-  if (chosen.length === 0) throw new BadSelection('The selection leaves no case to run.');
+  if (chosen.length === 0) throw new BadSelection('The selection contains no case to run.');
   return chosen.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
@@ -153,7 +153,7 @@ export function refusalOf(
   const lack = lackOf(definition, subject);
   if (lack !== undefined) return { verdict: 'untestable', cause: 'capability', reason: lack };
   if (!definition.mayCrash || permission.allowCrash) return undefined;
-  const reason = 'the case may end the process; it needs --allow-crash';
+  const reason = 'the case may crash the broker; it needs --allow-crash';
   return { verdict: 'untestable', cause: 'permission', reason };
 }
 

@@ -182,7 +182,7 @@ export class CaseRunner {
       .slice(0, this.#parts.record.mayGoOn() ? mostAtOnce : 0);
     for (const sibling of siblings) queue.splice(queue.indexOf(sibling), 1);
     if (!isAlone) return siblings;
-    const reason = `${caseName(definition.id, axis)} ran into its deadline; select this version alone to run it`;
+    const reason = `${caseName(definition.id, axis)} timed out; select this version alone to run it`;
     for (const sibling of siblings)
       this.#parts.record.refuse(definition, sibling.axis, {
         verdict: 'untestable',

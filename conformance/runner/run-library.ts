@@ -51,7 +51,7 @@ function refusalOf(
   const { since, until } = definition;
   if (!appliesTo(claims.release, since, until)) {
     const releases = until === undefined ? `since ${since}` : `before ${until}`;
-    const reason = `it is about releases ${releases}, and the library is tested as ${claims.release}: name its release with --release`;
+    const reason = `it applies to releases ${releases}, and the library is tested as ${claims.release}: name its release with --release`;
     return { verdict: 'inapplicable', reason };
   }
   if (definition.kills && !subject.kill) {

@@ -152,6 +152,6 @@ describe('after one version has waited in vain', () => {
   test('those of a destructive case are left out, with the reason', async () => {
     const { results } = await outcomeOf({ lifecycle: true }, [waiting({ destructive: true })], oneByOne);
     expect(results.map(({ verdict }) => verdict)).toEqual(['fail', 'untestable', 'untestable', 'untestable']);
-    expect(results[1]!.reason).toContain('metadata/waits[version=0] ran into its deadline');
+    expect(results[1]!.reason).toContain('metadata/waits[version=0] timed out');
   });
 });

@@ -54,7 +54,7 @@ function fieldsOf(json: Json | undefined, path: string): Fields {
 function integer(fields: Fields, key: string, path: string): number | undefined {
   const value = fields[key];
   if (value === undefined || (typeof value === 'number' && Number.isInteger(value))) return value;
-  throw new WireError('a whole number is expected', `${path}.${key}`, -1);
+  throw new WireError('an integer is expected', `${path}.${key}`, -1);
 }
 
 function wide(fields: Fields, key: string, path: string): bigint | undefined {

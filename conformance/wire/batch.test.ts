@@ -211,7 +211,7 @@ describe('building', () => {
       '2 records',
     );
     expect(() => parseBatches(buildBatch({ ...spec, recordsCount: 2 }))).toThrow(
-      '2 records are announced, 1 are there',
+      '2 records are announced, 1 are present',
     );
     expect(() => parseBatches(buildBatch({ ...spec, magic: 3 }))).toThrow('magic 3');
   });

@@ -68,7 +68,7 @@ export function readBatches(bytes: Uint8Array): BatchStream {
     const length = view.getInt32(at + 8);
     if (length < minMessageBytes) return stopped(`a batch of ${length} bytes is shorter than any message`);
     if (length > 0x7fff_ffff - lengthEnd)
-      return stopped(`a batch of ${length} bytes is longer than any can be`);
+      return stopped(`a batch of ${length} bytes exceeds the maximum size`);
     if (rest <= magicAt) return stopped();
     const magic = view.getInt8(at + magicAt);
     if (magic < 0 || magic > 2) return stopped(`magic ${magic} is unknown`);
@@ -114,7 +114,7 @@ function parseBatch(whole: Uint8Array, position: number): ParsedBatch {
   const codec = codecNames[header.attributes & 0x07] ?? 'unknown';
   const broken = (error: string): ParsedBatch => ({ ...header, codec, records: [], error });
   if (whole.length < headerBytes)
-    return broken(`${whole.length} bytes are fewer than the ${headerBytes} of a header`);
+    return broken(`${whole.length} bytes are too few for a header of ${headerBytes}`);
   if (header.recordsCount < 0) return broken(`the record count is ${header.recordsCount}`);
   if (codec === 'unknown') return broken(`compression type ${header.attributes & 0x07} is unknown`);
   // An emptied batch: its payload is not looked at.
@@ -139,7 +139,10 @@ function parseRecords(
   try {
     for (let index = 0; index < header.recordsCount; index += 1) {
       if (reader.remaining === 0)
-        return { records, error: cut ?? `${header.recordsCount} records are announced, ${index} are there` };
+        return {
+          records,
+          error: cut ?? `${header.recordsCount} records are announced, ${index} are present`,
+        };
       const record = reader.within(`records[${index}]`, () => parseRecord(reader, header));
       const isLast = index === header.recordsCount - 1;
       if (isLast && reader.remaining > 0)

@@ -53,7 +53,7 @@ export function bytesFromText(text: string, form?: TextForm): Uint8Array {
   if (form !== 'base64' && isHex) {
     if (digits.length % 2 === 0) return fromHex(digits)!;
     const hint = form === undefined ? ' (for base64 add --form base64)' : '';
-    throw new WireError(`the input has ${digits.length} hex digits, which are no whole bytes${hint}`, '', -1);
+    throw new WireError(`the input has ${digits.length} hex digits, an odd number${hint}`, '', -1);
   }
   const decoded = form === 'hex' ? undefined : fromBase64(text);
   if (decoded !== undefined) return decoded;
@@ -185,7 +185,7 @@ export function encodeFromJson(target: Target, json: Json): Uint8Array {
 
 function givenVersion(version: Json | undefined): number | undefined {
   if (version === undefined || typeof version === 'number') return version;
-  throw new WireError('a whole number is expected', 'version', -1);
+  throw new WireError('an integer is expected', 'version', -1);
 }
 
 function encodeWhole(target: Target, json: Json): Uint8Array {

@@ -80,7 +80,7 @@ export function decompress(codec: Codec, bytes: Uint8Array, options: DecompressO
   } catch (error) {
     if (error instanceof CompressionError) throw error;
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
-      throw new CompressionError(`${codec}: more than ${limitBytes} bytes come out`);
+      throw new CompressionError(`${codec}: the output exceeds ${limitBytes} bytes`);
     throw new CompressionError(`${codec}: ${(error as Error).message}`);
   }
 }

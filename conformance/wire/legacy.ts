@@ -105,10 +105,10 @@ function unwrap(wrapper: Message, payload: Uint8Array): { records: ParsedRecord[
     return { records: [], error: error.message };
   }
   const last = inner.at(-1);
-  if (last === undefined) return { records: [], error: 'a compressed message wraps nothing' };
+  if (last === undefined) return { records: [], error: 'a compressed message contains no messages' };
   const odd = inner.find((message) => message.magic !== wrapper.magic || (message.attributes & 0x07) !== 0);
   if (odd !== undefined)
-    return { records: [], error: 'a wrapped message has another magic or is itself compressed' };
+    return { records: [], error: 'a wrapped message has a different magic or is itself compressed' };
   const shift = wrapper.magic === 0 ? 0n : wrapper.offset - last.offset;
   const appendTime = (wrapper.attributes & 0x08) !== 0;
   return {

@@ -110,7 +110,7 @@ export function unpackLz4(bytes: Uint8Array, limitBytes: number, anyChecksum = f
     const block =
       word >>> 31 === 1 ? stored : unpackBlock(stored, Math.min(header.maxBlockBytes, limitBytes - total));
     total += block.length;
-    if (total > limitBytes) fail(`more than ${limitBytes} bytes come out`);
+    if (total > limitBytes) fail(`the output exceeds ${limitBytes} bytes`);
     blocks.push(block);
   }
   if (header.contentChecksum && at + 4 > bytes.length) fail('the frame ends in its content checksum');
@@ -126,7 +126,7 @@ function unpackBlock(block: Uint8Array, limit: number): Uint8Array {
   let length = 0;
   let at = 0;
   const room = (more: number): void => {
-    if (length + more > limit) fail('a block holds more than it may');
+    if (length + more > limit) fail('a block exceeds its maximum size');
     if (length + more <= out.length) return;
     const larger = new Uint8Array(Math.min(limit, Math.max(length + more, out.length * 2)));
     larger.set(out);
@@ -154,7 +154,7 @@ function unpackBlock(block: Uint8Array, limit: number): Uint8Array {
     if (at === block.length) break; // The last sequence has literals only.
     const distance = (block[at] as number) | ((block[at + 1] ?? fail('a block ends in a distance')) << 8);
     at += 2;
-    if (distance === 0 || distance > length) fail('a copy reaches before the block');
+    if (distance === 0 || distance > length) fail('a match begins before the block');
     const copied = extended(token & 15) + 4;
     room(copied);
     for (let index = 0; index < copied; index += 1)

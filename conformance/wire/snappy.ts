@@ -25,12 +25,12 @@ export function unpackSnappyBlock(block: Uint8Array, limitBytes: number): Uint8A
     return value;
   };
   const announced = lengthOf(() => little(1));
-  if (announced > limitBytes) fail(`more than ${limitBytes} bytes come out`);
-  if (announced > block.length * maxRatio) fail(`${announced} bytes cannot come out of ${block.length}`);
+  if (announced > limitBytes) fail(`the output exceeds ${limitBytes} bytes`);
+  if (announced > block.length * maxRatio) fail(`${block.length} bytes cannot decompress to ${announced}`);
   const out = new Uint8Array(announced);
   let length = 0;
   const room = (more: number): void => {
-    if (length + more > announced) fail('more comes out than was announced');
+    if (length + more > announced) fail('the output is longer than announced');
   };
   while (at < block.length) {
     const tag = little(1);
@@ -47,13 +47,13 @@ export function unpackSnappyBlock(block: Uint8Array, limitBytes: number): Uint8A
       const run = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
       const distance = kind === 1 ? (tag >> 5) * 256 + little(1) : little(kind === 2 ? 2 : 4);
       room(run);
-      if (distance === 0 || distance > length) fail('a copy reaches before the block');
+      if (distance === 0 || distance > length) fail('a match begins before the block');
       for (let index = 0; index < run; index += 1)
         out[length + index] = out[length - distance + index] as number;
       length += run;
     }
   }
-  if (length !== announced) fail(`${announced} bytes are announced, ${length} come out`);
+  if (length !== announced) fail(`${announced} bytes are announced, the output has ${length}`);
   return out;
 }
 

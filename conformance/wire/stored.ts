@@ -94,7 +94,7 @@ function keyVersion(name: string, lead: number): number {
   const { apiKey, isValid } = messageOf(name);
   if (apiKey === lead) return isValid(0) ? 0 : lead;
   if (isValid(lead)) return lead;
-  throw new WireError(`a ${name} is not led by ${lead}`, '', 0);
+  throw new WireError(`a ${name} cannot have the prefix ${lead}`, '', 0);
 }
 
 /** The bytes a record of that message and version is stored as. */

@@ -63,5 +63,5 @@ function unpackByWasm(bytes: Uint8Array, limitBytes: number): Uint8Array {
       if (!isTooSmall) throw error;
     }
   }
-  throw new CompressionError(`zstd: more than ${limitBytes} bytes come out`);
+  throw new CompressionError(`zstd: the output exceeds ${limitBytes} bytes`);
 }

@@ -58,7 +58,7 @@ test.each<[string, string, string]>([
     'reply("computing …");',
     'wrote computing … to standard output, which is only for answers',
   ],
-  ['repeats an old answer', 'reply(\'{"id":1,"ok":{}}\');', 'with another id than 2'],
+  ['repeats an old answer', 'reply(\'{"id":1,"ok":{}}\');', 'with an id other than 2'],
   ['has no id', 'reply(\'{"ok":{}}\');', 'which has no "id"'],
   ['has no number', 'reply(JSON.stringify({ id, ok: { checksum: "1" } }));', '"ok".checksum must be integer'],
   [
@@ -91,7 +91,7 @@ test('an adapter that does not answer is stopped', limits, async () => {
 test('an adapter that writes without an end is stopped', limits, async () => {
   const endless = 'const more = () => process.stdout.write("x".repeat(1 << 20), more); more();';
   const { report } = await run(command('floods', endless));
-  expect(report!.cases[0]!.reason).toContain('wrote more than 64 MiB without the end of a line');
+  expect(report!.cases[0]!.reason).toContain('wrote more than 64 MiB without a newline');
 });
 
 test('after ten faults the remaining cases are not tried', limits, async () => {

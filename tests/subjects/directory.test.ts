@@ -53,7 +53,7 @@ test('a flipped bit violates the requirement of its file', async () => {
 test('refuses what is no data directory, and to write into one', async () => {
   const empty = join(folder, 'empty');
   mkdirSync(empty);
-  await expect(run(empty)).rejects.toThrow('It has no files of Kafka');
+  await expect(run(empty)).rejects.toThrow('It has no Kafka files');
   await expect(run(join(folder, 'missing'))).rejects.toThrow('no such file or directory');
   const path = unpacked('3.9.2-clean');
   await expect(run(path, join(path, 'report'))).rejects.toThrow('is in the checked directory');

@@ -47,6 +47,6 @@ test('a case takes a topic that the user names, as long as it is empty', async (
   const [second] = (await run('produce/bad-checksum', ['mine'])).report.cases;
   expect(second).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('names no empty topic'),
+    reason: expect.stringContaining('is not an empty topic'),
   });
 });

@@ -85,7 +85,8 @@ const library = (operations: string, more = ''): string =>
   `import { defineLibrary } from 'kafka-tck';
    export default { ...defineLibrary({ name: 'x', version: '1', operations: { ${operations} } }), ${more} };`;
 
-const otherForm = 'answered wire.open in another form: {"ok":{"handle":1}}; expected {"ok": {"connection"}}';
+const otherForm =
+  'answered wire.open in the wrong format: {"ok":{"handle":1}}; expected {"ok": {"connection"}}';
 
 test('an interrupted run does not wait for what an adapter left behind', limits, async () => {
   const fault = "process.stderr.write('a case runs'); setInterval(() => undefined, 1_000);";
@@ -130,7 +131,12 @@ test.each<[string, string | undefined, number, string]>([
   ['is missing', undefined, 65, 'There is no adapter at '],
   ['has a syntax error', 'export default {', 65, 'does not load: '],
   ['throws while it loads', 'throw new Error("no key");', 65, 'does not load: no key.'],
-  ['exports nothing', 'export const open = 1;', 65, 'is no adapter: expected `export default defineAdapter('],
+  [
+    'exports nothing',
+    'export const open = 1;',
+    65,
+    'is not an adapter: expected `export default defineAdapter(',
+  ],
   [
     'is for another version',
     library('', 'adapterVersion: 0'),
@@ -141,7 +147,7 @@ test.each<[string, string | undefined, number, string]>([
     'opens nothing',
     library('', 'open: async () => undefined'),
     69,
-    'opened no subject: it returned undefined.',
+    'did not open a subject: it returned undefined.',
   ],
   [
     'cannot open',

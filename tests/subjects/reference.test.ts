@@ -40,7 +40,7 @@ test('in KRaft mode every case passes on the reference', limits, async () => {
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
   const others = found.filter(([, reason]) => reason !== 'the subject offers no tls');
   expect(others.map(([verdict, reason]) => [verdict, reason])).toEqual([
-    ['untestable', 'the case may end the process; it needs --allow-crash'],
+    ['untestable', 'the case may crash the broker; it needs --allow-crash'],
   ]);
 });
 

@@ -60,8 +60,8 @@ test.each([
   ['SASL_SSL', loginOf('admin').replace(trust, ''), /not signed by a trusted authority/],
   ['SASL_SSL', loginOf('nobody'), /refused the login with PLAIN: SASL_AUTHENTICATION_FAILED/],
   ['SSL', `security.protocol=SSL\n${trust}`, /certificate of the client/],
-  ['PLAINTEXT', loginOf('admin', 'SASL_PLAINTEXT'), /asks for no SASL login/],
-  ['PLAINTEXT', loginOf('admin'), /may have no TLS/],
+  ['PLAINTEXT', loginOf('admin', 'SASL_PLAINTEXT'), /does not require a SASL login/],
+  ['PLAINTEXT', loginOf('admin'), /may not use TLS/],
 ])(
   'a %s listener that does not fit the configuration gets one sentence (%#)',
   async (listener, settings, sentence) => {

@@ -105,7 +105,7 @@ describe.each(['with zstd in zlib', 'without zstd in zlib'])('%s', (node) => {
     expect(both.reference.decompress(codec, packed, unpackedLimit).length).toBe(unpackedLimit);
     const limitBytes = unpackedLimit - 1;
     expect(() => both.runner.decompress(codec, packed, { limitBytes })).toThrow(
-      `more than ${limitBytes} bytes come out`,
+      `the output exceeds ${limitBytes} bytes`,
     );
     expect(() => both.reference.decompress(codec, packed, limitBytes)).toThrow(`over ${limitBytes} bytes`);
   });

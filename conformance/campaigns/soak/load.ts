@@ -70,7 +70,7 @@ export async function produce(target: Target): Promise<void> {
 async function newProducer({ client, topic }: Target): Promise<IdempotentProducer> {
   const version = client.version('InitProducerId', 4);
   const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-  return await client.until('no broker gives out producer ids', async () => {
+  return await client.until('no broker returns a producer id', async () => {
     const response = await client.callAny('InitProducerId', version, body);
     return response.errorCode === 0 ? new IdempotentProducer(client.client, topic, response) : undefined;
   });

@@ -44,7 +44,7 @@ function contentProblems(acknowledged: number, log: ReplicaLog): string[] {
   if (repeated.length > 0)
     problems.push(`node ${node} has ${repeated.length} records twice: ${some(repeated)}`);
   if (problems.length === 0 && misplaced >= 0)
-    problems.push(`node ${node} has record ${values[misplaced]} in the place of record ${misplaced}`);
+    problems.push(`node ${node} has record ${values[misplaced]} instead of record ${misplaced}`);
   return problems;
 }
 

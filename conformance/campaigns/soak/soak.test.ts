@@ -34,9 +34,9 @@ describe('the logs of all replicas', () => {
     [
       'records in the wrong order',
       [batch(0, [1, 0]), batch(2, [2])],
-      /^node 1 has record 1 in the place of record 0$/,
+      /^node 1 has record 1 instead of record 0$/,
     ],
-    ['a gap', [batch(0, [0, 1]), batch(3, [2])], /^node 1 has record 2 in the place of record 2$/],
+    ['a gap', [batch(0, [0, 1]), batch(3, [2])], /^node 1 has record 2 instead of record 2$/],
   ])('%s is a problem', (_, batches, problem) => {
     const [first] = logProblems(3, [replica(1, ...batches)]);
     expect(first).toMatch(problem);

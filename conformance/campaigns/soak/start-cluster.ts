@@ -30,7 +30,7 @@ export async function startForSoak(
   { brokers, release, config, timeoutScale, progress }: StartOptions,
 ): Promise<Session> {
   const refuse = (why: string): Error =>
-    new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
+    new SubjectUnavailable(`${subject.name} cannot be used for a soak test: ${why}.`);
   if (subject.clock === 'virtual')
     throw refuse('it has a simulated clock. Use reference-process, or ktck sim');
   if (subject.capabilities.has('lifecycle')) progress('Starting the cluster …');

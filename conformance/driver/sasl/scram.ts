@@ -90,12 +90,12 @@ export const scram = (login: ScramLogin): Mechanism => ({
     if (!server?.nonce.startsWith(login.nonce))
       return {
         kind: 'invalid',
-        reason: 'the first SCRAM message of the server is malformed or has another nonce',
+        reason: 'the first SCRAM message of the server is malformed or has the wrong nonce',
       };
     const { message, serverFinal } = scramFinal(login, server);
     if (final === undefined) return { kind: 'send', message };
     return textOf(final).split(',')[0] === serverFinal
       ? { kind: 'done' }
-      : { kind: 'invalid', reason: 'the last SCRAM message of the server has not the right signature' };
+      : { kind: 'invalid', reason: 'the last SCRAM message of the server has the wrong signature' };
   },
 });

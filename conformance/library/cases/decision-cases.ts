@@ -61,11 +61,11 @@ const fencing: readonly LibraryCase[] = [
     checks: ['FEN-002', 'FEN-003', 'FEN-004'],
   }),
   decisions('fencing', 'fencing-of-fetches', 'leader.replicate', {
-    why: 'A Fetch of another epoch does not show which records the follower has.',
+    why: 'A Fetch from a different epoch does not show which records the follower has.',
     checks: ['FEN-001', 'FET-010'],
   }),
   decisions('leader-and-isr', 'leader-and-isr', 'broker.leaderAndIsr', {
-    why: 'A late LeaderAndIsr must not make a second leader.',
+    why: 'A late LeaderAndIsr must not create a second leader.',
     checks: ['CTL-010', 'CTL-011', 'CTL-012', 'CTL-013', 'CTL-014', 'CTL-015', 'CTL-016'],
     until: '4.0',
   }),
@@ -85,7 +85,7 @@ const elections: readonly LibraryCase[] = [
     checks: ['ELE-002', 'ELE-005', 'ELE-020', 'ELE-021', 'ELE-026'],
   }),
   decisions('election', 'election-after-reassignment', 'controller.alterPartition', {
-    why: 'A leader that a reassignment has removed must learn that it leads no more.',
+    why: 'A leader that a reassignment has removed must learn that it is no longer the leader.',
     checks: ['ELE-003', 'ELE-005', 'ELE-011'],
   }),
   decisions('election', 'eligible-leaders-after-loss', 'controller.expireSession', {
@@ -123,7 +123,7 @@ const replication: readonly LibraryCase[] = [
     checks: ['REP-012'],
   }),
   decisions('truncation', 'diverging-epoch', 'leader.replicate', {
-    why: 'A follower with other records at the same offsets must not count as having those of the leader.',
+    why: 'A follower with different records at the same offsets must not count as having those of the leader.',
     checks: ['REP-010'],
   }),
   decisions('truncation', 'truncation', 'follower.applyFetch', {

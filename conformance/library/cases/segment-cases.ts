@@ -32,7 +32,7 @@ function rollRequirement({ segment, config, incoming, rolls }: RollRow): Require
 
 const roll = defineLibraryCase({
   id: 'log/when-a-segment-rolls',
-  why: 'Retention deletes whole segments, so their borders decide what is kept.',
+  why: 'Retention deletes whole segments, so their boundaries decide what is kept.',
   checks: ['LOG-004', 'LOG-005', 'LOG-006', 'LOG-013'],
   operations: ['segment.mustRoll'],
   async run({ answers }) {

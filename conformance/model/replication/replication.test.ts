@@ -35,7 +35,7 @@ describe('the model of replication', () => {
     expect([...steps.map(sentenceOf), ...stateLines(steps.at(-1)!.state)]).toMatchInlineSnapshot(`
       [
         "The controller elects broker 1: epoch 0, leader 1, ISR {1,2,3}.",
-        "The controller takes broker 2 for failed: epoch 1, leader 1, ISR {1,3}.",
+        "The controller considers broker 2 failed: epoch 1, leader 1, ISR {1,3}.",
         "Broker 1 learns that it leads in epoch 1 with ISR {1,3}.",
         "Broker 3 learns that it follows broker 1 in epoch 0, and truncates its log to nothing.",
         "Broker 1 appends record a at offset 0.",

@@ -17,7 +17,7 @@ const sentences: Readonly<Record<string, Sentence>> = {
   controllerElectsLeader: ([elected], state) =>
     `The controller elects ${broker(elected)}: ${leadershipText(state)}.`,
   controllerShrinksIsr: ([failed], state) =>
-    `The controller takes ${broker(failed)} for failed: ${leadershipText(state)}.`,
+    `The controller considers ${broker(failed)} failed: ${leadershipText(state)}.`,
   becomesLeader: ([leader], _, { leaderEpoch, isr }) =>
     `${broker(leader)} learns that it leads in epoch ${leaderEpoch} with ISR ${setText(isr)}.`,
   becomesFollower: ([follower, leader], _, replica) =>

@@ -126,7 +126,7 @@ const firstDraft: Readonly<Record<string, Rule>> = {
 };
 
 export const variants = {
-  'kip-320': { title: 'the rules of today', rules: currentRules, steps: {} },
+  'kip-320': { title: 'the current rules', rules: currentRules, steps: {} },
   'before-kip-101': {
     title: 'before KIP-101: a follower truncates to its high watermark',
     rules: withoutFencing(truncateToHighWatermark),
@@ -173,17 +173,17 @@ export const variants = {
     steps: { WeakIsr: 12, StrongIsr: 12 },
   },
   'truncate-to-high-watermark': {
-    title: 'fenced as today, but a follower truncates to its high watermark',
+    title: 'current fencing, but a follower truncates to its high watermark',
     rules: { ...currentRules, becomesFollower: becomesFollower(inLeadersEpoch(truncateToHighWatermark)) },
     steps: { WeakIsr: 11, StrongIsr: 11 },
   },
   'truncate-to-end-of-epoch': {
-    title: 'fenced as today, but a follower truncates as in KIP-101',
+    title: 'current fencing, but a follower truncates as in KIP-101',
     rules: { ...currentRules, becomesFollower: becomesFollower(inLeadersEpoch(endOfLastEpoch)) },
     steps: { WeakIsr: 13, StrongIsr: 13 },
   },
   'no-truncation': {
-    title: 'a follower truncates nothing',
+    title: 'a follower never truncates',
     rules: {
       ...currentRules,
       becomesFollower: becomesFollower(

@@ -133,7 +133,7 @@ const attemptsWith = (url: string): Record<string, Attempt> => ({
     /asks for a SASL login .*--command-config/,
   ],
   'TLS without SASL': ['SASL_SSL', `${pem}\nsecurity.protocol=SSL`, /set security.protocol to SASL_SSL/],
-  'TLS where there is none': ['SASL_PLAINTEXT', 'security.protocol=SSL', /may have no TLS/],
+  'TLS where there is none': ['SASL_PLAINTEXT', 'security.protocol=SSL', /may not use TLS/],
 });
 
 /** What went wrong. */
