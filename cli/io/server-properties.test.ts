@@ -65,7 +65,7 @@ test.each([
 });
 
 test.each([
-  ['listeners=9092', /no listener/],
+  ['listeners=9092', /not a listener/],
   ['', /has no setting of a Kafka broker/],
   ['{"node.id": 1}', /has no setting of a Kafka broker/],
   ['node.id=1\nl\0i\0s\0t\0', /UTF-16 without a byte-order mark/],

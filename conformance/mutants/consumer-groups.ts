@@ -1,4 +1,4 @@
-/** Mutants of chapter 38: each assigns partitions wrongly, or to a consumer that is no member any more. */
+/** Mutants of chapter 38: each assigns partitions wrongly, or to a consumer that is no longer a member. */
 import type { Mutant } from './define.ts';
 
 const folder = 'reference/coordinators/consumer-groups';

@@ -95,8 +95,8 @@ export const produceMutants: readonly Mutant[] = [
     id: 'PRD-010-a',
     requirement: 'PRD-010',
     file: validate,
-    from: "return rejection(errorCodes.CORRUPT_MESSAGE, 'the CRC does not fit the batch');",
-    to: "return rejection(errorCodes.INVALID_RECORD, 'the CRC does not fit the batch');",
+    from: "return rejection(errorCodes.CORRUPT_MESSAGE, 'the CRC does not match the batch');",
+    to: "return rejection(errorCodes.INVALID_RECORD, 'the CRC does not match the batch');",
     killedBy: 'produce/bad-checksum',
   },
   {
@@ -135,8 +135,8 @@ export const produceMutants: readonly Mutant[] = [
     id: 'PRD-014-b',
     requirement: 'PRD-014',
     file: validate,
-    from: "return rejection(errorCodes.UNKNOWN_SERVER_ERROR, 'the batch names a compression that does not exist');",
-    to: "return rejection(errorCodes.NONE, 'the batch names a compression that does not exist');",
+    from: "return rejection(errorCodes.UNKNOWN_SERVER_ERROR, 'the batch has an unknown compression codec');",
+    to: "return rejection(errorCodes.NONE, 'the batch has an unknown compression codec');",
     killedBy: 'produce/unknown-codec',
   },
   {

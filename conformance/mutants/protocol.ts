@@ -73,7 +73,7 @@ export const protocolMutants: readonly Mutant[] = [
     from: 'server.drop(connection, parsed.unreadable);',
     to: 'server.skip(connection);',
     killedBy: 'protocol/unknown-requests',
-    fundamental: 'Everything that is no request is refused here.',
+    fundamental: 'Everything that is not a request is refused here.',
   },
   {
     id: 'WIRE-007-a',
@@ -147,7 +147,7 @@ export const protocolMutants: readonly Mutant[] = [
     from: 'server.drop(connection, parsed.unreadable);',
     to: 'server.skip(connection);',
     killedBy: 'protocol/unknown-requests',
-    fundamental: 'Everything that is no request is refused here.',
+    fundamental: 'Everything that is not a request is refused here.',
   },
   {
     id: 'WIRE-016-a',

@@ -10,13 +10,13 @@ export const tieredMetadataMutants: readonly Mutant[] = [
     // One node reads its metadata before a client can connect, so the mutant lets the first read after a restart come too early.
     file: 'reference/partitions/tiered/remote-reader.ts',
     from: `    if (segments === undefined)
-      throw new RemoteFault('the remote metadata is not read yet', errorCodes.REPLICA_NOT_AVAILABLE);`,
+      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE);`,
     to: `    const [oldest] = segments?.all() ?? [];
     const hasRestarted = oldest?.brokerId === partition.leader && oldest.leaderEpochs[0].epoch < partition.leaderEpoch;
     const isFirst = this.hasRead === undefined;
     this.hasRead = true;
     if (segments === undefined || (hasRestarted && isFirst))
-      throw new RemoteFault('the remote metadata is not read yet', errorCodes.OFFSET_OUT_OF_RANGE);`,
+      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.OFFSET_OUT_OF_RANGE);`,
     killedBy: 'tiered/restart',
   },
   {

@@ -17,7 +17,7 @@ const svg = spaceTimeDiagram({
   untilMs: 1_100,
   entries: [
     { atMs: 50, event: 'too early' },
-    { atMs: 130, event: 'node 2 stands still' },
+    { atMs: 130, event: 'node 2 is paused' },
   ],
   faults: [{ kind: 'pause', node: 2, fromMs: 130, untilMs: 5_000 }],
   messages: [message, { ...message, sentMs: 140, arrivesMs: Number.POSITIVE_INFINITY }],
@@ -29,7 +29,7 @@ test('shows each node, messages, faults and events of the time', () => {
   expect(svg.match(/class="response"/g)).toHaveLength(1);
   expect(svg.match(/class="lost"/g)).toHaveLength(1);
   expect(svg).toContain('<title>pause from 130 to 5000 ms</title>');
-  expect(svg).toContain('130 ms  node 2 stands still');
+  expect(svg).toContain('130 ms  node 2 is paused');
   expect(svg).not.toContain('too early');
   expect(svg).toContain('records &lt;up to> 3 &amp; more');
   expect(svg).not.toMatch(/NaN|undefined|Infinity/);

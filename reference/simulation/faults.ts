@@ -165,10 +165,10 @@ export class Faults {
   #pause({ node, untilMs }: Of<'pause'>): boolean {
     const target = this.#cluster.node(node);
     target.paused = true;
-    this.#note(`node ${node} stands still`);
+    this.#note(`node ${node} is paused`);
     const end = (): void => {
       target.paused = false;
-      this.#note(`node ${node} goes on`);
+      this.#note(`node ${node} resumes`);
     };
     this.#active.push({ node, untilMs, end });
     return true;
@@ -229,7 +229,7 @@ export class Faults {
       disk.clearFaults();
       if (disk.faultsMet === met) return;
       const { alive, exit } = this.#cluster.alive(node);
-      this.#note(`the disk of node ${node} is whole again; ${exit ?? 'the node runs'}`);
+      this.#note(`the disk of node ${node} works again; ${exit ?? 'the node runs'}`);
       if (alive) this.#cluster.stopNode(node, 'kill');
       survivors.ended(node, false);
       this.#startAgain(node);

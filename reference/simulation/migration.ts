@@ -99,7 +99,7 @@ export class Migration {
     const latestMs = Math.max(this.#nowMs, this.#context.plan.durationMs) + LONGEST_MS;
     for (let found = obstacle(); found !== undefined; found = obstacle()) {
       if (this.#nowMs > latestMs)
-        throw new Violation(`the migration stands still: ${found} (the driver is in ${this.#state})`);
+        throw new Violation(`the migration has stalled: ${found} (the driver is in ${this.#state})`);
       yield* this.#rest(REST_MS / 10);
     }
   }

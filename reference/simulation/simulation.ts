@@ -71,7 +71,7 @@ export function simulate(plan: RunPlan, options: SimulationOptions = {}): Simula
     return simulation.result();
   } catch (error) {
     if (error instanceof Violation) return simulation.result(error.message);
-    if (error instanceof InvariantBroken) return simulation.result(`not true: ${error.message}`);
+    if (error instanceof InvariantBroken) return simulation.result(`invariant violated: ${error.message}`);
     throw error;
   }
 }

@@ -41,7 +41,7 @@ test.each([
   [{ topics: 'orders' }, /topics must be a list/],
   [{ topics: [null] }, /must be a name or an object/],
   [{ topics: [{ name: 'a', partitions: 0 }] }, /partitions of the topic a must be from 1/],
-  [{ topics: [{ name: 'a', config: { 'retention.ms': null } }] }, /retention.ms must be a text/],
+  [{ topics: [{ name: 'a', config: { 'retention.ms': null } }] }, /retention.ms must be a string/],
   [{ topics: [{ name: 'a', config: { 'retention.mss': 1 } }] }, /'a' was refused: .*retention.mss/],
   [{ topics: [{ name: 'a', replicationFactor: 2 }] }, /'a' was refused: .*replication factor/],
   [{ topics: ['a b'] }, /'a b' was refused/],

@@ -149,7 +149,7 @@ test('rejects an APPEND that makes a list too long for a record', limits, async 
   const refused = await append(2);
   expect([refused.errorCode, refused.errorMessage]).toEqual([
     INVALID_CONFIG,
-    `The value of configuration ${THROTTLED[0]} has more than 32767 bytes.`,
+    `The value of configuration ${THROTTLED[0]} is longer than 32767 bytes.`,
   ]);
   await served();
 });

@@ -37,12 +37,12 @@ test('reports a locked directory and a port in use', { timeout: 120_000 }, async
 test.each([
   ['log.roll.ms=0', 'Invalid value 0 for configuration segment.ms: Value must be at least 1'],
   ['log.flush.interval.ms=-1', 'Invalid value -1 for configuration flush.ms: Value must be at least 0'],
-])('%s gives topics what none may have', async (setting, why) => {
+])('%s results in invalid topic defaults', async (setting, why) => {
   const { status, stderr } = await start([
     ...['reference', '--data', join(folder, 'unmade')],
     ...['--config', setting],
   ]).ended;
-  expect([status, stderr]).toEqual([64, `The settings give topics what none may have: ${why}.\n`]);
+  expect([status, stderr]).toEqual([64, `The settings result in invalid topic defaults: ${why}.\n`]);
 });
 
 test('a full disk ends the node with a message and loses no acknowledged record', {

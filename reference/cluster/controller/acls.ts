@@ -50,7 +50,7 @@ function decideCreateAcls(
   const records = [...fresh.values()].map((acl) => aclRecord(acl, random));
   const fault =
     records.length > MAX_ACLS_PER_REQUEST
-      ? topicFault(errorCodes.POLICY_VIOLATION, `One request creates at most ${MAX_ACLS_PER_REQUEST} ACLs.`)
+      ? topicFault(errorCodes.POLICY_VIOLATION, `A request can create at most ${MAX_ACLS_PER_REQUEST} ACLs.`)
       : (batchFault(records) ?? unmirroredFault([...fresh.values()], metadata));
   return { result: acls.map(() => fault ?? SUCCESS), records: fault === undefined ? records : [] };
 }
@@ -63,7 +63,7 @@ function unmirroredFault(fresh: readonly Acl[], { image, acls }: MetadataLoader)
       isZnodeName(added[0].resourceName) &&
       encodeAcls([...acls.ofPattern(added[0]), ...added]).length <= MAX_ZNODE_BYTES,
   );
-  const reason = `During a migration the name of a resource must be that of a znode, and its ACLs take at most ${MAX_ZNODE_BYTES} bytes.`;
+  const reason = `During a migration a resource name must be a valid znode name, and its ACLs must not exceed ${MAX_ZNODE_BYTES} bytes.`;
   return fits ? undefined : topicFault(errorCodes.INVALID_REQUEST, reason);
 }
 

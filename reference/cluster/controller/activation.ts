@@ -49,7 +49,7 @@ function laterActivation(image: MetadataImage, migrates: boolean): MetadataRecor
   const state = migrationStateOf(image);
   if (migrates && state === migrationStates.none)
     throw new MetadataFault(
-      'zookeeper.metadata.migration.enable is true, and the cluster was created in KRaft mode', // MIG-019
+      'zookeeper.metadata.migration.enable is true, but the cluster was created in KRaft mode', // MIG-019
     );
   const isOver = !migrates && state === migrationStates.migration;
   return isOver ? [migrationStateRecord(migrationStates.postMigration)] : []; // MIG-018

@@ -20,9 +20,9 @@ import { type TopicFault, topicFault } from './topic-fault.ts';
 export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault | undefined {
   for (const [name, value] of settings) {
     if (utf8Size(name) > LONGEST_TEXT_BYTES)
-      return topicFault(40, `The name of a configuration has at most ${LONGEST_TEXT_BYTES} bytes.`);
+      return topicFault(40, `A configuration name must not exceed ${LONGEST_TEXT_BYTES} bytes.`);
     if (utf8Size(value) > LONGEST_TEXT_BYTES)
-      return topicFault(40, `The value of configuration ${name} has more than ${LONGEST_TEXT_BYTES} bytes.`);
+      return topicFault(40, `The value of configuration ${name} is longer than ${LONGEST_TEXT_BYTES} bytes.`);
   }
   return undefined;
 }

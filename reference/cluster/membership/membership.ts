@@ -63,7 +63,7 @@ export class Membership implements Actor {
     const { controller, clusterId, migrates, ownBrokerId } = this.#options;
     const isOwn = request.brokerId === ownBrokerId;
     controller.submit((view, now, nextOffset) => {
-      // The session of a broker that was unregistered does not keep its id.
+      // The session of a broker that was unregistered does not reserve its id.
       const hasSession = this.#sessions.has(request.brokerId) && view.image.brokers.has(request.brokerId);
       const decision = decideRegistration(request, view, nextOffset, {
         clusterId,

@@ -25,7 +25,7 @@ export function decideUnregistration(
   }
   const value = { brokerId, brokerEpoch: broker.epoch };
   const removal: MetadataRecord = { type: 'UnregisterBrokerRecord', version: 0, value };
-  // As after a crash: the next process with this id may have an empty disk, so it is no eligible leader.
+  // As after a crash: the next process with this id may have an empty disk, so it is not an eligible leader.
   const records = [...withoutBroker(view, brokerId, { hasCrashed: true }), removal];
   return { result: { errorCode: errorCodes.NONE }, records };
 }

@@ -98,8 +98,8 @@ export function applyRecord(image: MutableImage, record: MetadataRecord, delta: 
 function setFeature(image: MutableImage, name: string, level: number): void {
   const { max } = METADATA_LEVELS['4.3.1'];
   if (name === METADATA_VERSION && level > max) {
-    const what = `metadata.version is ${level}, and this release supports levels up to ${max}`;
-    throw new MetadataFault(`${what}. Start the release that has written the metadata`); // FEA-005
+    const what = `metadata.version is ${level}, but this release supports levels up to ${max}`;
+    throw new MetadataFault(`${what}. Start the release that wrote the metadata`); // FEA-005
   }
   if (level === 0) image.features.delete(name);
   else image.features.set(name, level);

@@ -79,7 +79,7 @@ test.each([
   ['02140000', 'frame version 2'],
   ['01060000', 'type 6'],
   ['01140100', 'version 1 of NoOpRecord'],
-  ['0114000000', 'bytes follow'],
+  ['0114000000', 'trailing bytes'],
   ['010200', 'malformed'],
   ['01', 'ends inside its frame'],
 ])('reports an incomplete record frame: %s', (hex, words) => {

@@ -74,7 +74,7 @@ export function unframeRecord(value: Uint8Array): MetadataRecord {
   if (codec === undefined) throw new MetadataFault(`version ${version} of ${type} is not known`);
   try {
     const decoded = codec.decode(value, frame.at);
-    if (decoded.end !== value.length) throw new MetadataFault(`bytes follow a ${type}`);
+    if (decoded.end !== value.length) throw new MetadataFault(`trailing bytes after a ${type}`);
     const fields = decoded.value as Record<string, unknown>;
     for (const field of wide)
       if (typeof fields[field] === 'bigint') throw new MetadataFault(`${type}.${field} is out of range`);

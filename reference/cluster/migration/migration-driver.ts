@@ -192,7 +192,7 @@ export class MigrationDriver implements Actor {
     const acl = authorizerSettings(this.#options.config()) === undefined ? yield* findAcl() : undefined;
     if (acl !== undefined)
       throw new MetadataFault(
-        `ZooKeeper has ${acl}, and this controller would serve everybody. Start it with authorizer.class.name=${AUTHORIZER_CLASSES.kraft}`,
+        `ZooKeeper has ${acl}, which this controller would not enforce. Start it with authorizer.class.name=${AUTHORIZER_CLASSES.kraft}`,
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);

@@ -4,7 +4,7 @@
  * Shape   a snapshot of its own form: batches of metadata records between two control batches,
  *         `metadata.version` among them.
  * Errors  a file without a readable `metadata.version` is refused with an error message, whatever the metadata log holds;
- *         `DiskFault` passes.
+ *         `DiskFault` propagates.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/bootstrap/BootstrapDirectory.java, BootstrapMetadata.java.
  */
 
@@ -36,7 +36,7 @@ export function readBootstrapFile(
   const path = `${directory}/${BOOTSTRAP}`;
   if (!disk.exists(path)) return { records: [] };
   const records = [...recordsIn(readWholeFile(disk, path), ports)];
-  return records.some(isVersion) ? { records } : { refused: `${path} names no metadata.version` }; // CKP-013
+  return records.some(isVersion) ? { records } : { refused: `${path} has no metadata.version` }; // CKP-013
 }
 
 /** All records before the first damage. */

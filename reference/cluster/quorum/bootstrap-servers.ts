@@ -1,7 +1,7 @@
 /**
  * `controller.quorum.bootstrap.servers`: where a node asks for the leader of a quorum whose voters it does not know yet.
  *
- * Errors  a text that is no list of addresses is refused with an error message.
+ * Errors  a string that is not a list of addresses is refused with an error message.
  * Source  KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumConfig.java#parseBootstrapServers
  */
 import type { NodeAddress } from '../../core/ports/network.ts';
@@ -16,7 +16,7 @@ export function parseBootstrapServers(text: string | null): readonly NodeAddress
     if (part === '') continue;
     const [, host, port] = ADDRESS.exec(part) ?? [];
     if (host === undefined || Number(port) > 65_535)
-      return { refused: `${BOOTSTRAP_SERVERS} has "${part}", and each address is <host>:<port>` };
+      return { refused: `${BOOTSTRAP_SERVERS} has "${part}": write each address as <host>:<port>` };
     servers.push({ host: host.replace(/^\[|\]$/g, ''), port: Number(port) });
   }
   return servers;

@@ -1,4 +1,4 @@
-/** Callbacks that wait for the commit of a record of this leader. Each is called once, also if the leader resigns first. */
+/** Callbacks that wait for the commit of a record of this leader. Each is called once, even if the leader resigns first. */
 interface Wait {
   readonly endOffset: number;
   readonly done: (isCommitted: boolean) => void;

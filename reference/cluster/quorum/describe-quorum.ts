@@ -15,7 +15,7 @@ import type { Progress } from './leader-state.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { ReplicaKey } from './voter-set.ts';
 
-/** From this version on an answer has directory ids and the listeners of the voters. */
+/** From this version on a response has directory ids and the listeners of the voters. */
 const FIRST_WITH_DIRECTORIES = 2;
 
 /** @requirement QUO-070 */

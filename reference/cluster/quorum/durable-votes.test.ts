@@ -116,8 +116,8 @@ test('a leader that starts again neither votes nor leads in its old epoch', () =
 
 test.each([
   ['1@a:1,1@b:2', 'names node 1 twice'],
-  ['1@a', 'each voter is <id>@<host>:<port>'],
-  ['1@a:70000', 'each voter is <id>@<host>:<port>'],
+  ['1@a', 'each voter as <id>@<host>:<port>'],
+  ['1@a:70000', 'each voter as <id>@<host>:<port>'],
 ])('controller.quorum.voters=%s is refused', (text, why) => {
   expect(VoterSet.parse(text)).toMatchObject({ refused: expect.stringContaining(why) });
 });
@@ -130,5 +130,7 @@ test('an epoch that no other could follow changes nothing', () => {
   election.learn(quorumEpoch(LAST_EPOCH), { id: 2, address: { host: 'b', port: 2 } }, now);
   expect(election.epoch).toBe(0);
   writeQuorumState(disk, DIRECTORY, { leaderId: 1, leaderEpoch: LAST_EPOCH, votedId: -1, voters: [1, 2, 3] });
-  expect(readQuorumState(disk, DIRECTORY)).toMatchObject({ refused: expect.stringContaining('last epoch') });
+  expect(readQuorumState(disk, DIRECTORY)).toMatchObject({
+    refused: expect.stringContaining('largest possible epoch'),
+  });
 });

@@ -6,7 +6,7 @@
  * Units   monotonic milliseconds; epochs are whole numbers.
  * Errors  a message that contradicts what is known of its epoch changes nothing. `DiskFault` ends the node.
  * Source  KIP-595, KIP-996; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/QuorumState.java, KafkaRaftClient.java#maybeTransition.
- *         OURS: the fetch timeout is drawn, up to a quarter longer. In Apache Kafka all followers wake at once, and most elections have
+ *         OURS: the fetch timeout is randomized, up to a quarter longer. In Apache Kafka all followers wake at once, and most elections have
  *         no winner.
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -159,7 +159,7 @@ export class Election {
     this.#role.deadline = monotonicMs(Math.min(soon, this.#role.deadline ?? soon));
   }
 
-  /** The leader of this node gives up its leadership. */
+  /** This node gives up its leadership. */
   resign(now: Now): void {
     assert(this.#role.name === 'Leader', 'only a leader resigns');
     this.#become('resignation', this.#role.electionState, now);
@@ -215,7 +215,7 @@ export class Election {
   #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
     const name = roleRules[before.name].after[event];
-    assert(name !== undefined, `a ${before.name} does not meet the event "${event}"`); // QUO-002
+    assert(name !== undefined, `a ${before.name} does not expect the event "${event}"`); // QUO-002
     const isElected = name === 'Candidate' && this.#parts.voters().ids.length === 1; // Its leadership is written next.
     // A node that forgot its vote in a crash could vote again, and the epoch would have two leaders.
     if (!isElected && !isSame(electionState, before.electionState)) this.#parts.persistState(electionState); // QUO-001

@@ -3,7 +3,7 @@
  *
  * Shape   created for one leadership. A voter gets the request at the beginning, and again when it has not fetched for a while.
  * Units   monotonic milliseconds.
- * Errors  none: a request without an answer is sent again.
+ * Errors  none: a request without a response is retried.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#maybeSendBeginQuorumEpochRequests
  */
 import type { Now } from '../../core/base/actor.ts';

@@ -13,7 +13,7 @@ export function epochRecords(
   granted: ReadonlySet<number>,
   { voters, kraftVersion, offset }: VoterHistory,
 ): readonly ControlRecord[] {
-  const asVoter = (voterId: number) => ({ voterId, voterDirectoryId: ZERO_UUID }); // Version 0 has none.
+  const asVoter = (voterId: number) => ({ voterId, voterDirectoryId: ZERO_UUID }); // Version 0 has no directory ids.
   const value = {
     version: 0,
     leaderId,

@@ -55,7 +55,7 @@ export function refusalOf(
   if (kraftVersion > 0 || known.length === 0 || known.join(', ') === own) return undefined;
   const whose = `${directory} belongs to a quorum of the voters ${known.join(', ')}`;
   return {
-    refused: `${whose}, and this node has the voters ${own}: start it with those, or on an empty directory`,
+    refused: `${whose}, but this node has the voters ${own}: start it with those, or on an empty directory`,
   }; // REG-012
 }
 
@@ -68,7 +68,7 @@ export function refusalAlone(
   if (state !== undefined && state.voters === undefined && kraftVersion === 0) {
     const whose = `${directory} belongs to a quorum that keeps its voters in the log`;
     return {
-      refused: `${whose}, and this log does not name them: put the log of another controller in its place`,
+      refused: `${whose}, but this log does not list them: replace it with the log of another controller`,
     };
   }
   const known = kraftVersion === 0 ? (state?.voters ?? []) : voters.ids;
@@ -77,6 +77,6 @@ export function refusalAlone(
     return { refused: `${whose}; this node is ${self.id} and a quorum of its own` };
   }
   if (voters.has(self)) return undefined;
-  const what = `the voter in ${directory} has another directory.id than meta.properties`;
+  const what = `the voter in ${directory} has a different directory.id from meta.properties`;
   return { refused: `${what}: put back the meta.properties that belongs to this log` };
 }

@@ -1,7 +1,7 @@
 /**
  * `kraft.version` from 0 to 1: the leader puts the static voters into the log, where they can be changed from then on (KIP-853).
  *
- * Shape   pure functions. Followers tell their leader once in an epoch where they listen and which versions they support.
+ * Shape   pure functions. Followers tell their leader once per epoch where they listen and which versions they support.
  * Errors  an upgrade that is not possible returns an error message.
  * Source  kafka@2629aaf:raft/src/main/java/org/apache/kafka/raft/LeaderState.java#maybeAppendUpgradedKRaftVersion
  */

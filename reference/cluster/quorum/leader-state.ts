@@ -27,7 +27,7 @@ export interface LeaderStateParts {
   readonly voters: () => VoterSet;
   /** The first offset of this epoch. */
   readonly epochStartOffset: Offset;
-  /** Without fetches of a majority for this time the leader resigns. */
+  /** The leader resigns if a majority has not fetched for this long. */
   readonly checkQuorumMs: number;
 }
 
@@ -58,7 +58,7 @@ export class LeaderState {
     return this.#highWatermark;
   }
 
-  /** Until then a majority counts as connected; `undefined` if this node alone is one. */
+  /** Until then a majority counts as connected; `undefined` if this node alone is a majority. */
   get majorityUntil(): MonotonicMs | undefined {
     return this.#othersNeeded() <= 0 ? undefined : this.#majorityUntil;
   }

@@ -4,7 +4,7 @@
  * Shape   one Fetch at a time. The leader delays a Fetch until it has new records; it pushes nothing. While the leader does not
  *         respond, every second Fetch goes to another voter, whose error response names the leader.
  * Units   offsets count records, ends are exclusive; monotonic milliseconds.
- * Errors  a log that has committed other records than the leader's is a `MetadataFault`.
+ * Errors  a log that has committed records that differ from the leader's is a `MetadataFault`.
  * Source  KIP-595; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchResponse, #pollFollower
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -79,7 +79,7 @@ export class LogFetcher {
       address: () => this.#target,
       isToController: true,
       requestTimeoutMs: timeouts.requestMs,
-      backoffMs: { first: 1, most: 1 }, // The fetcher waits by itself.
+      backoffMs: { first: 1, most: 1 }, // The fetcher has its own backoff.
     });
   }
 
@@ -200,9 +200,9 @@ export class LogFetcher {
     const end = { epoch: diverging.epoch, endOffset: Number(diverging.endOffset) };
     const committed = highWatermark() ?? 0;
     if (log.truncationOffset(end) < committed) {
-      const where = `the leader's log parts from it at ${end.endOffset}, and this node has seen ${committed} committed`;
+      const where = `the leader's log diverges from it at ${end.endOffset}, and this node has seen ${committed} committed`;
       throw new MetadataFault(
-        `the metadata log is not a part of the leader's: ${where}. Records that a majority had are lost: a voter has lost its disk`,
+        `the metadata log is not a prefix of the leader's: ${where}. Records that a majority had are lost: a voter has lost its disk`,
       ); // QUO-006
     }
     log.truncate(end, now);

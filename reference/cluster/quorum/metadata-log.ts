@@ -245,7 +245,7 @@ export class MetadataLog {
     let position = 0;
     while (position < bytes.length) {
       const size = batchSizeAt(bytes, position);
-      if (size < 0 || position + size > bytes.length) break; // The rest comes with the next answer.
+      if (size < 0 || position + size > bytes.length) break; // The rest comes with the next response.
       const follows = baseOffset(bytes, position) === this.#log.logEndOffset;
       if (!follows || !isIntact(bytes, position, size, this.#ports.digest)) return false;
       const refused = this.#log.appendAsFollower(bytes.subarray(position, position + size), now);

@@ -2,7 +2,7 @@
  * Opens the snapshots of a metadata log, and aligns the start of the log with them.
  *
  * Shape   one function, called at the start before anything is read from the log.
- * Errors  a log whose beginning is in no snapshot is refused with an error message. `DiskFault` and `MetadataFault` pass.
+ * Errors  a log whose beginning is in no snapshot is refused with an error message. `DiskFault` and `MetadataFault` propagate.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#apply, #truncateToLatestSnapshot
  */
 import type { Now } from '../../core/base/actor.ts';

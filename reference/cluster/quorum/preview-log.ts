@@ -1,7 +1,7 @@
 /**
  * Reads access rules, topics and voters from a metadata log without opening it, because opening changes files.
  *
- * Shape   reads the newest snapshot and the segments behind it, one batch at a time, and decodes only the records that it needs.
+ * Shape   reads the newest snapshot and the segments after it, one batch at a time, and decodes only the records that it needs.
  * Units   positions are bytes.
  * Errors  none: the preview ends at the first damage, which the opening of the log repairs or reports.
  * Source  OURS
@@ -49,7 +49,7 @@ const DAMAGE = [DiskFault, MetadataFault, DecompressionFailed, InvariantBroken];
 
 export const metadataLogIn = (directory: string): string => `${directory}/${CLUSTER_METADATA_TOPIC}-0`;
 
-/** Of the log in a log directory; empty if there is none. */
+/** Previews the log in a log directory; empty if there is none. */
 export function previewLog(ports: Ports, directory: string): LogPreview {
   const loader = new MetadataLoader();
   let voters: VoterSet | undefined;

@@ -1,11 +1,11 @@
 /**
- * The file `quorum-state`: the epoch, vote and leader of this voter. It is kept over restarts, so that
+ * The file `quorum-state`: the epoch, vote and leader of this voter. It is kept across restarts, so that
  * no voter votes twice in one epoch.
  *
  * Shape   one line of JSON: version 0 for static voters (kraft.version 0), version 1 if the voters are in the log.
  * Units   epochs are whole numbers; −1 is "none".
  * Errors  an invalid file is refused with an error message: a node that guessed its epoch could vote twice in it. `DiskFault`
- *         passes.
+ *         propagates.
  * Source  KIP-595, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/FileQuorumStateStore.java
  */
 
@@ -47,18 +47,17 @@ export function parseQuorumState(text: string): QuorumState | string {
   const fields = parseObject(text);
   if (fields === undefined) return 'is not JSON'; // CKP-011
   const version = fields.data_version;
-  if (version !== 0 && version !== 1)
-    return 'has a version that is not known: start the newer release that has written it'; // CKP-011
+  if (version !== 0 && version !== 1) return 'has an unknown version: start the newer release that wrote it'; // CKP-011
   const { leaderId, leaderEpoch, votedId, votedDirectoryId, currentVoters } = fields;
   if (!isInt(leaderId) || !isInt(leaderEpoch) || !isInt(votedId)) return 'lacks a field';
   if (leaderEpoch >= LAST_EPOCH)
-    return 'has the last epoch that there can be: delete the directory, and the node copies the log again';
+    return 'has the largest possible epoch: delete the directory, and the node copies the log again';
   if (version === 1) {
     const directoryId = typeof votedDirectoryId === 'string' ? uuidFromBase64(votedDirectoryId) : undefined;
     return { leaderId, leaderEpoch, votedId, votedDirectoryId: directoryId ?? ZERO_UUID };
   }
   const voters = Array.isArray(currentVoters) ? currentVoters.map((voter) => voter?.voterId) : [];
-  return voters.every(isInt) ? { leaderId, leaderEpoch, votedId, voters } : 'names a voter that is no number';
+  return voters.every(isInt) ? { leaderId, leaderEpoch, votedId, voters } : 'has an invalid voter id';
 }
 
 function parseObject(text: string): Record<string, unknown> | undefined {

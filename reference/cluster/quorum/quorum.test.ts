@@ -157,7 +157,7 @@ test('refuses several voters, and voters that are nowhere, with a message', () =
   writeQuorumState(disk, directory, { leaderId: 2, leaderEpoch: 4, votedId: -1, voters: [1, 2, 3] });
   expect(opened()).toMatchObject({ refused: expect.stringContaining('a quorum of the voters 1, 2, 3') });
   writeQuorumState(disk, directory, { leaderId: 1, leaderEpoch: 4, votedId: -1 });
-  expect(opened()).toMatchObject({ refused: expect.stringContaining('this log does not name them') });
+  expect(opened()).toMatchObject({ refused: expect.stringContaining('this log does not list them') });
   expect(parseQuorumState('{')).toBe('is not JSON');
   expect(parseQuorumState('{"data_version":0}')).toBe('lacks a field');
 });

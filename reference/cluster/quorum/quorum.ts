@@ -34,7 +34,7 @@ export interface Quorum {
   start(listener: QuorumListener, now: Now): void;
   /** Only as leader: appends in the current epoch. `committed` is called later. */
   append(records: readonly MetadataRecord[], now: Now): LoggedBatch;
-  /** Makes durable what was appended. With one voter it is committed when this returns. */
+  /** Makes the appended records durable. With one voter they are committed when this returns. */
   flush(now: Now): void;
   /** Only as leader: why `kraft.version` cannot become 1 now. */
   upgradeFault(): string | undefined;

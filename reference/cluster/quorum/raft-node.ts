@@ -38,7 +38,7 @@ import type { Snapshots } from './snapshots.ts';
 import type { VoterHistory } from './voter-history.ts';
 import type { ReplicaKey, VoterSet } from './voter-set.ts';
 
-/** Of a snapshot, in one response: the default of Apache Kafka 4.3.1. */
+/** Snapshot bytes per response: the default of Apache Kafka 4.3.1. */
 const SNAPSHOT_PIECE_BYTES = 1024 * 1024;
 
 export class RaftNode implements Quorum, ServedQuorum, Actor {
@@ -288,7 +288,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (this.#mayTimeOut) this.election.turn(now);
     const { majorityUntil } = this.#leading ?? {};
     const isCutOff = majorityUntil !== undefined && majorityUntil <= now.monotonicMs; // QUO-083
-    if (isCutOff || this.#isLeaving) this.resign(now); // It may have been elected while it leaves.
+    if (isCutOff || this.#isLeaving) this.resign(now); // It may have been elected while shutting down.
     this.#messages.turn(this.#leading?.replicas ?? [], now);
     this.#fetcher.turn(now);
   }

@@ -3,7 +3,7 @@
  *
  * Shape   notified of each new role. Requests of the previous role are not retried.
  * Units   monotonic milliseconds.
- * Errors  none: a request without an answer is sent again.
+ * Errors  none: a request without a response is retried.
  * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#poll
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -60,7 +60,7 @@ export class RoleMessages {
     for (const voter of this.#others) endEpoch(this.#parts.requests, voter, role, successors);
   }
 
-  /** A follower tells its leader once in an epoch where it listens. */
+  /** A follower tells its leader once per epoch where it listens. */
   introduce(role: Role): void {
     const { leader } = role.electionState;
     if (role.name !== 'Follower' || leader === undefined || this.#introducedAs === role) return;

@@ -6,7 +6,7 @@
  *
  * Shape   the log is not fetched meanwhile. Any error ends the attempt, and the next Fetch response names the snapshot to load.
  * Units   sizes are bytes.
- * Errors  none: an attempt that failed is `done(undefined)`. `DiskFault` passes.
+ * Errors  none: an attempt that failed is `done(undefined)`. `DiskFault` propagates.
  * Source  KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#handleFetchSnapshotResponse
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -52,7 +52,7 @@ export class SnapshotFetcher {
       address: () => this.#leader,
       isToController: true,
       requestTimeoutMs: parts.requestTimeoutMs,
-      backoffMs: { first: 1, most: 1 }, // An attempt is not repeated here.
+      backoffMs: { first: 1, most: 1 }, // No retries here.
     });
   }
 

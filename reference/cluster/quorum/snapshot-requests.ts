@@ -1,7 +1,7 @@
 /**
  * FetchSnapshot: serves the leader's snapshots to nodes whose log ends below the leader's log start offset.
  *
- * Shape   one handler. Each answer holds a piece of the file, cut at any byte; the host sends it from the file.
+ * Shape   one handler. Each response holds a chunk of the file, cut at any byte; the host sends it from the file.
  * Units   positions and sizes are bytes.
  * Errors  INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for more than one partition, UNKNOWN_TOPIC_OR_PARTITION for
  *         anything but the metadata log; FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH and NOT_LEADER_OR_FOLLOWER as for Fetch;

@@ -197,7 +197,7 @@ test('SNP-005: refuses a damaged snapshot, and one without its end', () => {
   file.truncate(file.size() - footerBytes);
   expect(() => node.snapshots.open(id)).toThrow('has no footer');
   file.write(200, [Uint8Array.of(0xff)]);
-  expect(() => node.snapshots.open(id)).toThrow('is damaged at byte 83. Replace it by that of another');
+  expect(() => node.snapshots.open(id)).toThrow('is damaged at byte 83. Replace it with the copy from');
   node.snapshots.logReaches(id.endOffset);
   expect(() => node.snapshots.open(id)).toThrow('Delete the file: the metadata log has the same records');
 });

@@ -4,7 +4,7 @@
  * Shape   `open` is called after the log was opened, because a log may begin only at a snapshot. Ids are in the order of the log.
  * Units   sizes are bytes, `endOffset` is exclusive.
  * Errors  a log whose beginning is in no snapshot is refused with an error message; a damaged snapshot is a `MetadataFault`;
- *         `DiskFault` passes.
+ *         `DiskFault` propagates.
  * Source  KIP-630; kafka@1eb7644:core/src/main/scala/kafka/raft/KafkaMetadataLog.scala#recoverSnapshots, #readSnapshot, #maybeClean
  */
 import type { FileRegion } from '../../core/ports/network.ts';
@@ -21,7 +21,7 @@ export interface SnapshotReceiver {
   /** The bytes received so far. */
   readonly sizeBytes: number;
   append(bytes: Uint8Array): void;
-  /** All bytes have come. A damaged file is deleted: `undefined`. */
+  /** All bytes have arrived. A damaged file is deleted: `undefined`. */
   complete(): StoredSnapshot | undefined;
 }
 
@@ -93,7 +93,7 @@ export class Snapshots {
     if (typeof snapshot !== 'string') return snapshot;
     const advice = this.#isRedundant(id)
       ? 'Delete the file: the metadata log has the same records'
-      : 'Replace it by that of another controller';
+      : 'Replace it with the copy from another controller';
     throw new MetadataFault(`${path} ${snapshot}. ${advice}`); // SNP-005
   }
 
@@ -174,7 +174,7 @@ export class Snapshots {
     return snapshot;
   }
 
-  /** Renames the snapshots before `id`, so that no start uses them, and returns what removes their files. */
+  /** Renames the snapshots before `id`, so that no start uses them, and returns functions that remove their files. */
   retireBefore(id: SnapshotId): (() => void)[] {
     const { disk } = this.#place;
     const old = this.#ids.filter((one) => bySnapshotId(one, id) < 0);

@@ -75,7 +75,7 @@ export const addVoterHandler =
     const [address] = listeners;
     const refused =
       voterDirectoryId === ZERO_UUID || address === undefined
-        ? refusal(errorCodes.INVALID_REQUEST, 'A voter has a directory id and a listener')
+        ? refusal(errorCodes.INVALID_REQUEST, 'A voter must have a directory id and a listener')
         : (refusalOf(parts, clusterId) ?? duplicateOf(node, voterId));
     if (refused !== undefined || address === undefined) {
       respond.answer(refused ?? done);
@@ -107,7 +107,7 @@ export const addVoterHandler =
 
 const duplicateOf = (node: RaftNode, voterId: number): Refused | undefined =>
   node.voters.ids.includes(voterId)
-    ? refusal(errorCodes.DUPLICATE_VOTER, `Node ${voterId} is a voter already`)
+    ? refusal(errorCodes.DUPLICATE_VOTER, `Node ${voterId} is already a voter`)
     : undefined;
 
 /** Why a new voter cannot be added. It must respond, support the quorum's kraft.version, and be caught up. */
@@ -117,7 +117,7 @@ function newVoterFault(
   reply: Messages['ApiVersionsResponse'] | Disconnected,
 ): Refused | undefined {
   if (isDisconnected(reply))
-    return refusal(errorCodes.REQUEST_TIMED_OUT, `Node ${voter.id} does not answer at its listener`);
+    return refusal(errorCodes.REQUEST_TIMED_OUT, `Node ${voter.id} does not respond on its listener`);
   const range = reply.supportedFeatures.find(({ name }) => name === 'kraft.version');
   if (range === undefined || range.minVersion > node.kraftVersion || range.maxVersion < node.kraftVersion)
     return refusal(
@@ -141,7 +141,7 @@ export const removeVoterHandler =
       refusalOf(parts, clusterId) ??
       (isRemovable
         ? undefined
-        : refusal(errorCodes.VOTER_NOT_FOUND, `Node ${voterId} is no voter that can be removed`));
+        : refusal(errorCodes.VOTER_NOT_FOUND, `Node ${voterId} is not a voter that can be removed`));
     if (refused !== undefined) respond.answer(refused);
     else change(node, node.voters.without(key), (outcome) => respond.answer(outcome), now);
   };

@@ -3,7 +3,7 @@
  *
  * Shape   an immutable class; each change returns a new set.
  * Units   node ids; directory ids are uuids of 32 hex digits, all zeros where none is known.
- * Errors  a text that names no voters is refused with an error message.
+ * Errors  a string that names no voters is refused with an error message.
  * Source  KIP-595, KIP-853; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/VoterSet.java, QuorumConfig.java#parseVoterConnections
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
@@ -45,7 +45,7 @@ export class VoterSet {
     for (const part of text.split(',').map((one) => one.trim())) {
       const [, id, host, port] = VOTER.exec(part) ?? [];
       if (id === undefined || host === undefined || Number(port) > 65_535)
-        return { refused: `controller.quorum.voters has "${part}", and each voter is <id>@<host>:<port>` };
+        return { refused: `controller.quorum.voters has "${part}": write each voter as <id>@<host>:<port>` };
       if (voters.some((voter) => voter.id === Number(id)))
         return {
           refused: `controller.quorum.voters names node ${id} twice: give each controller an id of its own`,

@@ -101,7 +101,7 @@ export function* changeAcls(
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
     const fence = yield* migrationFence();
     if (fence === undefined)
-      return topicFault(errorCodes.NOT_CONTROLLER, 'The KRaft controllers decide ACLs now.');
+      return topicFault(errorCodes.NOT_CONTROLLER, 'ACLs are now managed by the KRaft controllers.');
     const [znode] = yield* readAclZnodes([pattern]);
     const acls = new Map([...znode!.acls, ...added].map((acl) => [aclKey(acl), acl]));
     for (const acl of removed) acls.delete(aclKey(acl));
@@ -109,7 +109,7 @@ export function* changeAcls(
     if (write !== undefined && isTooLarge(write))
       return topicFault(
         errorCodes.INVALID_REQUEST,
-        `The ACLs of a resource take at most ${MAX_ZNODE_BYTES} bytes.`,
+        `The ACLs of a resource must not exceed ${MAX_ZNODE_BYTES} bytes.`,
       );
     // The notification is written with the change, so that no broker misses a change whose writer has crashed.
     const answer =

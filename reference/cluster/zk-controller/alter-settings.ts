@@ -53,7 +53,7 @@ function passwordFault(
   release: TopicConfigs['release'],
 ): TopicFault | undefined {
   const password = changes.find(({ name, operation }) => operation !== DELETE && isPassword(name, release));
-  const reason = 'this broker stores no password in ZooKeeper. Set it in the file of the broker';
+  const reason = 'this broker does not store passwords in ZooKeeper. Set it in the properties file';
   return password && topicFault(errorCodes.INVALID_CONFIG, `Cannot update ${password.name}: ${reason}.`);
 }
 

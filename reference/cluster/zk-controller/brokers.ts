@@ -2,7 +2,7 @@
  * Brokers that register, leave, or register again.
  *
  * Shape   steps (see `steps.ts`).
- * Errors  a malformed registration counts as none.
+ * Errors  a malformed registration counts as absent.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerChange, #onBrokerStartup, #onBrokerFailure
  */
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';

@@ -75,7 +75,7 @@ export const tokenNotification = (tokenId: string) =>
     mode: 'persistent-sequential',
   }) as const;
 
-/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns why it has not. */
+/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns any failure. */
 export function* writeToken(
   tokenId: string,
   token: DelegationToken | undefined,

@@ -45,7 +45,7 @@ export function* setUpFeatures(protocolVersion: string): Steps<ReadonlyMap<strin
 export function* takeOver(control: Control): Steps<void> {
   const watched = [PREFERRED_ELECTION_PATH, REASSIGN_PATH];
   yield* askAll(watched.map((path) => ({ op: 'exists', path, watch: true }) as const));
-  // Their content is read from the partitions themselves.
+  // Pending notifications are redundant: the state is read from the partitions themselves.
   yield* deleteChildren(control, LOG_DIR_EVENTS_PATH);
   yield* deleteChildren(control, ISR_CHANGES_PATH); // FOV-005
   yield* load(control);

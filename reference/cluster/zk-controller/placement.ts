@@ -3,7 +3,7 @@
  * every rack before one is used twice.
  *
  * Shape   a pure function. Brokers without racks are one list; otherwise the list alternates between the racks.
- * Units   `startIndex` and `shift` are drawn below the number of brokers.
+ * Units   `startIndex` and `shift` are random numbers below the number of brokers.
  * Errors  INVALID_PARTITIONS and INVALID_REPLICATION_FACTOR; UNKNOWN_SERVER_ERROR if only some brokers have a rack.
  * Source  kafka@3.9:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers; KIP-36
  */

@@ -1,7 +1,7 @@
 /**
  * AllocateProducerIds: the next 1000 producer ids for a broker.
  *
- * Shape   steps. A conditional write makes sure that no id is given twice.
+ * Shape   steps. A conditional write makes sure that no id is allocated twice.
  * Errors  BROKER_ID_NOT_REGISTERED for an unknown broker, STALE_BROKER_EPOCH for an earlier registration, UNKNOWN_SERVER_ERROR if
  *         the znode is malformed.
  * Source  kafka@3.9:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala#ZkProducerIdManager; KIP-730

@@ -33,7 +33,7 @@ type Pause =
 export type Steps<Result> = Generator<Pause, Result, unknown>;
 export type AnswerTo<Request extends ZkRequest> = ZkAnswer<Request> | ZkFailure;
 
-/** Sends all requests before it waits. The answers have their order. */
+/** Sends all requests before it waits. The responses are in the same order. */
 export function* askAll<Request extends ZkRequest>(
   requests: readonly Request[],
 ): Steps<readonly AnswerTo<Request>[]> {
@@ -99,7 +99,7 @@ export class StepRunner {
     return nearest;
   }
 
-  /** Begins with the next turn. One of the two callbacks is called, unless `forgetAll` comes before. */
+  /** Begins with the next turn. One of the two callbacks is called, unless `forgetAll` is called first. */
   run<Result>(
     steps: Steps<Result>,
     done: (result: Result, now: Now) => void,

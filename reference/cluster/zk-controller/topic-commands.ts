@@ -147,7 +147,7 @@ export function* deleteTopicsCommand(
   );
 }
 
-/** A topic that is marked already is deleted all the same. */
+/** A topic that is already marked is deleted all the same. */
 function* markForDeletion(
   image: MetadataImage,
   name: string,

@@ -2,7 +2,7 @@
  * Deletes the topics of `/admin/delete_topics`: first from the metadata of the brokers, then from their disks, and finally from
  * ZooKeeper.
  *
- * Shape   steps. The states of the replicas say how far the deletion of a topic is.
+ * Shape   steps. The states of the replicas track the progress of a topic's deletion.
  * Errors  a topic with a replica on a lost broker, or with a reassignment, waits until that is over.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/TopicDeletionManager.scala
  */

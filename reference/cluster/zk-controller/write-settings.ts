@@ -32,7 +32,7 @@ export type SettingsChange = (before: Settings) => Settings | TopicFault | undef
 /** A znode that is created in the same transaction as the settings. */
 interface Companion {
   readonly create: Creation;
-  /** The answer if it exists. */
+  /** The error if it already exists. */
   readonly exists?: TopicFault;
 }
 

@@ -58,7 +58,7 @@ export interface ZkAdministratorOptions {
   readonly random: Random;
 }
 
-/** The session has expired before the answer of ZooKeeper. */
+/** The session has expired before ZooKeeper responded. */
 const LOST = topicFault(errorCodes.UNKNOWN_SERVER_ERROR, 'The session with ZooKeeper has expired.');
 
 export class ZkAdministrator implements Actor, ControllerChannel {

@@ -89,7 +89,7 @@ export class ZkController implements Actor, ZkSessionListener {
   }
 
   /**
-   * Carries out a request. `reply` is called once: with what the steps answer, or with `refusal` if this broker does not lead the cluster, or
+   * Carries out a request. `reply` is called once: with the result of the steps, or with `refusal` if this broker does not lead the cluster, or
    * not any more.
    */
   submit<Answer>(

@@ -18,10 +18,10 @@ export const MAX_NEW_PARTITIONS = 50_000;
 
 export const TOO_MANY_PARTITIONS: TopicFault = topicFault(
   errorCodes.POLICY_VIOLATION,
-  `Excessively large number of partitions: a request adds at most ${MAX_NEW_PARTITIONS}, and the replicas of a topic take at most ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
+  `Excessively large number of partitions: a request can add at most ${MAX_NEW_PARTITIONS}, and the replicas of a topic must not exceed ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
 );
 
 export const TOO_MANY_SETTINGS: TopicFault = topicFault(
   errorCodes.INVALID_CONFIG,
-  `The settings of a topic or broker take at most ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
+  `The settings of a topic or broker must not exceed ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
 );

@@ -99,7 +99,7 @@ function coordinatorsIn(
       requested = false;
       if (created?.errorCode === errorCodes.INVALID_REPLICATION_FACTOR)
         config().layers.warn?.(
-          `Clients find no coordinator until ${topic} can be created: ${created.errorMessage}`,
+          `Clients cannot find a coordinator until ${topic} can be created: ${created.errorMessage}`,
         );
     });
   };

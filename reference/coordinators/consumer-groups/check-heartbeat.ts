@@ -31,7 +31,7 @@ export function faultOf(
   if (isBlank(request.groupId)) return invalid('The group id must not be empty.');
   if (isBlank(instanceId)) return invalid('The instance id must not be empty.');
   if (isBlank(request.rackId)) return invalid('The rack id must not be empty.');
-  if (memberEpoch < SMALLEST_EPOCH) return invalid(`There is no member epoch ${memberEpoch}.`);
+  if (memberEpoch < SMALLEST_EPOCH) return invalid(`The member epoch ${memberEpoch} is invalid.`);
   if (memberEpoch === SMALLEST_EPOCH && instanceId === null)
     return invalid('Only a member with an instance id can leave with epoch -2.');
   const fault = memberEpoch === 0 ? faultOfJoin(request) : undefined;
@@ -44,7 +44,7 @@ export function faultOf(
   if (subscribedTopicRegex && expressions.matching(subscribedTopicRegex, topics) === undefined)
     return {
       errorCode: errorCodes.INVALID_REGULAR_EXPRESSION, // CGP-011
-      errorMessage: `${subscribedTopicRegex.slice(0, 100)} is no regular expression in the syntax of RE2, or is too long or too costly.`,
+      errorMessage: `${subscribedTopicRegex.slice(0, 100)} is not a valid RE2 regular expression, or is too long or too costly.`,
     };
   return undefined;
 }

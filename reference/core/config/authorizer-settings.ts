@@ -42,10 +42,10 @@ export function authorizerFault(config: BrokerConfig): string | undefined {
   const name = classOf(config);
   if (name === '') return undefined;
   if (!Object.values<string>(AUTHORIZER_CLASSES).includes(name))
-    return `The setting authorizer.class.name=${name} cannot be honoured: this broker loads no plug-in. Use ${AUTHORIZER_CLASSES.kraft}, or in ZooKeeper mode ${AUTHORIZER_CLASSES.zk}`;
+    return `The setting authorizer.class.name=${name} cannot be honoured: this broker does not load plug-ins. Use ${AUTHORIZER_CLASSES.kraft}, or in ZooKeeper mode ${AUTHORIZER_CLASSES.zk}`;
   const malformed = superUsersOf(config).find((user) => !user.includes(':'));
   return (
     malformed &&
-    `super.users has ${malformed}, which is no principal. Write User:${malformed}, and separate principals with ";"`
+    `super.users has ${malformed}, which is not a principal. Write User:${malformed}, and separate principals with ";"`
   );
 }

@@ -54,7 +54,7 @@ export function parseBrokerConfig(
   if (broken !== undefined) return configError(broken.sentence);
   const fault = topicDefaultFault(config);
   if (fault === undefined) return config;
-  return configError(`The settings give topics what none may have: ${fault.sentence}`);
+  return configError(`The settings result in invalid topic defaults: ${fault.sentence}`);
 }
 
 /** The name without the prefix of a listener that has TLS or SASL. */

@@ -171,7 +171,7 @@ test.each<[Record<string, string>, string]>([
   ],
   [
     { 'log.flush.interval.ms': '-1' },
-    'The settings give topics what none may have: Invalid value -1 for configuration flush.ms: Value must be at least 0',
+    'The settings result in invalid topic defaults: Invalid value -1 for configuration flush.ms: Value must be at least 0',
   ],
 ])('CFG-029: settings that do not fit together are refused at the start: %j', (texts, message) => {
   expect(parseBrokerConfig(texts)).toEqual({ error: 40, message });

@@ -94,7 +94,7 @@ const RULES: readonly CrossRule[] = [
       `${config.value('max.connections.per.ip.overrides')}`
         .split(',')
         .every((entry) => entry === '' || /^\s*[^\s:].*:\d{1,9}\s*$/.test(entry)),
-    sentence: 'max.connections.per.ip.overrides is a list of address:count',
+    sentence: 'max.connections.per.ip.overrides must be a list of address:count',
   },
   {
     names: ['connections.max.idle.ms', 'connection.failed.authentication.delay.ms'],

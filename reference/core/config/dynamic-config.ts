@@ -107,7 +107,7 @@ interface NamedFault {
 function storedFaults(settings: ReadonlyMap<string, string>, broker: BrokerConfig): NamedFault[] {
   const fixed = [...settings.keys()].filter((name) => !mayChange(name, broker));
   return [
-    ...fixed.map((name) => ({ name, reason: 'it counts only in the file of the broker' })),
+    ...fixed.map((name) => ({ name, reason: 'it can only be set in the properties file' })),
     ...valueFaults(settings, broker).filter(({ name }) => !fixed.includes(name)),
   ];
 }

@@ -26,7 +26,7 @@ export function parseListeners(setting: string, list: string): Listener[] | { re
   for (const text of list.split(',').flatMap((item) => item.trim() || [])) {
     const [, name, ipv6, host = '', port] = LISTENER.exec(text) ?? [];
     if (name === undefined || Number(port) > LAST_PORT)
-      return { refused: `${text} in ${setting} is no listener: write it as NAME://host:port` };
+      return { refused: `${text} in ${setting} is not a listener: write it as NAME://host:port` };
     if (listeners.some((other) => other.name === name.toUpperCase()))
       return { refused: `${setting} has the name ${name} twice: give each listener its own` };
     listeners.push({ name: name.toUpperCase(), host: ipv6 ?? host, port: Number(port) });

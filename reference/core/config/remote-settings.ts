@@ -87,6 +87,6 @@ export function remoteSettingsFault(config: BrokerConfig): string | undefined {
   const manager = config.text(METADATA_MANAGER);
   const builtIn = config.definition(METADATA_MANAGER)?.default;
   if (manager !== builtIn)
-    return `The setting ${METADATA_MANAGER}=${manager} cannot be honoured: this broker loads no plug-in, and keeps the metadata of remote segments in a topic. Remove the setting, or use Apache Kafka`;
+    return `The setting ${METADATA_MANAGER}=${manager} cannot be honoured: this broker does not load plug-ins, and keeps the metadata of remote segments in a topic. Remove the setting, or use Apache Kafka`;
   return KEYS.map((key) => parsed(key, config)).find(isConfigError)?.message;
 }

@@ -14,7 +14,7 @@ import { isUnusedPlugInSetting } from './remote-settings.ts';
 const PROTECTIONS: Readonly<Record<string, string>> = {
   'create.topic.policy.class.name': 'loads no policy, and would create every topic',
   'alter.config.policy.class.name': 'loads no policy, and would accept every setting',
-  'zookeeper.set.acl': 'sets no ACLs in ZooKeeper, so that everybody could change its znodes',
+  'zookeeper.set.acl': 'sets no ACLs in ZooKeeper, so anyone could change its znodes',
   'zookeeper.ssl.client.enable': 'would connect to ZooKeeper without TLS',
 };
 

@@ -8,7 +8,7 @@
  *
  * Shape   a rule for each field of a request, and one function that applies it.
  * Units   epochs; the name of each row says which one.
- * Errors  the answer is a protocol error, or `NONE`.
+ * Errors  the result is a protocol error, or `NONE`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#checkCurrentLeaderEpoch,
  *         core/src/main/scala/kafka/cluster/Replica.scala#updateFetchStateOrThrow,
  *         metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#validateAlterPartitionData;

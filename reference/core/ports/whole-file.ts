@@ -22,7 +22,7 @@ export function readWholeFile(disk: Disk, path: string, limitBytes = LARGEST_BYT
       throw new DiskFault(
         'EFBIG',
         path,
-        `the file has ${sizeBytes} bytes, and no such file has more than ${limitBytes}`,
+        `the file has ${sizeBytes} bytes, but the limit for such a file is ${limitBytes}`,
       );
     const bytes = new Uint8Array(sizeBytes);
     file.read(0, bytes);

@@ -56,7 +56,7 @@ export class Reader {
   /** Steps over `count` bytes and returns where they begin. */
   private step(count: number): number {
     const at = this.at;
-    if (count > this.end - at) throw new MalformedMessage(`${count} bytes wanted, ${this.end - at} left`, at);
+    if (count > this.end - at) throw new MalformedMessage(`${count} bytes needed, ${this.end - at} left`, at);
     this.at = at + count;
     return at;
   }

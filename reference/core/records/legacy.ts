@@ -57,8 +57,8 @@ export function isIntactLegacy(bytes: Uint8Array, batch: number, sizeBytes: numb
   return crc32(bytes.subarray(batch + CRC_FROM, batch + sizeBytes)) === legacyCrc(bytes, batch);
 }
 
-const WRONG_INNER_CHECKSUM = 'a message inside has a wrong checksum';
-const WRONG_INNER_SIZE = 'a message inside has a size that no message has';
+const WRONG_INNER_CHECKSUM = 'an inner message has a wrong checksum';
+const WRONG_INNER_SIZE = 'an inner message has an invalid size';
 
 /** What is said of wrapped messages that are damaged, not merely put together wrongly. */
 export const INNER_DAMAGE: ReadonlySet<string> = new Set([WRONG_INNER_CHECKSUM, WRONG_INNER_SIZE]);
@@ -81,7 +81,7 @@ export function readLegacy(
   if (typeof outer === 'string') return { ...about, records: [], damage: outer };
   if (about.codec === 'none') return { ...about, records: [outer], damage: undefined };
   if (about.codec === undefined || about.codec === 'zstd') {
-    return { ...about, records: [], damage: 'the wrapper names a compression its format has not' };
+    return { ...about, records: [], damage: 'the wrapper uses a codec that its format does not support' };
   }
   if (outer.value === null) return { ...about, records: [], damage: 'a wrapper without a value' };
   const wrongChecksum = about.codec === 'lz4' && magic(bytes, batch) === 0;
@@ -90,7 +90,7 @@ export function readLegacy(
   const { records, damage } = readInner(unpacked, magic(bytes, batch), inner);
   const last = records.at(-1)?.offset ?? 0;
   if (about.timestampType !== 'NoTimestampType' && outer.offset !== 0 && outer.offset < last) {
-    return { ...about, records: [], damage: 'a wrapper stands before its last message' };
+    return { ...about, records: [], damage: 'the offset of a wrapper is below that of its last message' };
   }
   return { ...about, damage, records: placed(records, outer, about) };
 }
@@ -116,9 +116,9 @@ function readMessage(bytes: Uint8Array, batch: number, sizeBytes: number): Store
   if (sizeBytes < OVERHEAD_BYTES[format]) return 'the message is shorter than its format allows';
   const keyAt = batch + KEY_AT[format];
   const key = readSized(bytes, keyAt, end);
-  if (key === undefined) return 'the key passes the end';
+  if (key === undefined) return 'the key extends past the end';
   const value = readSized(bytes, keyAt + 4 + (key?.length ?? 0), end);
-  if (value === undefined) return 'the value passes the end';
+  if (value === undefined) return 'the value extends past the end';
   return {
     offset: readInt64Clamped(bytes, batch),
     offsetDelta: 0,
@@ -145,7 +145,7 @@ function readInner(bytes: Uint8Array, format: number, how: 'trusted' | 'checked'
   let at = 0;
   let size = batchSizeAt(bytes, at);
   for (; size >= 0; size = batchSizeAt(bytes, at)) {
-    if (magic(bytes, at) !== format) return { records, damage: 'a message of another format is inside' };
+    if (magic(bytes, at) !== format) return { records, damage: 'an inner message has a different format' };
     if ((bytes[at + ATTRIBUTES_AT]! & 7) !== 0) return { records, damage: 'a wrapper is inside a wrapper' };
     // OLD-005
     if (how === 'checked' && !isIntactLegacy(bytes, at, size))

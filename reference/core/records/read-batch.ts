@@ -60,7 +60,7 @@ export function openRecords(
 ): void {
   const count = recordsCount(bytes, batch);
   const codec = compressionOf(bytes, batch);
-  if (codec === undefined) throw new DecompressionFailed('the batch names a compression that does not exist');
+  if (codec === undefined) throw new DecompressionFailed('the batch has an unknown compression codec');
   if (codec === 'none') {
     cursor.open(bytes, batch + RECORDS_AT, batch + sizeBytes, count);
     return;

@@ -70,7 +70,7 @@ export class RecordCursor {
     const length = this.varint();
     const start = this.at;
     // BAT-005
-    if (this.broken || length < 0 || length > this.end - start) return this.fail('a record passes the end');
+    if (this.broken || length < 0 || length > this.end - start) return this.fail('a record is truncated');
     this.recordEnd = start + length;
     this.limit = this.recordEnd;
     this.readFields();

@@ -62,8 +62,8 @@ class Plan implements PlannedFault {
     const unknown = unknownOption('A fault', which, ['nth', 'times', 'clientId']);
     if (unknown !== undefined) throw new RangeError(unknown);
     const { nth = 1, times = 1, clientId } = which;
-    if (!(Number.isInteger(nth) && nth >= 1)) throw new RangeError(`nth is 1 or more, not ${nth}`);
-    if (!(times >= 1)) throw new RangeError(`times is 1 or more, not ${times}`);
+    if (!(Number.isInteger(nth) && nth >= 1)) throw new RangeError(`nth must be 1 or more, not ${nth}`);
+    if (!(times >= 1)) throw new RangeError(`times must be 1 or more, not ${times}`);
     this.fault = fault;
     this.#clientId = clientId;
     this.#before = nth - 1;

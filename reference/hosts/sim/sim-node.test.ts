@@ -11,6 +11,6 @@ test('a node that stops the virtual clock ends, and says which actor does', () =
   const cluster = new SimCluster({ seed: 1, make, compression: nodeCompression(), digest: nodeDigest() });
   cluster.startNode(1, {});
   cluster.advance(10);
-  expect(cluster.alive(1).exit).toContain('virtual time stands still: the actor "busy" always has work');
+  expect(cluster.alive(1).exit).toContain('virtual time has stalled: the actor "busy" always has work');
   expect(cluster.now().monotonicMs).toBe(10);
 });

@@ -179,7 +179,7 @@ export class SimNode {
     this.#turnsAtMs = now.monotonicMs;
     this.#guard(() => {
       if (++this.#turns > MOST_TURNS)
-        throw new InvariantBroken(`virtual time stands still: the actor "${actor.name}" always has work`);
+        throw new InvariantBroken(`virtual time has stalled: the actor "${actor.name}" always has work`);
       actor.turn(now);
     });
   }

@@ -5,7 +5,7 @@
  * Units   times are monotonic milliseconds.
  * Errors  a transition that is not in the table is a broken invariant.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#ChannelMuteState.
- *         OURS: the throttle time begins when the answer has left, so one throttled state is enough.
+ *         OURS: the throttle time begins when the response was sent, so one throttled state is enough.
  */
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -16,7 +16,7 @@ import type { FrameReader } from './frames.ts';
 
 /**
  * `reading`: not muted. `queued`: a whole request waits for a handler. `processing`: a handler has taken it.
- * `answering`: its answer is on the way out. `throttled`: muted for a quota. `closed`: gone, or going.
+ * `answering`: its response is being sent. `throttled`: muted for a quota. `closed`: gone, or going.
  */
 export type ConnectionState = 'reading' | 'queued' | 'processing' | 'answering' | 'throttled' | 'closed';
 export type ConnectionInput =
@@ -29,7 +29,7 @@ export type ConnectionInput =
   | 'release'
   | 'close';
 
-/** (state, input) → state. What is absent cannot happen. */
+/** (state, input) → state. Other transitions cannot happen. */
 export const CONNECTION_TRANSITIONS: Readonly<
   Record<ConnectionState, Partial<Record<ConnectionInput, ConnectionState>>>
 > = {
@@ -84,7 +84,7 @@ export class Connection implements Origin {
   move(input: ConnectionInput): void {
     const next = CONNECTION_TRANSITIONS[this.state][input];
     if (next === undefined) assert(false, `a connection that is ${this.state} sees no ${input}`);
-    this.state = next; // PIPE-001, WIRE-005: no second request before the answer to the first has left.
+    this.state = next; // PIPE-001, WIRE-005: no second request before the response to the first was sent.
   }
 
   /** Appends received bytes. They are copied only if earlier ones are still buffered. */

@@ -15,7 +15,7 @@ import type { Handler, Request, Respond } from './handler.ts';
 type RequestName<Message> = Message extends `${infer Name}Request` ? Name : never;
 type KnownApi = ApiName & RequestName<keyof Messages>;
 
-/** `ApiHandler<'Fetch'>` gets a FetchRequest and answers a FetchResponse. */
+/** `ApiHandler<'Fetch'>` gets a FetchRequest and returns a FetchResponse. */
 export type ApiHandler<Name extends KnownApi> = (
   request: Request<Messages[`${Name}Request`]>,
   respond: Respond<Draft<Messages[`${Name}Response`]>>,

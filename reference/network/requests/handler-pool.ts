@@ -2,7 +2,7 @@
  * The handlers: `num.io.threads` actors that take requests from the queue, decode them and let the API's own
  * handler decide.
  *
- * Shape   one request a turn. A handler never waits: a request that must wait enters a purgatory and is
+ * Shape   one request per turn. A handler never waits: a request that must wait enters a purgatory and is
  *         answered in a later turn.
  * Errors  a malformed request, or an API or version that is not served, closes the connection without a response.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRequestHandler.scala#run
@@ -65,7 +65,7 @@ class RequestHandler implements Actor {
   #handle(queued: QueuedRequest, now: Now): void {
     const { server, apis } = this.#options;
     const { connection } = queued;
-    // A request whose client has gone is still carried out (PIPE-006); its answer is dropped.
+    // A request whose client has gone is still carried out (PIPE-006); its response is dropped.
     if (connection.state !== 'closed') connection.move('taken');
     if (connection.login?.(queued.frame.bytes, now) === false) return; // AUN-001
     const parsed = parseRequest(queued.frame.bytes, apis);

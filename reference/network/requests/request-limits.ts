@@ -11,7 +11,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 
 /** How often a request may ask for the description of one thing. */
 const MOST_REPEATS = 16;
-/** Any name is a group with settings, so different names have a long description, too. */
+/** Any name is a valid group with settings, so distinct names also make a large response. */
 const MOST_CONFIG_RESOURCES = 100_000;
 /** The size of a request if each entry had its own copy of the enclosing names, as keys and stored records do. */
 const MOST_EXPANDED_CHARACTERS = 128 * 1024 * 1024;

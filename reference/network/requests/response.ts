@@ -1,7 +1,7 @@
 /**
  * Sends the response to one request: encodes header and body, and hands them to the connection.
  *
- * Shape   one object a request; exactly one of its four methods is called, in this turn or in a later one.
+ * Shape   one object per request; exactly one of its four methods is called, in this turn or in a later one.
  * Errors  a second response is a broken invariant. A response to a closed connection is dropped. One that cannot be encoded becomes
  *         an error, or closes its connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala#sendResponse,
@@ -19,7 +19,7 @@ import type { SocketServer } from './socket-server.ts';
 import { releaseRegions, withShortMessages } from './unsendable.ts';
 
 /**
- * How an answer is written: the version of its body is that of the request, but 0 for a refusal of the
+ * How a response is written: the version of its body is that of the request, but 0 for a refusal of the
  * version itself.
  */
 export interface Answers {
@@ -76,7 +76,7 @@ export class Response implements Respond {
     const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number };
     if (parts !== undefined)
       this.#server.reply(this.#connection, parts, throttleTimeMs); // QTA-002
-    else this.#server.drop(this.#connection, 'the answer repeats a text that no message can carry');
+    else this.#server.drop(this.#connection, 'the response repeats a string that is too long to encode');
   }
 
   answerParts(parts: readonly OutgoingPart[]): void {

@@ -4,7 +4,7 @@
  *
  * Shape   a `NetworkListener` with three more methods for the host: `readInto` names the buffer for the next
  *         bytes, `expire` says that the delivered bytes are about to be overwritten, and `wrote` that a part of
- *         a long answer has left. A host delivers, lets the actors run, then calls `expire`; a request that was
+ *         a long response was sent. A host delivers, lets the actors run, then calls `expire`; a request that was
  *         handled by then was never copied.
  * Units   times are monotonic milliseconds, sizes bytes.
  * Errors  an invalid frame closes its connection without a response, and does not affect other connections.
@@ -135,7 +135,7 @@ export class SocketServer implements NetworkListener, Actor {
     if (connection === undefined) return;
     connection.add(bytes);
     if (connection.state === 'reading') {
-      this.#touch(connection); // PIPE-007: bytes behind an unanswered request are not read yet.
+      this.#touch(connection); // PIPE-007: bytes after an unanswered request are not read yet.
       this.#cut(connection);
     }
     if (connection.restBorrowed) this.#behind.push(connection);
@@ -199,7 +199,7 @@ export class SocketServer implements NetworkListener, Actor {
     this.#options.network.send(connection.id, parts);
   }
 
-  /** Sends a last answer. Nothing more is read. */
+  /** Sends a final response. Nothing more is read. */
   replyAndClose(connection: Connection, parts: readonly OutgoingPart[], reason: string): void {
     connection.closeReason = reason;
     this.reply(connection, parts);
@@ -217,7 +217,7 @@ export class SocketServer implements NetworkListener, Actor {
     if (connection.state === 'closed') return;
     this.#options.explain?.(connection.id, reason);
     this.#forget(connection);
-    this.#options.network.close(connection.id); // WIRE-013: this one, and no other.
+    this.#options.network.close(connection.id); // WIRE-013: only this connection.
   }
 
   /** A handler is done with the frame: its buffer may be used again. */

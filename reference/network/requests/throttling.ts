@@ -2,7 +2,7 @@
  * Counts the requests of clients against their quotas for produced bytes and request time, and writes the throttle time into the response.
  *
  * Shape   wraps the handlers of a broker's listeners. The response leaves at once, and its connection is muted for the time that it
- *         names (`response.ts`). Fetch counts by itself, since a throttled one gets another response.
+ *         names (`response.ts`). Fetch does its own accounting, since a throttled Fetch gets a different response.
  * Units   milliseconds. OURS: a request counts when it arrives; Kafka counts it when it is answered.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/RequestHandlerHelper.scala, KafkaApis.scala#handleProduceRequest
  */
@@ -37,7 +37,7 @@ export const throttling =
 const countRequest = (quotas: ClientQuotas, request: Request, now: Now): number =>
   quotas.handled(request, request.frame.length, now);
 
-/** Bytes count also if their records are refused. With acks=0 the request time does not count. */
+/** Bytes count even if their records are refused. With acks=0 the request time does not count. */
 function countProduce(quotas: ClientQuotas, request: Request<{ readonly acks: number }>, now: Now): number {
   const forBytes = quotas.produced(request, request.frame.length, now);
   return request.body.acks === 0 ? forBytes : Math.max(forBytes, countRequest(quotas, request, now));

@@ -44,7 +44,7 @@ export function describeConfigsHandler(context: BrokerContext): ApiHandler<'Desc
         name: resourceName,
       });
       const described = hasUnknownType
-        ? fault(42, 'One of the resources is of no known type.')
+        ? fault(42, 'One of the resources has an unknown type.')
         : (refusal ?? describe(resource, context));
       if (isFault(described)) return { ...described, resourceType, resourceName, configs: [] };
       const configs = selected(described, resource).map((entry) => shown(entry, body));

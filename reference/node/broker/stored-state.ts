@@ -59,7 +59,7 @@ function aclFault({ kept }: MetadataImage, { config }: StoredPlace): Refused | u
 
 /** Apache Kafka would start, and serve everybody. */
 export const unenforcedAcls = (place: string, authorizer: string): Refused => ({
-  refused: `the cluster has ACLs in ${place}, and this node would serve everybody. Start it with authorizer.class.name=${authorizer} and the super.users of the cluster`,
+  refused: `the cluster has ACLs in ${place}, which this node would not enforce. Start it with authorizer.class.name=${authorizer} and the super.users of the cluster`,
 });
 
 /** Apache Kafka takes these settings before those of its file, for example to ask for certificates. */
@@ -68,7 +68,7 @@ function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): R
   const name = names.find((one) => securesListener(one, config));
   if (name === undefined) return undefined;
   return {
-    refused: `the cluster has stored the setting ${name}, which the reference takes only from its file. Delete it with Apache Kafka, and write it into the file`,
+    refused: `the cluster has stored the setting ${name}, which the reference reads only from its properties file. Delete it with Apache Kafka, and write it into the file`,
   };
 }
 

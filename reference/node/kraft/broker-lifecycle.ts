@@ -78,7 +78,7 @@ export class BrokerLifecycle implements Actor {
   #duplicateRefusals = 0;
   /** Why the last attempt to register has failed. */
   #obstacle =
-    'no active controller has answered. Start the controllers, and check their addresses. With an authorizer, super.users must have the principals of all nodes';
+    'no active controller has responded. Start the controllers, and check their addresses. With an authorizer, super.users must have the principals of all nodes';
   /** When the state cannot go on any longer. */
   #endsAt: MonotonicMs | undefined;
 
@@ -151,7 +151,7 @@ export class BrokerLifecycle implements Actor {
   }
 
   #refused(errorCode: number): void {
-    this.#obstacle = `the controller has answered ${errorName(errorCode)}`;
+    this.#obstacle = `the controller returned ${errorName(errorCode)}`;
     if (
       errorCode === errorCodes.DUPLICATE_BROKER_REGISTRATION &&
       ++this.#duplicateRefusals === QUIET_REFUSALS
@@ -162,7 +162,7 @@ export class BrokerLifecycle implements Actor {
     if (!NEVER.has(errorCode) || this.#options.registrationTimeoutMs === undefined) return;
     const isForeign = errorCode === errorCodes.INCONSISTENT_CLUSTER_ID;
     const hint = isForeign
-      ? `. This broker has the cluster id ${this.#options.registration.clusterId}: give it that of the controller`
+      ? `. This broker has the cluster id ${this.#options.registration.clusterId}: give it the cluster id of the controller`
       : '';
     throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
   }

@@ -60,7 +60,7 @@ export function openDirectories(options: DirectoryOptions): OpenDirectories | Re
 function metadataElsewhere({ disk }: NodePorts, all: readonly string[], own: string): Refused | undefined {
   const path = all.find((one) => one !== own && peek(() => disk.exists(metadataLogIn(one))));
   if (path === undefined) return undefined;
-  return { refused: `the metadata log lies in ${path}, and metadata.log.dir says ${own}` }; // DIR-010
+  return { refused: `the metadata log is in ${path}, but metadata.log.dir is ${own}` }; // DIR-010
 }
 
 /** The one directory of a node that is only a controller. A metadata log that is in its first log directory stays there. */

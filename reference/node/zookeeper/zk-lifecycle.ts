@@ -120,7 +120,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
     );
     if (until === 0) this.#connectBy = later(now.monotonicMs, timeoutMs);
     else if (now.monotonicMs >= until)
-      throw new NodeUnavailable(`ZooKeeper did not answer within ${timeoutMs} ms`);
+      throw new NodeUnavailable(`ZooKeeper did not respond within ${timeoutMs} ms`);
   }
 
   #prepare(): void {

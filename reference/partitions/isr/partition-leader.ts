@@ -1,7 +1,7 @@
 /**
  * One leadership of a partition: its followers, the in-sync replicas, and the high watermark that follows from both.
  *
- * Shape   `Partition` makes one in each leader epoch. The controller alone changes the ISR. While a change is proposed,
+ * Shape   `Partition` creates one in each leader epoch. The controller alone changes the ISR. While a change is proposed,
  *         the leader counts every replica that may be in the ISR, before or after (KIP-497); one change is proposed at a
  *         time.
  * Units   offsets count records; monotonic milliseconds.
@@ -30,7 +30,7 @@ export interface LeaderContext {
   readonly broker: (id: number) => BrokerImage | undefined;
   /** `replica.lag.time.max.ms` */
   readonly lagTimeMaxMs: () => number;
-  /** Without it the ISR stays as the metadata say. */
+  /** Without it the ISR stays as it is in the metadata. */
   readonly isr?: IsrPort;
 }
 
@@ -143,7 +143,7 @@ export class PartitionLeader {
     return closestReplica(clientRack, this.#context.broker(this.#context.nodeId)?.rack, readable);
   }
 
-  /** Proposes an ISR without the followers that are behind for too long. @requirement ISR-001 */
+  /** Proposes an ISR without the followers that have lagged for too long. @requirement ISR-001 */
   removeLagging(log: PartitionLog, now: Now): void {
     const kept = this.isr.filter((id) => {
       const follower = this.#followers.get(id);
@@ -172,7 +172,7 @@ export class PartitionLeader {
     else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
   }
 
-  /** Moves the high watermark as far as the replicas allow; answers whether it moved. */
+  /** Moves the high watermark as far as the replicas allow; returns whether it moved. */
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
     assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
@@ -256,7 +256,7 @@ export class PartitionLeader {
       isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: epochOf(brokerId) })),
     };
     this.#pending = proposal;
-    // The controller may elect a joining replica, or keep a leaving one, before its answer is here: both must have every record.
+    // The controller may elect a joining replica, or keep a leaving one, before its response arrives: both must have every record.
     this.#maximalIsr = [...new Set([...this.isr, ...isr])]; // ISR-004
     port.propose(proposal, now);
   }

@@ -103,7 +103,7 @@ function validatePartitionState(
   isKRaftController: boolean,
 ): number | undefined {
   const { topic, topicId, partition, state } = assigned;
-  if (partition < 0) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // OURS: Kafka makes a directory that it cannot read again.
+  if (partition < 0) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // OURS: Kafka creates a directory that it cannot read again.
   const found = replicas.find(topic, partition);
   const known = found instanceof Partition ? found : undefined;
   if (found === errorCodes.KAFKA_STORAGE_ERROR || known?.log.offline === true)
@@ -155,7 +155,7 @@ function applyPartitionState(
   if (partition === undefined) return errorCodes.KAFKA_STORAGE_ERROR;
   fence.obeyed.add(assigned.topicId, number, state.leaderEpoch);
   const hasLeader = state.leader === nodeId || cache.image.brokers.has(state.leader);
-  // The answer to AlterPartition may have been faster than this request.
+  // The AlterPartition response may have arrived before this request.
   if (!hasLeader || state.partitionEpoch < partition.partitionEpoch) return errorCodes.NONE;
   const failed = partition.update(imageOf(state), now); // CTL-015
   replicas.wake(partition.key, now);

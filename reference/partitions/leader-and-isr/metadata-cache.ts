@@ -18,7 +18,7 @@ type UpdateMetadata = Messages['UpdateMetadataRequest'];
 type TopicState = Omit<UpdateMetadata['topicStates'][number], 'unknownTags'>;
 type PartitionState = TopicState['partitionStates'][number];
 
-/** As the leader of a partition: its topic is being deleted. */
+/** The leader id of a partition whose topic is being deleted. */
 const LEADER_DURING_DELETE = -2;
 /** The type of a request that names all topics. */
 const FULL = 2;
@@ -76,7 +76,7 @@ export class MetadataCache {
     else inOrder(topic.partitions);
   }
 
-  /** The topic with this name; another id than before replaces the one it had. */
+  /** The topic with this name; a different id replaces its previous one. */
   #topic(name: string, id: string): MutableTopic {
     const { topics, topicsById } = this.image;
     const known = topics.get(name);

@@ -52,7 +52,7 @@ export function stopReplicaHandler(context: ControlContext): ApiHandler<'StopRep
     }, received);
 }
 
-/** The form of each version. */
+/** The partitions of a request of any version. */
 function partitionsIn(body: Messages['StopReplicaRequest']): Stopped[] {
   const older = { leaderEpoch: NO_EPOCH, isDeleted: body.deletePartitions };
   return [

@@ -118,7 +118,7 @@ export class TopicCreation {
     const config = this.#options.config();
     if (replicas >= remoteMetadataSettings(config).replicationFactor) return;
     config.layers.warn?.(
-      `${REMOTE_METADATA_TOPIC} has the replication factor ${replicas}, because no more brokers were running. Without it no remote segment can be read: reassign it when the cluster grows`,
+      `${REMOTE_METADATA_TOPIC} has the replication factor ${replicas}, because too few brokers were running. Without it no remote segment can be read: reassign it when the cluster grows`,
     );
   }
 

@@ -190,7 +190,7 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
       if (event === undefined || this.#numberOf(event) !== number) {
         this.#warn(
           `record ${number}`,
-          `The record ${offset} of ${place} is about no remote segment of this partition, and is skipped`,
+          `The record ${offset} of ${place} does not describe a remote segment of this partition, and is skipped`,
         );
         continue;
       }

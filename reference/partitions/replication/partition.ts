@@ -167,12 +167,12 @@ export class Partition {
     return this.#leadership?.markIdle(replicaId, position, this.log, fetches) === true;
   }
 
-  /** Proposes to remove followers from the ISR that are behind for too long. */
+  /** Proposes to remove followers that have lagged for too long from the ISR. */
   removeLagging(now: Now): void {
     this.#leadership?.removeLagging(this.log, now);
   }
 
-  /** The answer of the controller to a proposed ISR. */
+  /** The controller's response to a proposed ISR. */
   isrAnswered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
     this.#leadership?.answered(proposal, answer, now);
     this.#leadership?.advanceHighWatermark(this.log, now); // A smaller ISR may let it advance.

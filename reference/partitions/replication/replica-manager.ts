@@ -144,7 +144,7 @@ export class ReplicaManager {
     return this.#byName.get(topic)?.id;
   }
 
-  /** True when the metadata have been published, and have no topic with this id. */
+  /** True when the metadata has been published, and has no topic with this id. */
   lacksTopic(topicId: string): boolean {
     return this.#published && this.topicName(topicId) === undefined;
   }

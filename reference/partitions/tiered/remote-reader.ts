@@ -180,7 +180,7 @@ export class RemoteReader implements Actor {
     const { segmentsOf, ports } = this.#options;
     const segments = segmentsOf(partition);
     if (segments === undefined)
-      throw new RemoteFault('the remote metadata is not read yet', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-040
+      throw new RemoteFault('the remote metadata has not been read yet', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-040
     const { digest, compression } = ports;
     const tiered = {
       log: partition.log,

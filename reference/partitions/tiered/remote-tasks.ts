@@ -76,7 +76,7 @@ export class RemoteTasks {
       if (deadline > now.monotonicMs) continue;
       this.#end(
         job,
-        logError(errorCodes.REQUEST_TIMED_OUT, `the remote tier does not answer for ${key}`),
+        logError(errorCodes.REQUEST_TIMED_OUT, `the remote tier does not respond for ${key}`),
         now,
       );
     }

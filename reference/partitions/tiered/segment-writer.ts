@@ -180,6 +180,6 @@ function* callAll(calls: readonly StoreCall[], timeoutMs: number): Steps<Failure
   } finally {
     for (const call of running) call.cancel();
   }
-  if (results.length < calls.length) return `the remote tier did not answer in ${timeoutMs} ms`;
+  if (results.length < calls.length) return `the remote tier did not respond within ${timeoutMs} ms`;
   return results.find((result) => result.kind === 'failed')?.reason;
 }

@@ -138,7 +138,7 @@ export class TieredReplica {
     const failure = yield* job;
     if (failure !== undefined && !this.#isFailing[work])
       this.#tools.warn(
-        `Cannot ${work} a remote segment of ${this.#partition.key}, and will try again: ${failure}`,
+        `Cannot ${work} a remote segment of ${this.#partition.key}, and will retry: ${failure}`,
       );
     this.#isFailing[work] = failure !== undefined;
     this.#jobs[work] = failure === undefined ? 'idle' : 'paused';

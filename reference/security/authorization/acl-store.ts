@@ -50,7 +50,7 @@ export function deletionsOf<Stored extends Acl>(
     for (const acl of stored.candidatesOf(filter)) {
       compared++;
       if (matches(filter, acl)) acls.push(acl);
-      if (acls.length > room) return refused(`One request deletes at most ${MAX_ACLS_PER_REQUEST} ACLs.`);
+      if (acls.length > room) return refused(`A request can delete at most ${MAX_ACLS_PER_REQUEST} ACLs.`);
     }
     room -= acls.length;
     return { ...SUCCESS, acls };

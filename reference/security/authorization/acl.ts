@@ -80,10 +80,10 @@ export function aclFault(acl: Acl): string | undefined {
   if (unknown !== undefined) return `The ${unknown} ${acl[unknown]} does not exist.`;
   if (acl.resourceName === '') return 'The name of the resource is empty.';
   if (acl.resourceType === resourceTypes.Cluster && acl.resourceName !== CLUSTER)
-    return `The only name of a cluster is ${CLUSTER}.`;
+    return `The name of a cluster resource must be ${CLUSTER}.`;
   return acl.principal.includes(':')
     ? undefined
-    : 'A principal has the form type:name, for example User:ann.';
+    : 'A principal must have the form type:name, for example User:ann.';
 }
 
 /** Why nothing may be deleted with the filter, or `undefined`. @requirement ACL-034 */

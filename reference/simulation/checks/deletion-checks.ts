@@ -49,7 +49,7 @@ export class DeletionChecks {
       const [key, start] = [`${topicId}-${partition}`, log.logStartOffset];
       if (start > deletableEnd)
         throw new Violation(
-          `${name} begins behind records that nobody has deleted (at ${start} on broker ${node})`,
+          `${name} starts after records that were never deleted (at ${start} on broker ${node})`,
         );
       const { start: before, end } = seen.get(key) ?? { start, end: 0 };
       seen.set(key, { start, end: log.logEndOffset });

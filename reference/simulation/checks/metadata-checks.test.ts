@@ -51,7 +51,7 @@ test.each([
   ['its epoch does not rise', [healthy, { ...healthy, isr: [1] }]],
   ['the leader epoch goes back', [healthy, { ...later, leaderEpoch: leaderEpoch(3) }]],
   ['another leader has the same leader epoch', [healthy, { ...later, leader: 2 }]],
-  ['broker 3 comes in sync while it is fenced', [healthy, { ...later, isr: [1, 2, 3] }]],
+  ['broker 3 joins the ISR while it is fenced', [healthy, { ...later, isr: [1, 2, 3] }]],
 ])('finds that %s', (message, states) => {
   expect(() => check(...states)).toThrow(message);
 });

@@ -89,7 +89,7 @@ function joinFaultOf(
   brokers: MetadataImage['brokers'],
 ): string | undefined {
   const fenced = isr.find((id) => !before.isr.includes(id) && brokers.get(id)?.fenced);
-  return fenced === undefined ? undefined : `broker ${fenced} comes in sync while it is fenced`;
+  return fenced === undefined ? undefined : `broker ${fenced} joins the ISR while it is fenced`;
 }
 
 /** A reassignment ends when its new replicas are in sync, or is cancelled, which removes them. */

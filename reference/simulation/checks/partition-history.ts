@@ -171,7 +171,7 @@ export class PartitionHistory {
     // A retry may come after DeleteRecords has removed the record, and with it what a new replica knows of the producer.
     if (last !== undefined && number <= last.number && last.offset >= this.deletableEnd)
       throw new Violation(
-        `${this.name} has record ${record} at offset ${at}, behind number ${last.number} at offset ${last.offset}`,
+        `${this.name} has record ${record} at offset ${at}, after number ${last.number} at offset ${last.offset}`,
       );
     this.#lastNumber.set(key, { number, offset: at });
   }

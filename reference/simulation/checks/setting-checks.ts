@@ -73,7 +73,7 @@ export class SettingChecks {
           const shown = configs.find(({ name }) => name === setting.ofTopic)?.value;
           const expected = this.#expected(setting, image, topic, node);
           if (Number(shown) !== expected)
-            return `broker ${node} describes other settings than are stored (${setting.ofTopic} of ${topic} is ${shown}, not ${expected})`;
+            return `broker ${node} describes settings that differ from the stored ones (${setting.ofTopic} of ${topic} is ${shown}, not ${expected})`;
         }
     }
     return undefined;

@@ -80,7 +80,7 @@ export class Committer extends Client {
     const { group, offset } = this.#work;
     this.#wrongSinceMs ??= now.monotonicMs;
     if (now.monotonicMs - this.#wrongSinceMs >= FORMER_COORDINATOR_MS)
-      throw new Violation(`${group} has committed offset ${offset}, and the coordinator answers ${found}`);
+      throw new Violation(`${group} has committed offset ${offset}, but the coordinator returns ${found}`);
     this.#retry(now);
   }
 

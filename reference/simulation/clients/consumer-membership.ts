@@ -69,7 +69,7 @@ export class ConsumerMembership implements Membership {
 
   #failed(errorCode: number | undefined): boolean {
     if (errorCode === errorCodes.INVALID_REQUEST)
-      throw new Violation(`the coordinator calls a heartbeat of ${this.#memberId} invalid`);
+      throw new Violation(`the coordinator rejects a heartbeat of ${this.#memberId} as invalid`);
     this.#told = undefined;
     if (errorCode === undefined) this.#fullLeft = FULL_AFTER_SILENCE;
     if (!NO_MEMBER.has(errorCode)) return false;

@@ -24,7 +24,7 @@ import { emptiedBatch, type KeptRecords, rewrittenBatch } from './rewrite-batch.
 
 /** The last batch of a producer that is still in the producer state. */
 export interface LastOfProducer {
-  /** Its last data, or `undefined` when it has only written markers here. */
+  /** The last offset of its data, or `undefined` when it has only written markers here. */
   readonly lastDataOffset: number | undefined;
   readonly producerEpoch: number;
 }

@@ -82,7 +82,7 @@ function isPastMaxLag({ segments, maxCompactionLagMs }: LogView, firstDirty: Off
     .some(({ firstTimestampMs: at }) => at > 0 && at < nowMs - maxCompactionLagMs); // CMP-012
 }
 
-/** Number of the segment that an offset lies in: the last one that begins at or before it. */
+/** Index of the segment that contains an offset: the last one that begins at or before it. */
 function containing(segments: readonly SegmentView[], offset: Offset): number {
   const at = segments.findLastIndex(({ baseOffset }) => baseOffset <= offset);
   return Math.max(at, 0);

@@ -138,7 +138,7 @@ class Copy {
   }
 }
 
-const OUTGROWN = 'what is left of the segments does not fit one';
+const OUTGROWN = 'the retained records do not fit into one segment';
 
 /** The offsets and the timestamp that `LogSegment.append` needs. */
 function appendOf(bytes: Uint8Array): AppendedBatch {

@@ -1,7 +1,7 @@
 /**
  * How far each log was cleaned, as `cleaner-offset-checkpoint` of its log directory says.
  *
- * Shape   a directory's file is read once, for the logs that are there then: a log that is made later is
+ * Shape   a directory's file is read once, for the logs that are there then: a log that is created later is
  *         dirty from its start, whatever an earlier log by its name had reached.
  * Units   offsets count records.
  * Errors  `DiskFault` from the disk, or for a malformed file, as for every checkpoint. The caller runs inside the directory's

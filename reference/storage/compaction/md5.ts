@@ -4,12 +4,12 @@
  * Shape   `md5(bytes, start, length, into)` writes the digest as four words; nothing is allocated. It lives
  *         here and not behind a port because a key is a few dozen bytes: crossing to a library costs more
  *         than the digest.
- * Units   lengths are bytes, at most 2^29; a word is 32 bits, the digest's bytes stand in it lowest first.
+ * Units   lengths are bytes, at most 2^29; a word is 32 bits, and holds the digest's bytes in little-endian order.
  * Source  RFC 1321; kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/SkimpyOffsetMap.java
  */
 
 const BLOCK_BYTES = 64;
-/** What the length takes at the end of the last block. */
+/** The bytes that the length takes at the end of the last block. */
 const LENGTH_BYTES = 8;
 
 /** Steps' addends: the whole part of 2^32 · |sin(i + 1)|. */

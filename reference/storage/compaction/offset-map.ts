@@ -114,7 +114,7 @@ export class OffsetMap {
 
   #isEmpty(at: number): boolean {
     const table = this.#table;
-    if (table[at] !== 0) return false; // This decides nearly every occupied slot.
+    if (table[at] !== 0) return false; // Fast path for nearly every occupied slot.
     for (let word = 1; word < SLOT_WORDS; word++) if (table[at + word] !== 0) return false;
     return true;
   }

@@ -21,7 +21,7 @@ import type { BatchAt } from './batch-at.ts';
 /** The retained records. `cursor` still has all records of the batch, decompressed. */
 export interface KeptRecords {
   readonly count: number;
-  /** Their numbers, `count` of them, ascending. */
+  /** Their indexes, `count` of them, ascending. */
   readonly indexes: Int32Array;
   readonly hasTombstone: boolean;
   readonly cursor: RecordCursor;

@@ -4,7 +4,7 @@
  * Shape   `for (const batch of segmentBatches(segment, position, buffer))`; a batch is a view of the buffer
  *         and valid until the next one. A batch that does not fit gets a buffer of its own.
  * Units   positions and sizes are bytes.
- * Errors  `CannotClean` for bytes that are no whole batch: a closed segment has no torn tail. `DiskFault`
+ * Errors  `CannotClean` for bytes that are not a whole batch: a closed segment has no torn tail. `DiskFault`
  *         from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#growBuffersOrFail
  */

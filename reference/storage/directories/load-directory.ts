@@ -88,7 +88,7 @@ export function loadDirectory(options: DirectoryOptions): DirectoryContents | { 
     const found = directoryKind(name);
     if (found.kind === 'unknown') {
       // RCV-008
-      return { refused: `${logDir.at(name)} is neither a partition nor anything else of Kafka's` };
+      return { refused: `${logDir.at(name)} is neither a partition nor another Kafka directory` };
     }
     if (found.kind === 'deleted') doomed.push(logDir.at(name));
     if (found.kind === 'partition') logs.push(...openReplica(options, beforehand, found));

@@ -78,7 +78,7 @@ describe('claiming a directory', () => {
     startManager(disk).abandon();
     disk.remove('data/meta.properties');
     disk.makeDirectory('data/orders-0');
-    expect(openManager(disk)).toEqual({ refused: expect.stringContaining('nobody knows whose they are') });
+    expect(openManager(disk)).toEqual({ refused: expect.stringContaining('their owner is unknown') });
   });
 
   test('RCV-008: a directory that is nothing of Kafka’s refuses the start, files and known others do not', () => {

@@ -412,5 +412,5 @@ export class LogManager {
 function twice(one: PartitionLog, other: PartitionLog): Refused {
   const name = partitionKey(one.topic, one.partition);
   const places = `${one.logDir.path} and ${other.logDir.path}`;
-  return { refused: `the partition ${name} lies in both ${places}: remove one of the two` };
+  return { refused: `the partition ${name} is in both ${places}: remove one of the two` };
 }

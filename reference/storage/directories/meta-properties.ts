@@ -88,7 +88,7 @@ function lostName(disk: Disk, directory: string): string | undefined {
   const holdsLogs = disk
     .list(directory)
     .some((entry) => entry.directory && directoryKind(entry.name).kind !== 'unknown');
-  return holdsLogs ? `holds logs and no ${META_PROPERTIES}: nobody knows whose they are` : undefined;
+  return holdsLogs ? `holds logs and no ${META_PROPERTIES}: their owner is unknown` : undefined;
 }
 
 /** What the file does not say although it must. */

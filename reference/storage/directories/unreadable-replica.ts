@@ -19,5 +19,5 @@ export function whyUnreadable(disk: Disk, directory: string): string | undefined
   if (nameless !== undefined) return `${directory}/${nameless.name} has no offset in its name`; // RCV-031
   const hasMetadata = files.some(({ name }) => name === PARTITION_METADATA);
   const isSound = !hasMetadata || readTopicId(disk, directory) !== undefined;
-  return isSound ? undefined : `${directory}/${PARTITION_METADATA} names no topic id`; // RCV-032
+  return isSound ? undefined : `${directory}/${PARTITION_METADATA} contains no topic id`; // RCV-032
 }

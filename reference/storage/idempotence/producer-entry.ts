@@ -88,7 +88,7 @@ function orderViolation(entry: ProducerEntry, claim: ProducerClaim): string | un
   if (entry.producerEpoch === NO_PRODUCER_EPOCH) return undefined; // IDM-005
   if (claim.producerEpoch > entry.producerEpoch) {
     if (claim.firstSequence === 0) return undefined; // IDM-004
-    return `a new producer epoch begins with sequence 0, not ${claim.firstSequence}`;
+    return `a new producer epoch must begin with sequence 0, not ${claim.firstSequence}`;
   }
   const last = entry.batches.at(-1)?.lastSequence ?? NO_SEQUENCE;
   if (follows(last, claim.firstSequence)) return undefined; // IDM-002

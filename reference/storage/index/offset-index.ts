@@ -149,7 +149,7 @@ export class OffsetIndex {
     return bytes;
   }
 
-  /** Number of the greatest entry with relative offset ≤ target, or −1. */
+  /** Index of the greatest entry with relative offset ≤ target, or −1. */
   #search(target: number): number {
     let low = -1;
     let high = this.#count - 1;

@@ -53,7 +53,7 @@ export function readMessageSet(
   const places = placesIn(bytes, maxMessageBytes);
   if ('error' in places) return places;
   if (places.wrappers > 0 && places.found.length > 1) {
-    return fault(errorCodes.INVALID_RECORD, 'a wrapper stands beside other messages'); // OLD-006
+    return fault(errorCodes.INVALID_RECORD, 'a compressed wrapper is mixed with other messages'); // OLD-006
   }
   const entries: LegacyBatch[] = [];
   for (const { at, size } of places.found) {
@@ -85,13 +85,13 @@ function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetFault
   for (; size >= 0; size = batchSizeAt(bytes, at)) {
     // OLD-009
     if (size > maxMessageBytes)
-      return fault(errorCodes.MESSAGE_TOO_LARGE, 'a message passes max.message.bytes');
+      return fault(errorCodes.MESSAGE_TOO_LARGE, 'a message exceeds max.message.bytes');
     if (magic(bytes, at) < 2 && !isIntactLegacy(bytes, at, size)) {
-      return fault(errorCodes.CORRUPT_MESSAGE, 'the checksum does not fit a message'); // OLD-005
+      return fault(errorCodes.CORRUPT_MESSAGE, 'a message has a wrong checksum'); // OLD-005
     }
     const codec = compressionByNumber(codecNumberOf(bytes, at));
     if (codec === undefined) {
-      return fault(errorCodes.UNKNOWN_SERVER_ERROR, 'a message names a compression that does not exist'); // OLD-007
+      return fault(errorCodes.UNKNOWN_SERVER_ERROR, 'a message has an unknown compression codec'); // OLD-007
     }
     if (codec !== 'none') wrappers += 1;
     found.push({ at, size });
@@ -99,6 +99,6 @@ function placesIn(bytes: Uint8Array, maxMessageBytes: number): Places | SetFault
   }
   // OLD-010: what is cut is dropped.
   return size === CORRUPT_BATCH
-    ? fault(errorCodes.CORRUPT_MESSAGE, 'no message begins where one must')
+    ? fault(errorCodes.CORRUPT_MESSAGE, 'a message header is invalid')
     : { found, wrappers };
 }

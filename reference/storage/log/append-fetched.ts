@@ -3,7 +3,7 @@
  *
  * Shape   `validPrefixBytes` decides how much of the bytes may be appended; nothing is written before that.
  * Units   offsets count records; sizes are bytes.
- * Errors  a wrong or damaged answer is a value and changes nothing: the follower asks again. `DiskFault` from the
+ * Errors  a wrong or damaged response is an error value and changes nothing: the follower asks again. `DiskFault` from the
  *         disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
  *         core/src/main/scala/kafka/cluster/Partition.scala#appendRecordsToFollowerOrFutureReplica; KAFKA-18723
@@ -42,7 +42,7 @@ export function appendFetched(
     state.logEndOffset = offset(first);
   }
   const refused = appendFollower(state, records.subarray(0, sound), now);
-  if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset; // It was refused.
+  if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset; // The append was refused.
   if (first !== undefined) state.epochs.truncateFromStart(state.logStartOffset); // CKP-006
   return refused;
 }
@@ -80,7 +80,7 @@ function validPrefixBytes(
     if (first < next || last < first || last >= Number.MAX_SAFE_INTEGER) {
       return logError(
         errorCodes.CORRUPT_MESSAGE,
-        `the leader sent offsets ${first} to ${last} where ${next} follows`,
+        `the leader sent offsets ${first} to ${last} instead of ${next}`,
       );
     }
     next = last + 1;
@@ -89,4 +89,4 @@ function validPrefixBytes(
 }
 
 const damaged = (at: number): LogError =>
-  logError(errorCodes.CORRUPT_MESSAGE, `the leader sent a damaged batch, at byte ${at} of its answer`);
+  logError(errorCodes.CORRUPT_MESSAGE, `the leader sent a damaged batch, at byte ${at} of its response`);

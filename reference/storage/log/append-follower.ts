@@ -1,7 +1,7 @@
 /**
  * Appends batches of another log, which keep their offsets and leader epochs.
  *
- * Shape   `appendFollower` takes whole batches off the front of a slice and answers how many bytes they were.
+ * Shape   `appendFollower` takes whole batches off the front of a slice and returns their size in bytes.
  * Units   offsets count records; sizes are bytes.
  * Errors  a slice that begins below the log end offset is a broken invariant; `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower

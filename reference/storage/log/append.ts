@@ -82,7 +82,7 @@ export function prepare(
   const { bytes } = batch;
   const { config, epochs } = state;
   if (bytes.length > config.segmentBytes) {
-    const reason = `a batch of ${bytes.length} bytes passes segment.bytes, ${config.segmentBytes}`;
+    const reason = `a batch of ${bytes.length} bytes exceeds segment.bytes, ${config.segmentBytes}`;
     return logError(errorCodes.RECORD_LIST_TOO_LARGE, reason); // PRD-018
   }
   writeMetadata(state); // LOG-003: before the first batch.

@@ -1,5 +1,5 @@
 /**
- * Checkpoint files: a version line, a count line, then one line an entry.
+ * Checkpoint files: a version line, a count line, then one line per entry.
  *
  * Shape   converts between lines and rows of fields; `readOffsets` reads the form `topic partition offset`.
  * Units   offsets count records.
@@ -51,7 +51,7 @@ export function readOffsets(disk: Disk, path: string): Map<string, Offset> {
   if (!isNumeric) return new Map();
   // OURS: Kafka can represent such an offset. Guessing another one could truncate a whole log.
   if (!rows.every(([, , at]) => isCountable(at!)))
-    throw new DiskFault('EIO', path, 'the checkpoint names an offset that this broker does not count to');
+    throw new DiskFault('EIO', path, 'the checkpoint has an offset that is too large for this broker');
   return new Map(
     rows.map(([topic, partition, at]) => [partitionKey(topic!, Number(partition)), offset(Number(at))]),
   );

@@ -13,7 +13,7 @@ import type { LogSegment } from './segment.ts';
 
 export class Durability {
   readonly #disk: Disk;
-  /** The log's directory, and the one it lies in. */
+  /** The log's directory, and its parent. */
   readonly #directories: readonly string[];
   #recoveryPoint: Offset;
   /** Closed segments that were found above the recovery point: an earlier process may not have flushed them. */
@@ -77,7 +77,7 @@ export class Durability {
   /** Makes everything up to the end of the active segment durable. @requirement RCV-001 */
   flush(active: LogSegment, logEndOffset: Offset, nowMs: number): void {
     if (this.#isAsFound && logEndOffset === this.#recoveryPoint) {
-      for (const { file } of [active.offsetIndex, active.timeIndex, active.txnIndex]) file.sync(); // A stop may complete them.
+      for (const { file } of [active.offsetIndex, active.timeIndex, active.txnIndex]) file.sync(); // A shutdown may add entries.
       return;
     }
     this.#isAsFound = false;

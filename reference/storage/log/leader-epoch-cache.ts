@@ -1,7 +1,7 @@
 /**
  * The start offset of each leader epoch of a partition, with which replicas find the point where their logs diverge.
  *
- * Shape   entries strictly increasing in both columns; every change answers whether there was one.
+ * Shape   entries strictly increasing in both columns; each mutator returns whether it changed anything.
  *         `LeaderEpochStore` writes the file.
  * Units   start offsets are inclusive, end offsets exclusive.
  * Errors  none: an unknown epoch is answered with (−1, −1).

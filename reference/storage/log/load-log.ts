@@ -1,10 +1,10 @@
 /**
  * Loads a log from its directory, in Kafka's order: leftover files, segments, recovery, log start offset, leader epochs, producers.
  *
- * Shape   `loadSegments` and its helpers are steps of `loadLog`, which answers plain parts; `PartitionLog` is
+ * Shape   `loadSegments` and its helpers are steps of `loadLog`, which returns plain parts; `PartitionLog` is
  *         made from them.
  * Units   offsets count records, ends are exclusive.
- * Errors  `DiskFault` from the disk. Damage is no error: it is cut off, or rebuilt.
+ * Errors  `DiskFault` from the disk. Damage is not an error: files are truncated or rebuilt.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -54,7 +54,7 @@ export interface LoadedLog {
   readonly logEndOffset: Offset;
   readonly recoveryPoint: Offset;
   readonly epochs: LeaderEpochCache;
-  /** Those in the file, which may need to be written again. */
+  /** The epochs in the file, which may need to be written again. */
   readonly writtenEpochs: readonly EpochEntry[];
   /** A clean stop has left the segments as they are now. */
   readonly isDurable: boolean;
@@ -76,7 +76,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
   const isTrusted = options.clean && !options.config.tiered; // A segment cannot be copied without its epochs.
   const epochs = isTrusted ? cached : learnMissingEpochs(cached, segments, logStartOffset);
   epochs.truncateFromStart(logStartOffset);
-  epochs.truncateFromEnd(logEndOffset); // An epoch that begins in a log without records has none either.
+  epochs.truncateFromEnd(logEndOffset); // Drops epochs without records.
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   removeStraySnapshots(
     logDir,
@@ -110,7 +110,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
 
 interface LoadedSegments {
   readonly segments: LogSegment[];
-  /** Those that were checked byte by byte. */
+  /** The segments that were checked byte by byte. */
   readonly recovered: ReadonlySet<LogSegment>;
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
@@ -188,7 +188,7 @@ function recover(
   recovered: Set<LogSegment>,
 ): Offset {
   const containing = segments.findLastIndex((segment) => segment.baseOffset <= options.recoveryPoint);
-  const from = containing < 0 ? 0 : containing; // RCV-012: what lies before was flushed and is trusted.
+  const from = containing < 0 ? 0 : containing; // RCV-012: earlier data was flushed and is trusted.
   // RCV-001: everything up to the first bad byte stays.
   let end: Offset = segments[from]!.baseOffset;
   for (let at = from; at < segments.length; at++) {

@@ -157,7 +157,7 @@ export function storedSnapshot(
   return stored && decodeSnapshot(stored, digest) && stored;
 }
 
-/** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay makes the bytes. */
+/** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay rebuilds it. */
 export function snapshotAt(
   logDir: SnapshotDirectory,
   segments: readonly LogSegment[],

@@ -101,7 +101,7 @@ export function applyLocalRetention(state: LogState, now: Now): number {
 /** One at a time, each after a sync of the directory: a power failure must not leave a gap between local segments. */
 function deleteOldest(state: LogState, now: Now): void {
   const { baseOffset } = state.segments[1]!;
-  // No replay can make this snapshot again, and recovery finds no epochs in deleted segments.
+  // No replay can rebuild this snapshot, and recovery finds no epochs in deleted segments.
   writeSnapshotFile(
     snapshotsOf(state),
     baseOffset,

@@ -2,7 +2,7 @@
  * One entry of log.dirs, and the one place where a failing disk is caught.
  *
  * Shape   `guard(work)` wraps every disk access. The first `DiskFault` takes the directory offline until the broker restarts.
- * Errors  an offline directory answers KAFKA_STORAGE_ERROR without trying again.
+ * Errors  an offline directory returns KAFKA_STORAGE_ERROR without retrying.
  * Source
  *         kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogDirFailureChannel.java;
  *         KIP-112
@@ -13,7 +13,7 @@ import { DeferredRemovals } from './deferred-removals.ts';
 import { DeferredWrites } from './deferred-writes.ts';
 import { type LogError, logError } from './log-results.ts';
 
-/** Of the process, and of the machine. */
+/** The limits of the process and of the machine. */
 const OUT_OF_HANDLES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE']);
 
 export class LogDirectory {
@@ -51,7 +51,7 @@ export class LogDirectory {
       } catch (fault) {
         const isOutOfHandles = fault instanceof DiskFault && OUT_OF_HANDLES.has(fault.code);
         if (!isOutOfHandles) throw fault;
-        return logError(errorCodes.KAFKA_STORAGE_ERROR, `a log cannot be made: ${fault.message}`); // LOG-017
+        return logError(errorCodes.KAFKA_STORAGE_ERROR, `cannot create a log: ${fault.message}`); // LOG-017
       }
     });
   }

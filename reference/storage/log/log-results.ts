@@ -51,9 +51,9 @@ export interface AppendInfo {
 /** Limits of one read. */
 export interface ReadLimits {
   readonly maxBytes: number;
-  /** The first batch is given whole even when it is larger than `maxBytes`. */
+  /** The first batch is returned whole even when it is larger than `maxBytes`. */
   readonly minOneBatch: boolean;
-  /** Exclusive; nothing at or above it is given: high watermark, last stable offset or log end offset. */
+  /** Exclusive; nothing at or above it is returned: high watermark, last stable offset or log end offset. */
   readonly upperBoundOffset: Offset;
 }
 
@@ -62,7 +62,7 @@ export interface ReadLimits {
  * once.
  */
 export interface ReadResult {
-  /** `undefined` when there is nothing to give. */
+  /** `undefined` when there is nothing to return. */
   readonly region: FileRegion | undefined;
   /** Base offset of the first batch in the region; the offset asked for when there is none. */
   readonly firstBatchOffset: Offset;

@@ -26,7 +26,7 @@ import { removeSnapshots, retire } from './segment-replacement.ts';
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
   if (to > state.highWatermark) {
-    const reason = `the start of ${state.topicPartition} cannot pass its high watermark, ${state.highWatermark}`;
+    const reason = `the start of ${state.topicPartition} cannot exceed its high watermark, ${state.highWatermark}`;
     return logError(errorCodes.OFFSET_OUT_OF_RANGE, reason); // DRC-004
   }
   if (to <= state.logStartOffset) return undefined; // RET-007, DRC-003
@@ -67,7 +67,7 @@ export function applyRetention(state: LogState, now: Now): number {
   }
   const refused = raiseLogStart(state, segments[count]!.baseOffset);
   assert(refused === undefined, 'retention ends at the high watermark');
-  if (config.tiered) state.epochs.write(); // After a crash only they tell that these offsets are not remote.
+  if (config.tiered) state.epochs.write(); // After a crash only the epochs show that these offsets are not remote.
   const expired = segments.splice(0, count);
   retire(state, expired, now);
   removeSnapshots(state, expired);

@@ -40,7 +40,7 @@ export interface LogState {
   lastSnapshotOffset: Offset;
   /** Set if a tiered log was opened without a valid producer snapshot at its local start offset. */
   lostSnapshotOffset: Offset | undefined;
-  /** All local records up to it are in the remote tier, too. It is not stored: the remote metadata says it. */
+  /** All local records up to it are in the remote tier, too. It is not stored: it comes from the remote metadata. */
   highestCopiedOffset: number;
 }
 
@@ -77,7 +77,7 @@ export function logState(options: OpenLog, directory: string, loaded: LoadedLog)
   };
 }
 
-/** The first offset that can be read from the disk. Only in a tiered log it may be above the log start. */
+/** The first offset that can be read from the disk. Only in a tiered log can it be above the log start. */
 export function localStartOf(log: Pick<LogState, 'config' | 'segments' | 'logStartOffset'>): Offset {
   const { baseOffset } = log.segments[0]!;
   return log.config.tiered && baseOffset > log.logStartOffset ? baseOffset : log.logStartOffset;

@@ -32,7 +32,7 @@ export interface SegmentFileName {
   readonly stage: SegmentStage;
 }
 
-/** Takes a segment file's name apart. */
+/** Parses the name of a segment file. */
 export function parseSegmentFile(name: string): SegmentFileName | undefined {
   const match = /^(\d{20})\.(log|index|timeindex|txnindex)(?:\.(deleted|cleaned|swap))?$/.exec(name);
   const base = Number(match?.[1]);
@@ -62,7 +62,7 @@ export function directoryKind(name: string): DirectoryKind {
 }
 
 /**
- * `<topic>-<partition>.<32 hex>-delete`, the topic cut so that a file system takes the name.
+ * `<topic>-<partition>.<32 hex>-delete`, with the topic truncated to fit the file name limit.
  * @requirement LOG-009
  */
 export function deletedDirectory(topic: string, partition: number, uuidHex: string): string {

@@ -79,7 +79,7 @@ export class PartitionLog {
     if (!state.metadataWritten || !state.epochs.isWritten) this.#writeLater();
   }
 
-  /** Opens the log in `<log dir>/<topic>-<partition>`, making the directory if it is not there. */
+  /** Opens the log in `<log dir>/<topic>-<partition>`, creating the directory if it does not exist. */
   static open(options: OpenLog): PartitionLog | LogError {
     const { logDir } = options;
     const open = (): PartitionLog => {
@@ -169,7 +169,7 @@ export class PartitionLog {
       : NO_LEADER_EPOCH;
   }
 
-  /** Ascending, from the log start on: also those of remote offsets. The array is another one after each change. */
+  /** Ascending, from the log start on: also those of remote offsets. Each change creates a new array. */
   get epochs(): readonly EpochEntry[] {
     return this.#state.epochs.cache.entries;
   }
@@ -232,7 +232,7 @@ export class PartitionLog {
     return (this.#state.transactions.producers.entry(producerId)?.batches.length ?? 0) > 0;
   }
 
-  /** The aborted transactions that overlap what `read` gave from this offset on. */
+  /** The aborted transactions that overlap what `read` returned from this offset on. */
   abortedIn(
     from: Offset,
     read: ReadResult,
@@ -302,7 +302,7 @@ export class PartitionLog {
       const range = `[${logStartOffset}, ${logEndOffset}]`;
       return logError(
         errorCodes.OFFSET_OUT_OF_RANGE,
-        `offset ${from} of ${topicPartition} lies outside ${range}`,
+        `offset ${from} of ${topicPartition} is outside ${range}`,
       );
     }
     if (from < this.localLogStartOffset) {

@@ -41,7 +41,7 @@ export function readRegion(
   return nothing;
 }
 
-/** Number of the last segment that begins at or before the offset. */
+/** Index of the last segment that begins at or before the offset. */
 export function floorSegment(segments: readonly LogSegment[], from: Offset): number {
   let low = 0;
   let high = segments.length - 1;

@@ -38,7 +38,7 @@ export class SegmentFiles {
     return this.#stage;
   }
 
-  /** Where a file of the segment lies in its present stage, whether it exists or not. */
+  /** Where a file of the segment is in its current stage, whether it exists or not. */
   path(suffix: SegmentSuffix): string {
     const staged = this.#stage === '' ? '' : `.${this.#stage}`;
     return `${this.directory}/${segmentFile(this.baseOffset, suffix)}${staged}`;

@@ -34,7 +34,7 @@ export function retire(state: LogState, gone: readonly LogSegment[], now: Now): 
   }
 }
 
-/** Replaces `old`, which are adjacent closed segments, by `cleaned`. It is no error if retention has deleted one of them meanwhile. */
+/** Replaces `old`, which are adjacent closed segments, with `cleaned`. It is not an error if retention has deleted one of them meanwhile. */
 export function replace(
   state: LogState,
   cleaned: readonly LogSegment[],

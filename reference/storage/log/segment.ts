@@ -42,7 +42,7 @@ export class LogSegment {
   indexIntervalBytes: number;
   readonly #files: SegmentFiles;
   #sizeBytes: number;
-  /** `undefined` while only the time index knows. */
+  /** `undefined` while only the time index has it. */
   #maxTimestampMs: number | undefined;
   #offsetOfMaxTimestamp: Offset;
   #bytesSinceLastEntry = 0;
@@ -72,7 +72,7 @@ export class LogSegment {
     this.#sizeBytes = this.file.size();
     if (this.#sizeBytes > LARGEST_SEGMENT_BYTES) {
       this.file.close();
-      throw new DiskFault('EFBIG', this.path('log'), 'no segment is as large'); // OURS: Kafka does not start.
+      throw new DiskFault('EFBIG', this.path('log'), 'segment is too large'); // OURS: Kafka does not start.
     }
     const { segmentIndexBytes } = config;
     this.offsetIndex = new OffsetIndex(disk, this.path('index'), base, segmentIndexBytes, fresh);
@@ -112,7 +112,7 @@ export class LogSegment {
     return LogSegment.create(disk, directory, base, { ...made, stage: 'cleaned' });
   }
 
-  /** A segment that lies on the disk. */
+  /** Opens an existing segment. */
   static open(disk: Disk, directory: string, base: Offset, made: MadeSegment): LogSegment {
     return new LogSegment(disk, directory, base, { ...made, fresh: false });
   }
@@ -126,7 +126,7 @@ export class LogSegment {
     return this.#files.stage;
   }
 
-  /** Where a file of the segment lies now, whether it exists or not. */
+  /** Where a file of the segment is now, whether it exists or not. */
   path(suffix: SegmentSuffix): string {
     return this.#files.path(suffix);
   }
@@ -155,7 +155,7 @@ export class LogSegment {
 
   /** Greatest timestamp of any batch; −1 for an empty segment. A closed segment's last time index entry holds it. */
   get maxTimestampMs(): number {
-    if (this.#maxTimestampMs === undefined) this.checkIndexes(); // What is rebuilt there is known afterwards.
+    if (this.#maxTimestampMs === undefined) this.checkIndexes(); // A rebuild sets it.
     if (this.#maxTimestampMs === undefined) {
       const { timestampMs, offset: upTo } = this.timeIndex.last;
       this.#maxTimestampMs = timestampMs;
@@ -272,7 +272,7 @@ export class LogSegment {
   }
 
   /**
-   * After loading: walks the batches behind the last index entry, so that appends can go on. Returns where
+   * After loading: walks the batches after the last index entry, so that appends can resume. Returns where
    * the records end and where the last whole batch ends.
    */
   resume(): { readonly endOffset: Offset; readonly endPosition: number } {

@@ -89,7 +89,7 @@ export class SegmentWalk {
     const firstBytes = length < LOG_OVERHEAD_BYTES ? 0 : sizeInBytes(bytes, 0);
     const isPossible = firstBytes <= Math.min(segment.sizeBytes - position, LARGEST_BATCH_BYTES);
     if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes); // TIR-023
-    throw this.#fault('log', `has no sound batch at position ${position}`); // TIR-057
+    throw this.#fault('log', `has no valid batch at position ${position}`); // TIR-057
   }
 
   /** The copy of the index may be the cause, so the next read fetches it again. */

@@ -55,8 +55,8 @@ export function validateClientBatch(records: Uint8Array, context: ValidationCont
   const size = batchSizeAt(records, 0);
   if (size < 0) {
     return size === CORRUPT_BATCH
-      ? rejection(errorCodes.CORRUPT_MESSAGE, 'no batch begins where one must')
-      : rejection(errorCodes.INVALID_RECORD, 'the records hold no whole batch');
+      ? rejection(errorCodes.CORRUPT_MESSAGE, 'the batch header is invalid')
+      : rejection(errorCodes.INVALID_RECORD, 'the records contain no complete batch');
   }
   const refused =
     checkEnvelope(records, size, context) ?? checkHeader(records) ?? checkSecondBatch(records, size);
@@ -75,12 +75,12 @@ function checkEnvelope(records: Uint8Array, size: number, context: ValidationCon
     return rejection(errorCodes.INVALID_RECORD, 'only format 2 may be stored');
   }
   if (header.baseOffset(records, 0) !== 0) {
-    return rejection(errorCodes.INVALID_RECORD, 'the base offset of a produced batch is 0'); // VAL-006
+    return rejection(errorCodes.INVALID_RECORD, 'the base offset of a batch must be 0'); // VAL-006
   }
   // PRD-017, PRD-010: size before CRC
   if (size > context.config.maxMessageBytes) return tooLarge(size, context);
   if (!isIntact(records, 0, size, context.digest)) {
-    return rejection(errorCodes.CORRUPT_MESSAGE, 'the CRC does not fit the batch'); // PRD-010
+    return rejection(errorCodes.CORRUPT_MESSAGE, 'the CRC does not match the batch'); // PRD-010
   }
   return undefined;
 }
@@ -89,7 +89,7 @@ function checkEnvelope(records: Uint8Array, size: number, context: ValidationCon
 export function tooLarge(size: number, { config }: ValidationContext): Rejection {
   return rejection(
     errorCodes.MESSAGE_TOO_LARGE,
-    `a batch of ${size} bytes passes max.message.bytes, ${config.maxMessageBytes}`,
+    `a batch of ${size} bytes exceeds max.message.bytes, ${config.maxMessageBytes}`,
   );
 }
 
@@ -97,13 +97,13 @@ function checkHeader(records: Uint8Array): Rejection | undefined {
   const count = header.recordsCount(records, 0);
   if (count <= 0 || count !== header.lastOffsetDelta(records, 0) + 1) {
     // VAL-004
-    return rejection(errorCodes.INVALID_RECORD, `${count} records do not fill the batch's offsets`);
+    return rejection(errorCodes.INVALID_RECORD, `${count} records do not match the offset range`);
   }
   if (header.isControlBatch(records, 0)) {
-    return rejection(errorCodes.INVALID_RECORD, 'clients write no control batches'); // VAL-003
+    return rejection(errorCodes.INVALID_RECORD, 'clients must not write control batches'); // VAL-003
   }
   if (header.producerId(records, 0) >= 0 && header.baseSequence(records, 0) < 0) {
-    return rejection(errorCodes.INVALID_RECORD, 'a batch with a producer id has a sequence'); // VAL-005
+    return rejection(errorCodes.INVALID_RECORD, 'a batch with a producer id needs a sequence'); // VAL-005
   }
   return undefined;
 }
@@ -111,14 +111,14 @@ function checkHeader(records: Uint8Array): Rejection | undefined {
 /** Rejects a second batch. `produce/entries.ts` already does so from Produce v3 on; this covers older versions. */
 function checkSecondBatch(records: Uint8Array, size: number): Rejection | undefined {
   return batchSizeAt(records, size) > 0
-    ? rejection(errorCodes.INVALID_RECORD, 'one partition of a request carries one batch')
+    ? rejection(errorCodes.INVALID_RECORD, 'only one batch per partition is allowed')
     : undefined;
 }
 
 function storedForm(batch: Uint8Array, context: ValidationContext): ValidBatch | Rejection {
   const source = header.compressionOf(batch, 0);
   if (source === undefined) {
-    return rejection(errorCodes.UNKNOWN_SERVER_ERROR, 'the batch names a compression that does not exist');
+    return rejection(errorCodes.UNKNOWN_SERVER_ERROR, 'the batch has an unknown compression codec');
   }
   openRecords(recordCursor, batch, 0, batch.length, context.compression);
   const walked = walkRecords(recordCursor, recordRules(batch, context));

@@ -91,7 +91,7 @@ export function timestampViolation(timestamp: Int64, index: number, rules: Recor
     );
   }
   if (!rules.sentByLogAppendTime) return undefined;
-  return 'Invalid timestamp type: a producer does not set LogAppendTime.'; // VAL-018
+  return 'Invalid timestamp type: a producer must not set LogAppendTime.'; // VAL-018
 }
 
 /** A sum as Java prints it: 'without limit' is its greatest long, and a sum past that wraps around. */

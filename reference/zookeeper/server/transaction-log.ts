@@ -117,7 +117,7 @@ export class TransactionLog {
   #load(path: string, database: ZkDatabase): void {
     const bytes = readWholeFile(this.#parts.disk, path);
     if (FILE_HEADER.some((byte, at) => bytes[at] !== byte))
-      throw new DamagedLog(`${path} is not a file of this server, or of a later version`);
+      throw new DamagedLog(`${path} is not a file of this server, or is from a later version`);
     const first = this.#contentAt(bytes, FILE_HEADER.length);
     if (first === undefined) throw new DamagedLog(`The snapshot in ${path} is damaged`);
     database.restore(decode(path, snapshot, first));

@@ -87,7 +87,7 @@ export const int: Field<number> = {
 export const long: Field<number> = {
   read(reader) {
     const value = reader.int64();
-    return typeof value === 'number' ? value : reader.malformed(`${value} is no zxid and no time`);
+    return typeof value === 'number' ? value : reader.malformed(`${value} is not a valid zxid or time`);
   },
   write: (output, value) => output.long(value),
 };
@@ -184,6 +184,6 @@ export function oneOf<const Tag extends string, Kinds extends Readonly<Record<st
 /** A length, or `undefined` for null. */
 function lengthOf(reader: Reader): number | undefined {
   const length = reader.int32();
-  if (length < -1) reader.malformed(`${length} is no length`);
+  if (length < -1) reader.malformed(`${length} is not a valid length`);
   return length === -1 ? undefined : length;
 }

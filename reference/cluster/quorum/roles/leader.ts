@@ -1,4 +1,4 @@
-/** Leader: the node appends records and gives them to the others. Without fetches of a majority it resigns. */
+/** Leader: the node appends records and serves them to the others. It resigns if a majority stops fetching. */
 import type { RoleRules } from './role.ts';
 
 export const leader: RoleRules = {

@@ -58,7 +58,7 @@ export interface Role {
   readonly electionState: ElectionState;
   /** `undefined`: the role does not end by itself. */
   deadline: MonotonicMs | undefined;
-  /** The leader has answered a Fetch in this role, and has not said that it leaves. */
+  /** The leader has answered a Fetch in this role, and has not resigned. */
   hearsLeader: boolean;
 }
 

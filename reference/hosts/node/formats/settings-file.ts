@@ -61,4 +61,4 @@ export function asUtf8(text: string): string {
 
 /** A note for a setting whose value was probably meant as UTF-8. */
 export const latin1Note = (name: string): string =>
-  `${name} looks like UTF-8, and is read as Latin-1, as Kafka reads it: write other characters than ASCII as \\uXXXX`;
+  `${name} looks like UTF-8, and is read as Latin-1, as Kafka reads it: write non-ASCII characters as \\uXXXX`;

@@ -54,8 +54,8 @@ function missingIn(
   metadata: Messages['MetadataResponse'] | undefined,
   brokers: readonly Broker[],
 ): string | undefined {
-  if (metadata === undefined) return 'does not answer';
-  if (metadata.controllerId < 0) return 'knows no controller';
+  if (metadata === undefined) return 'does not respond';
+  if (metadata.controllerId < 0) return 'does not know the controller';
   // Another port is that of an earlier process.
   const isShown = ({ nodeId, address, peer }: Broker): boolean =>
     metadata.brokers.some(

@@ -77,7 +77,7 @@ function checkNames(options: ClusterOptions): void {
   for (const [name, type] of Object.entries(TYPES)) {
     const value: unknown = options[name as keyof ClusterOptions];
     if (type !== undefined && value !== undefined && typeof value !== type)
-      refuse(`The option ${name} must be of the type ${type}, not ${typeof value}.`);
+      refuse(`The option ${name} must be of type ${type}, not ${typeof value}.`);
   }
   // The entries of a Map are no properties, and would count as none.
   for (const [name, what] of [
@@ -94,4 +94,4 @@ const textsOf = (settings: object): Record<string, string> =>
 const textOf = (name: string, value: unknown): string =>
   ['string', 'number', 'bigint', 'boolean'].includes(typeof value)
     ? String(value)
-    : refuse(`The setting ${name} must be a text, a number or a boolean, not ${inspect(value)}.`);
+    : refuse(`The setting ${name} must be a string, a number or a boolean, not ${inspect(value)}.`);

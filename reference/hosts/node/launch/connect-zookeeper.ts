@@ -30,7 +30,7 @@ const isLocal = (host: string): boolean => /^(127(\.\d{1,3}){3}|::1|localhost)$/
 function localServers(text: string): ZkServers {
   const servers = parseConnectString(text);
   if (servers === undefined)
-    throw new StartRefused('config', `${text} is no address of ZooKeeper: write it as host:port/chroot.`);
+    throw new StartRefused('config', `${text} is not a ZooKeeper address: write it as host:port/chroot.`);
   const remote = servers.servers.find(({ host }) => !isLocal(host));
   if (remote !== undefined)
     throw new StartRefused('config', `ZooKeeper must run on this machine, not on ${remote.host}.`);

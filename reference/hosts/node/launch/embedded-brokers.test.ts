@@ -93,7 +93,7 @@ describe('three brokers', { timeout: 120_000 }, () => {
   test('an unknown broker or partition is refused', async () => {
     await expect(cluster.stopBroker(4)).rejects.toThrow('There is no broker 4; the ids are 1, 2, 3');
     await expect(cluster.moveLeader('steady', 9)).rejects.toThrow('There is no partition 9');
-    await expect(cluster.moveLeader('steady', 0, 7)).rejects.toThrow('Broker 7 does not run');
+    await expect(cluster.moveLeader('steady', 0, 7)).rejects.toThrow('Broker 7 is not running');
   });
 });
 
@@ -108,7 +108,7 @@ test('a single broker keeps its records through a kill and a restart', async () 
   await cluster.startBroker(1);
   await cluster.restartBroker(1);
   expect(await produce(cluster, 1, 'kept')).toBe(1);
-  await expect(cluster.moveLeader('kept', 0)).rejects.toThrow('No other broker runs');
+  await expect(cluster.moveLeader('kept', 0)).rejects.toThrow('No other broker is running');
   await cluster.stopBroker(1);
   expect(wasClean()).toBe(true);
 });
@@ -126,7 +126,7 @@ test('settings can be numbers and booleans, and the release a short text', async
 test.each([
   [
     { config: { 'num.partitions': null } },
-    'The setting num.partitions must be a text, a number or a boolean, not null.',
+    'The setting num.partitions must be a string, a number or a boolean, not null.',
   ],
   [{ release: '2.8' }, "The release must be '4.3' or '3.9', not '2.8'."],
 ])('%j is refused', async (options, message) => {

@@ -33,7 +33,7 @@ function checkedTopic(topic: TopicOption): TopicOption {
   if (unknown !== undefined) refuse(unknown);
   const { name, config = {} } = topic;
   if (typeof name !== 'string' || name.length > LONGEST_NAME)
-    refuse(`The name of a topic must be a text of at most ${LONGEST_NAME} characters, not ${inspect(name)}.`);
+    refuse(`A topic name must be a string of at most ${LONGEST_NAME} characters, not ${inspect(name)}.`);
   for (const field of ['partitions', 'replicationFactor'] as const) {
     const count = topic[field];
     if (count !== undefined && !(Number.isInteger(count) && count >= 1 && count <= LARGEST[field]))
@@ -60,7 +60,7 @@ export async function createTopics(
     timeoutMs: TIMEOUT_MS,
   });
   if (answer === undefined)
-    throw new StartRefused('unavailable', 'The broker does not answer when the topics are created.');
+    throw new StartRefused('unavailable', 'The broker did not respond to CreateTopics.');
   for (const { name, errorCode, errorMessage } of answer.topics)
     if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.TOPIC_ALREADY_EXISTS)
       refuse(`The topic ${inspect(name)} was refused: ${errorMessage ?? errorName(errorCode)}`);

@@ -94,8 +94,8 @@ test('the option for the port counts before the first listener for clients', () 
 });
 
 test.each([
-  [{ listeners: '9092' }, /no listener/],
-  [{ listeners: 'A://:65536' }, /no listener/],
+  [{ listeners: '9092' }, /not a listener/],
+  [{ listeners: 'A://:65536' }, /not a listener/],
   [{ listeners: 'A://:1,a://:2' }, /twice/],
   [{ listeners: 'A://0.0.0.0:1' }, /name this machine in advertised.listeners/],
   [{ listeners: 'A://:1', 'advertised.listeners': 'B://:1' }, /B is not in listeners/],

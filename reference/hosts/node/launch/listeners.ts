@@ -90,7 +90,7 @@ export async function bindListeners(network: NodeNetwork, plan: ListenerPlan): P
   for (const listener of plan.bound) bound.push({ ...listener, port: await bind(network, listener) });
   const portOf = ({ name, port }: Listener): number => port || bound.find((one) => one.name === name)!.port;
   const [first, ...others] = plan.advertised.map((listener) => ({ ...listener, port: portOf(listener) }));
-  if (first === undefined) refuse('The setting listeners has only those of controllers: add one for clients');
+  if (first === undefined) refuse('The setting listeners has only controller listeners: add one for clients');
   return { first: bound[0]!, bound, advertised: [first, ...others] };
 }
 

@@ -33,7 +33,7 @@ export async function moveLeader(
 ): Promise<number> {
   const { topic, partition } = asked;
   const [first] = brokers;
-  if (first === undefined) throw new RangeError('No broker runs');
+  if (first === undefined) throw new RangeError('No broker is running');
   const before = await until(() => stateAt(first, asked), LOOKS_FOR_TOPIC);
   if (before === undefined) throw new RangeError(`There is no partition ${partition} of a topic ${topic}`);
   const leader = chosen(brokers, before, to);
@@ -68,11 +68,11 @@ function chosen(
   to?: number,
 ): number {
   const running = brokers.map(({ id }) => id);
-  if (to !== undefined && !running.includes(to)) throw new RangeError(`Broker ${to} does not run`);
+  if (to !== undefined && !running.includes(to)) throw new RangeError(`Broker ${to} is not running`);
   const others = running.filter((id) => id !== leaderId);
   const leader = to ?? others.find((id) => isrNodes.includes(id)) ?? others[0];
   if (leader === undefined)
-    throw new RangeError('No other broker runs: start the cluster with { brokers: 3 }');
+    throw new RangeError('No other broker is running: start the cluster with { brokers: 3 }');
   return leader;
 }
 

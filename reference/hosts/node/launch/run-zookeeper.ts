@@ -48,7 +48,7 @@ export async function lastSessionsEnded(
     );
   if (!(await isRegistered())) return;
   process.stderr.write(
-    `Note: the brokers were not stopped. They start when their sessions have ended (${SESSION_TIMEOUT}).\n`,
+    `Note: the brokers were not stopped cleanly. They start when their sessions have expired (${SESSION_TIMEOUT}).\n`,
   );
   while (performance.now() < deadline && (await isRegistered())) await sleep(100, undefined, { signal });
 }

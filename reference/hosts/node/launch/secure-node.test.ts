@@ -33,7 +33,7 @@ test.each([
   [{ 'security.inter.broker.protocol': 'SSL' }, /SSL needs a key/],
   [{ ...tls, 'ssl.keystore.certificate.chain': '' }, /no private key with its certificate/],
   [{ ...tls, 'ssl.keystore.key': other.key }, /no private key with its certificate/],
-  [{ ...tls, 'ssl.truststore.location': import.meta.dirname }, /ssl.truststore.location is no file/],
+  [{ ...tls, 'ssl.truststore.location': import.meta.dirname }, /ssl.truststore.location is not a file/],
   [
     { ...tls, 'ssl.truststore.location': import.meta.filename, 'ssl.truststore.type': 'PEM' },
     /trust store .* is neither PEM, JKS nor PKCS12/,

@@ -37,5 +37,5 @@ export function readSettingsFile(path: string): Texts {
         `${path} does not exist. The settings of a cluster are deleted when it stops: start the whole cluster again.`,
       );
   }
-  throw new StartRefused('config', `${path} is no readable JSON object whose values are strings.`);
+  throw new StartRefused('config', `${path} is not a readable JSON object whose values are strings.`);
 }

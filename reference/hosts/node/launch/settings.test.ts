@@ -10,7 +10,7 @@ test('writes each warning once a minute, and at most 100 of them', () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(1e9);
   for (let attempt = 0; attempt < 1_000; attempt++) warnOnce(`attempt ${attempt >> 1}`);
   expect(write).toHaveBeenCalledTimes(101);
-  expect(write).toHaveBeenLastCalledWith(expect.stringContaining('left out'));
+  expect(write).toHaveBeenLastCalledWith(expect.stringContaining('suppressed'));
   clock.mockReturnValue(1e9 + 60_000);
   warnOnce('attempt 0');
   expect(write).toHaveBeenLastCalledWith('Warning: attempt 0.\n');

@@ -89,7 +89,7 @@ export function reportOnce(line: string): void {
   written.add(line);
   process.stderr.write(`${line}\n`);
   if (written.size === MOST_LINES)
-    process.stderr.write('Warning: Further warnings of this minute are left out.\n');
+    process.stderr.write('Warning: Further warnings in this minute are suppressed.\n');
 }
 
 /** Text of users stands in a warning: control characters are left out. */

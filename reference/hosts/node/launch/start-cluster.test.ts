@@ -255,7 +255,7 @@ test('refuses to start with one sentence', async () => {
     'cannot be used: it is not a directory.',
   );
   await expect(startCluster({ dataDirectory: '/proc/none' })).rejects.toThrow(
-    'The data directory /proc/none cannot be used: it cannot be made there.',
+    'The data directory /proc/none cannot be used: it cannot be created there.',
   );
   await expect(startCluster({ dataDirectory: data, config: { 'num.partitions': 'x' } })).rejects.toThrow(
     'num.partitions',

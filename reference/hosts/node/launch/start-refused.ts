@@ -27,7 +27,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: 'this machine has no such address',
   EACCES: 'permission denied',
   EPERM: 'permission denied',
-  ENOENT: 'it cannot be made there',
+  ENOENT: 'it cannot be created there',
   ENOTDIR: 'it is not a directory',
   EROFS: 'the file system is read-only',
   ENOSPC: 'the disk is full',

@@ -27,6 +27,6 @@ test('a file of something else is refused and stays as it is', async () => {
   const options = { dataDirectory: directories[0] };
   for (let times = 0; times < 2; times++)
     await expect(startZooKeeper(options)).rejects.toThrow(
-      `${file} is not a file of this server, or of a later version.`,
+      `${file} is not a file of this server, or is from a later version.`,
     );
 });

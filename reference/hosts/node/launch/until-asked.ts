@@ -21,7 +21,7 @@ export const readyLine = (ready: Ready): string => `${JSON.stringify({ ready: tr
 
 /** A broker in ZooKeeper mode says so on standard error while it serves and knows no controller. */
 export const NO_CONTROLLER_YET =
-  'Note: the broker serves, and is ready when a controller has told it of the cluster.';
+  'Note: the broker is listening, and will be ready once a controller has sent it the metadata.';
 
 type Asked = { readonly stopped: 'signal' | 'standard input' };
 

@@ -52,7 +52,7 @@ function readMembers(bytes: Uint8Array, limitBytes: number): Uint8Array {
     }) as unknown as { readonly buffer: Buffer; readonly engine: zlib.InflateRaw };
     at = start + engine.bytesWritten + TRAILER_BYTES;
     if (!isTrailerOf(buffer, bytes.subarray(at - TRAILER_BYTES, at))) {
-      throw new DecompressionFailed('gzip: checksum or size of a member is wrong, or cut');
+      throw new DecompressionFailed('gzip: checksum or size of a member is wrong or truncated');
     }
     contents.push(buffer);
     size += buffer.length;

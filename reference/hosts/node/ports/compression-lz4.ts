@@ -107,13 +107,13 @@ function inspect(bytes: Uint8Array): Frame {
   let atMost = 0;
   let at = start;
   for (;;) {
-    if (bytes.length - at < 4) throw new DecompressionFailed('lz4: the frame is cut');
+    if (bytes.length - at < 4) throw new DecompressionFailed('lz4: the frame is truncated');
     const word = view.getUint32(at, true);
     const size = word % STORED_BIT;
     const stored = word >= STORED_BIT;
     if (size === 0) break;
     if (size > largest || size + checksum > bytes.length - at - 4) {
-      throw new DecompressionFailed('lz4: a block is cut, or larger than the frame allows');
+      throw new DecompressionFailed('lz4: a block is truncated, or larger than the frame allows');
     }
     at += 4;
     blocks.push({ start: at, end: at + size, stored });
@@ -121,7 +121,7 @@ function inspect(bytes: Uint8Array): Frame {
     at += size + checksum;
   }
   const contentChecksum = (flags & CONTENT_CHECKSUM) === 0 ? 0 : 4;
-  if (at + 4 + contentChecksum > bytes.length) throw new DecompressionFailed('lz4: the frame is cut');
+  if (at + 4 + contentChecksum > bytes.length) throw new DecompressionFailed('lz4: the frame is truncated');
   return { blocks, body: bytes.subarray(start, at), atMost };
 }
 
@@ -133,10 +133,10 @@ interface Header {
 }
 
 function readHeader(bytes: Uint8Array): Header {
-  if (!MAGIC.every((byte, i) => bytes[i] === byte)) throw new DecompressionFailed('lz4: this is no frame');
+  if (!MAGIC.every((byte, i) => bytes[i] === byte)) throw new DecompressionFailed('lz4: this is not a frame');
   const flags = bytes[4] ?? 0;
   const checksumAt = 6 + ((flags & CONTENT_SIZE) === 0 ? 0 : 8);
-  if (bytes.length <= checksumAt) throw new DecompressionFailed('lz4: the frame is cut');
+  if (bytes.length <= checksumAt) throw new DecompressionFailed('lz4: the frame is truncated');
   const blockCode = bytes[5]! >>> 4;
   if (flags >>> 6 !== 1) throw new DecompressionFailed('lz4: an unknown version');
   if ((flags & INDEPENDENT_BLOCKS) === 0) throw new DecompressionFailed('lz4: dependent blocks');

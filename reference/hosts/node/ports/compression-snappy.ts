@@ -58,7 +58,8 @@ const beginsStream = (bytes: Uint8Array, at: number): boolean =>
 
 /** Fewer than four bytes after the last block are ignored, as in Kafka. */
 function blocksOf(bytes: Uint8Array): Uint8Array[] {
-  if (bytes.length < STREAM_HEADER.length) throw new DecompressionFailed('snappy: the stream header is cut');
+  if (bytes.length < STREAM_HEADER.length)
+    throw new DecompressionFailed('snappy: the stream header is truncated');
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const blocks: Uint8Array[] = [];
   let at = STREAM_HEADER.length;
@@ -69,7 +70,8 @@ function blocksOf(bytes: Uint8Array): Uint8Array[] {
       continue;
     }
     const length = view.getInt32(at);
-    if (length < 0 || length > bytes.length - at - 4) throw new DecompressionFailed('snappy: a block is cut');
+    if (length < 0 || length > bytes.length - at - 4)
+      throw new DecompressionFailed('snappy: a block is truncated');
     blocks.push(bytes.subarray(at + 4, at + 4 + length));
     at += 4 + length;
   }
@@ -79,7 +81,7 @@ function blocksOf(bytes: Uint8Array): Uint8Array[] {
 /** Only of a stream that follows another is the version looked at. */
 function endOfNextHeader(view: DataView, at: number): number {
   const end = at + STREAM_HEADER.length;
-  if (end > view.byteLength) throw new DecompressionFailed('snappy: the stream header is cut');
+  if (end > view.byteLength) throw new DecompressionFailed('snappy: the stream header is truncated');
   if (view.getInt32(at + MAGIC.length) < 1) throw new DecompressionFailed('snappy: an unknown version');
   return end;
 }

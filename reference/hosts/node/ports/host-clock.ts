@@ -24,7 +24,7 @@ export class HostClock {
 
   advance(ms: number): void {
     if (!(Number.isSafeInteger(ms) && ms >= 0))
-      throw new RangeError(`Time advances by 0 ms or more, not by ${ms}`);
+      throw new RangeError(`Time must advance by 0 ms or more, not by ${ms}`);
     this.#aheadMs += ms;
   }
 }

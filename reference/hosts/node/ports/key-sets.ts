@@ -81,7 +81,7 @@ export class LoadedKeySets implements KeySets {
 }
 
 const faultOf = (url: string, error: Error): string =>
-  `The keys at ${url} (sasl.oauthbearer.jwks.endpoint.url) cannot be loaded: ${error instanceof SyntaxError ? 'they are no JSON' : reasonOf(error)}`;
+  `The keys at ${url} (sasl.oauthbearer.jwks.endpoint.url) cannot be loaded: ${error instanceof SyntaxError ? 'they are not JSON' : reasonOf(error)}`;
 
 /** `fetch` says only that it has failed. */
 const reasonOf = ({ cause, message }: Error): string =>
@@ -90,7 +90,7 @@ const reasonOf = ({ cause, message }: Error): string =>
 async function keysFrom(url: string, closed: AbortSignal): Promise<readonly WebKey[]> {
   const timeout = new AbortController();
   const timer = setTimeout(
-    () => timeout.abort(new Error(`no answer within ${TIMEOUT_MS / 1000} seconds`)),
+    () => timeout.abort(new Error(`no response within ${TIMEOUT_MS / 1000} seconds`)),
     TIMEOUT_MS,
   );
   const signal = AbortSignal.any([closed, timeout.signal]);
@@ -107,7 +107,7 @@ async function bytesAt(url: URL, signal: AbortSignal): Promise<Uint8Array> {
   let sizeBytes = 0;
   for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
     sizeBytes += chunk.length;
-    if (sizeBytes > MOST_BYTES) throw new Error('the answer is larger than 1 MiB');
+    if (sizeBytes > MOST_BYTES) throw new Error('the response is larger than 1 MiB');
     chunks.push(chunk);
   }
   if (ok) return Buffer.concat(chunks);

@@ -40,6 +40,6 @@ function inFile(settings: ListenerSettings, location: string, type: string): Buf
   if (!['PEM', 'JKS', 'PKCS12'].includes(settings.text(type)?.toUpperCase() ?? ''))
     refuse(`${settings.nameOf(type)} must be PEM, JKS or PKCS12`);
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    refuse(`${settings.nameOf(location)} is no file: ${path}`);
+    refuse(`${settings.nameOf(location)} is not a file: ${path}`);
   return readSettingsBytes(path);
 }

@@ -70,7 +70,7 @@ export class HttpClient {
       url.protocol === 'https:'
         ? https.request(url, { ...options, agent: this.#secure })
         : http.request(url, { ...options, agent: this.#plain });
-    request.on('timeout', () => request.destroy(new TransientError(`${url.host} was silent for a minute`)));
+    request.on('timeout', () => request.destroy(new TransientError(`${url.host} sent nothing for a minute`)));
     return request;
   }
 }
@@ -89,7 +89,7 @@ async function exchangeOn(
     const answer = { status: response.statusCode ?? 0, headers: response.headers, bytes };
     // A refusal can come before the body is sent.
     if (!isSuccess(answer) && !request.writableEnded) request.destroy();
-    else if (!request.writableEnded) throw new Error('the server answered before it had all bytes');
+    else if (!request.writableEnded) throw new Error('the server responded before it had received all bytes');
     return answer;
   } catch (error) {
     request.destroy();
@@ -120,7 +120,7 @@ async function receive(response: IncomingMessage, limitBytes: number): Promise<U
   let sizeBytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     sizeBytes += chunk.length;
-    if (sizeBytes > limitBytes) throw new Error(`the answer has more than ${limitBytes} bytes`);
+    if (sizeBytes > limitBytes) throw new Error(`the response has more than ${limitBytes} bytes`);
     chunks.push(chunk);
   }
   const { buffer, byteOffset } = Buffer.concat(chunks, sizeBytes);

@@ -74,7 +74,7 @@ async function tryOnce(objects: ObjectStore, signal: AbortSignal): Promise<void>
   }
   await objects.get(key, undefined, signal).catch((error: unknown) => {
     if (error instanceof StoreRefusal)
-      warnOnce(`The remote tier does not show that an object is missing: ${error.message}`);
+      warnOnce(`The remote tier does not report a missing object as missing: ${error.message}`);
   });
 }
 

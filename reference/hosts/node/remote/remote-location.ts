@@ -59,7 +59,7 @@ export function remoteLocation(
 ): RemoteLocation | undefined {
   const [directory, address] = [settings.get('dir'), settings.get('url')];
   if (directory !== undefined && address !== undefined)
-    refuse('There can be one remote tier: remove rsm.config.dir or rsm.config.url.');
+    refuse('There can be only one remote tier: remove rsm.config.dir or rsm.config.url.');
   if (directory !== undefined) return { kind: 'directory', name: resolve(directory) };
   if (address === undefined) return undefined;
   const url = parsed(address, 'The address of the remote tier', FORMS, ['s3:', 'webhdfs:']);
@@ -102,7 +102,7 @@ function s3Location(
   environment: Environment,
 ): S3Location {
   if (!/^\w[\w.-]*$/.test(bucket))
-    refuse('After s3:// comes the name of the bucket. Name the server with AWS_ENDPOINT_URL.');
+    refuse('The bucket name must follow s3://. Name the server with AWS_ENDPOINT_URL.');
   const endpoint =
     settings.get('s3.endpoint.url') ?? (environment.AWS_ENDPOINT_URL_S3 || environment.AWS_ENDPOINT_URL);
   const named = settings.get('s3.region') ?? (environment.AWS_REGION || environment.AWS_DEFAULT_REGION);

@@ -50,7 +50,7 @@ test.each([
   ['s3:/bucket', local, /must be a directory, s3:/],
   ['', local, /must be a directory, s3:/],
   ['s3://id:hidden@bucket', local, /no user, password or query/],
-  ['s3://127.0.0.1:9000/bucket', local, /name of the bucket/],
+  ['s3://127.0.0.1:9000/bucket', local, /bucket name/],
   ['s3://bucket/a b', local, /letters, digits/],
   ['s3://bucket', keys, /needs a region or an endpoint/],
   ['s3://bucket', { ...local, AWS_SECRET_ACCESS_KEY: '' }, /needs credentials/],

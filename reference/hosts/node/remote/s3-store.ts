@@ -79,7 +79,7 @@ export class S3Store implements ObjectStore {
     const { bytes } = checked(answer);
     if (range === undefined) return bytes;
     const position = Number(/^bytes (\d+)-/.exec(answer.headers['content-range'] ?? '')?.[1] ?? 0);
-    if (position !== range.position) throw new Error('the server answered with another range');
+    if (position !== range.position) throw new Error('the server returned a different range');
     return bytes.subarray(0, range.length);
   }
 
@@ -95,7 +95,7 @@ export class S3Store implements ObjectStore {
   async #putInParts(key: string, content: Content, signal: AbortSignal): Promise<void> {
     const begun = checked(await this.#ask({ method: 'POST', key, query: { uploads: '' }, signal }));
     const uploadId = element(begun, 'UploadId');
-    if (uploadId === undefined) throw new Error('the server gave the upload no id');
+    if (uploadId === undefined) throw new Error('the server returned no upload id');
     try {
       const parts: string[] = [];
       for (let start = 0; start < content.sizeBytes; start += PART_BYTES) {
@@ -177,6 +177,6 @@ const isTransient = (answer: HttpAnswer): boolean =>
 function wordsOf(answer: HttpAnswer): string {
   const { status } = answer;
   const code = element(answer, 'Code')?.match(/^\w{1,64}$/)?.[0];
-  const words = EXPLANATIONS.get(code ?? '') ?? 'the server answered with an error';
+  const words = EXPLANATIONS.get(code ?? '') ?? 'the server returned an error';
   return `${words} (HTTP ${status}${code === undefined ? '' : ` ${code}`})`;
 }

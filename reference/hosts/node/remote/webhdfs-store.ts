@@ -102,7 +102,7 @@ export class WebHdfsStore implements ObjectStore {
 
 function dataNode({ headers: { location = '' } }: HttpAnswer): URL {
   if (/^https?:\/\//.test(location) && URL.canParse(location)) return new URL(location);
-  throw new Error('the name node named no data node');
+  throw new Error('the name node did not redirect to a data node');
 }
 
 function jsonOf(answer: HttpAnswer): Json {
@@ -122,7 +122,7 @@ function errorOf(answer: HttpAnswer): Error {
   const { exception, message } = jsonOf(answer).RemoteException ?? {};
   if (status === 401) return new StoreRefusal('the server asks for a login such as Kerberos (HTTP 401)');
   if (exception === undefined) {
-    const words = `the server does not answer as WebHDFS does (HTTP ${status})`;
+    const words = `the server does not respond like WebHDFS (HTTP ${status})`;
     return isTransientStatus(status)
       ? new TransientError(words, headers['retry-after'])
       : new StoreRefusal(words);

@@ -74,7 +74,7 @@ export class Authenticator implements Actor {
     };
   }
 
-  /** The TLS handshake is over when the first frame has come. */
+  /** The TLS handshake is complete when the first frame arrives. */
   #identify(connection: Connection, { tls, sasl }: ListenerSecurity): boolean {
     const { network, server } = this.#options;
     const certificate = network.certificateOf?.(connection.id);

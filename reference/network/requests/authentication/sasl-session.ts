@@ -79,7 +79,7 @@ export class SaslSession {
       if (!this.#beginsAgain(frame, now))
         return now.monotonicMs >= this.#endsAt ? { failed: 'the session has expired' } : 'serve'; // AUN-026
     }
-    if (this.#state === 'refused') return { failed: 'a second login must have the mechanism of the first' };
+    if (this.#state === 'refused') return { failed: 're-authentication must use the same mechanism' };
     if (this.#state === 'bare tokens') return this.#bareToken(frame, now);
     const request = parseRequest(frame, this.#listener.apis);
     if ('unreadable' in request) return { failed: request.unreadable };
@@ -156,7 +156,7 @@ export class SaslSession {
     const step = this.#exchange!(token, now.wallMs);
     if ('principal' in step && step.principal.name.length > LONGEST_USER_NAME)
       return {
-        failed: `Authentication failed: the name of a user has at most ${LONGEST_USER_NAME} characters`,
+        failed: `Authentication failed: a user name must not exceed ${LONGEST_USER_NAME} characters`,
       };
     const before = this.principal;
     if (
@@ -164,7 +164,7 @@ export class SaslSession {
       'principal' in step &&
       principalText(before) !== principalText(step.principal)
     )
-      return { failed: 'Authentication failed: a second login must have the user of the first' }; // AUN-028
+      return { failed: 'Authentication failed: re-authentication must use the same user' }; // AUN-028
     return step;
   }
 
@@ -184,7 +184,7 @@ export class SaslSession {
 
 function answer({ answers }: Parsed, body: object): Outcome {
   const reply = encodedAnswer(answers, body);
-  return reply === undefined ? { failed: 'the answer cannot be written' } : { reply };
+  return reply === undefined ? { failed: 'the response cannot be encoded' } : { reply };
 }
 
 const failure = ({ answers }: Parsed, failed: string, body: object): Outcome => ({

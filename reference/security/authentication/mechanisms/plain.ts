@@ -20,7 +20,7 @@ export const plainMechanism =
     const parts = textOf(token).split('\0', 4);
     const [authorizationId = '', user = '', password = ''] = parts;
     if (parts.length !== 3 || user === '' || password === '')
-      return { failed: 'Authentication failed: a PLAIN token has three parts, with a user and a password' }; // AUN-006
+      return { failed: 'Authentication failed: a PLAIN token needs three parts, with a user and a password' }; // AUN-006
     // An unknown user takes as long as a wrong password. No token has the empty password.
     const isRight = cryptography.areEqual(bytesOf(passwords.get(user) ?? ''), bytesOf(password));
     if (!isRight) return REFUSED; // AUN-005

@@ -51,7 +51,7 @@ function tokensOf(text: string): Token[] | undefined {
 
 /** `setting` is the name for the message. @requirement AUN-063 */
 export function parseJaas(setting: string, text: string): LoginModule {
-  const malformed = `${setting} must be one login module: <class> required name="value" …; (with the semicolon, and a backslash at the end of a line that goes on)`;
+  const malformed = `${setting} must be one login module: <class> required name="value" …; (with the semicolon, and a backslash at the end of a continued line)`;
   const [module, flag, ...rest] = tokensOf(text) ?? [];
   const is = (token: Token | undefined, sign: string): boolean =>
     token?.isSign === true && token.text === sign;

@@ -31,12 +31,12 @@ export function loginOptions(settings: ListenerSettings, mechanism: string): Rea
   if (!settings.hasOwn(JAAS)) {
     if (mechanism.startsWith('SCRAM')) return new Map();
     refuse(
-      `${mechanism} needs the setting ${setting}=${expected} required …; this broker reads no JAAS file`,
+      `${mechanism} needs the setting ${setting}=${expected} required …; this broker does not read JAAS files`,
     );
   }
   const { className, options } = parseJaas(setting, settings.text(JAAS) ?? '');
   if (![...MODULES.values()].includes(className))
-    refuse(`${setting} must name ${expected}: this broker loads no Java classes`);
+    refuse(`${setting} must name ${expected}: this broker does not load Java classes`);
   return options;
 }
 
@@ -50,6 +50,6 @@ export function knownClass(
   if (className === undefined) return undefined;
   if (known.includes(simpleName(className))) return simpleName(className);
   return refuse(
-    `${settings.nameOf(setting)} cannot be honoured: this broker loads no Java classes, and would not do what ${className} does. Remove the setting, or use Apache Kafka`,
+    `${settings.nameOf(setting)} cannot be honoured: this broker does not load Java classes, and would not do what ${className} does. Remove the setting, or use Apache Kafka`,
   );
 }

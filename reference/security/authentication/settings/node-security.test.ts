@@ -39,14 +39,14 @@ test.each([
   [{ [JAAS]: `${MODULE} user_a="hidden"` }, /must be one login module/],
   [{ [JAAS]: `${MODULE} user_a="hidden;` }, /must be one login module/],
   [{ [JAAS]: `${MODULE} user_a="hidden";` }, /add username/],
-  [{ [JAAS]: 'example.Ldap required password="hidden";' }, /loads no Java classes/],
+  [{ [JAAS]: 'example.Ldap required password="hidden";' }, /not load Java classes/],
   [
     { 'listener.name.outer.plain.sasl.server.callback.handler.class': 'example.Ldap' },
-    /loads no Java classes/,
+    /not load Java classes/,
   ],
-  [{ 'sasl.server.callback.handler.class': 'example.Ldap' }, /only for one mechanism/],
-  [{ 'principal.builder.class': 'example.Builder' }, /loads no Java classes/],
-  [{ 'ssl.engine.factory.class': 'example.Engine' }, /loads no Java classes/],
+  [{ 'sasl.server.callback.handler.class': 'example.Ldap' }, /set per mechanism/],
+  [{ 'principal.builder.class': 'example.Builder' }, /not load Java classes/],
+  [{ 'ssl.engine.factory.class': 'example.Engine' }, /not load Java classes/],
   [{ 'listener.name.outer.ssl.client.auth': 'always' }, /outer.ssl.client.auth/],
   [{ 'listener.name.OUTER.ssl.client.auth': 'required' }, /lower case/],
   [{ 'ssl.principal.mapping.rules': 'RULE:a/b' }, /no rule at/],
@@ -78,7 +78,7 @@ test('a setting of the mechanism counts before that of the listener, and that be
   expect([...sasl!.mechanisms.values()].map(({ maxSessionMs }) => maxSessionMs)).toEqual([2, 3]);
   expect(tls?.clientAuth).toBe('none');
   expect(warnings).toEqual([
-    'ssl.client.auth counts for SASL_SSL only as listener.name.outer.ssl.client.auth',
+    'ssl.client.auth applies to SASL_SSL only when set as listener.name.outer.ssl.client.auth',
   ]);
 });
 

@@ -132,7 +132,7 @@ function checkProtocols(config: BrokerConfig, { listeners, reachesControllers }:
     if (unstated !== undefined)
       refuse(`The listener ${unstated} has no security protocol: add it to ${PROTOCOL_MAP}`);
     if (reachesControllers && statedProtocol(config, ofControllers) === undefined)
-      warn?.(`The controllers serve everybody in plain text: ${PROTOCOL_MAP} has no entry ${ofControllers}`);
+      warn?.(`The controllers accept any client in plaintext: ${PROTOCOL_MAP} has no entry ${ofControllers}`);
   } else if (listeners.length > 0 && !file.has('listeners')) {
     // Kafka's default gives each protocol a listener of its name, which need not exist.
     const isMeant = (name: string): boolean => name !== protocolOf(config, name) && name !== ofControllers;
@@ -174,7 +174,7 @@ function tlsRules(settings: ListenerSettings, protocol: SecurityProtocol): Liste
   const counts = protocol === 'SSL' || settings.hasOwn('ssl.client.auth');
   if (!counts && asked !== 'none')
     settings.config.layers.warn?.(
-      `ssl.client.auth counts for SASL_SSL only as ${settings.prefix}ssl.client.auth`,
+      `ssl.client.auth applies to SASL_SSL only when set as ${settings.prefix}ssl.client.auth`,
     );
   return {
     clientAuth: counts ? asked : 'none',

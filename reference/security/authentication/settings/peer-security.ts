@@ -61,7 +61,7 @@ function clientOf(mechanism: string, settings: ListenerSettings, ports: LoginPor
   const options = loginOptions(settings, mechanism);
   const needed = (option: string): string =>
     options.get(option) ||
-    refuse(`This node logs in at others: add ${option}="…" to ${settings.prefix}sasl.jaas.config`);
+    refuse(`This node authenticates to other nodes: add ${option}="…" to ${settings.prefix}sasl.jaas.config`);
   if (mechanism === 'OAUTHBEARER') {
     needed(`unsecuredLoginStringClaim_${options.get('unsecuredLoginPrincipalClaimName') ?? 'sub'}`);
     const lifetime = Number(options.get('unsecuredLoginLifetimeSeconds')) || TOKEN_LIFETIME_SECONDS;

@@ -45,7 +45,7 @@ function rule(pattern: string, replacement: string, letters: string): PrincipalM
 
 function compiled(pattern: string): RegExp {
   const source = pattern.replace(/^\(\?i\)/, '');
-  const unsupported = `The pattern ${pattern} in ${SETTING} is no regular expression that Java and JavaScript share`;
+  const unsupported = `The pattern ${pattern} in ${SETTING} is not a regular expression that is valid in both Java and JavaScript`;
   if (ONLY_IN_JAVA.test(source.replaceAll('\\\\', ''))) refuse(unsupported);
   try {
     return new RegExp(source, source === pattern ? 'g' : 'gi');

@@ -45,7 +45,7 @@ export function saslSettings(settings: ListenerSettings, parts: SaslParts): Sasl
   if (enabled.length === 0) refuse(`The listener ${settings.listener} needs a mechanism in ${setting}`);
   if (settings.text(HANDLER) !== undefined)
     refuse(
-      `${settings.nameOf(HANDLER)} counts only for one mechanism: write ${settings.prefix}<mechanism>.${HANDLER}`,
+      `${settings.nameOf(HANDLER)} must be set per mechanism: write ${settings.prefix}<mechanism>.${HANDLER}`,
     );
   const offered = (name: string): [string, OfferedMechanism] => {
     checkMechanism(name, setting);
@@ -96,7 +96,7 @@ function validatorOf(
   if (handler !== SIGNED_HANDLER) {
     if (keysUrl !== undefined)
       settings.config.layers.warn?.(
-        `The listener ${settings.listener} accepts unsigned tokens of any user: ${KEYS_URL} counts only with ${settings.prefix}${HANDLER}`,
+        `The listener ${settings.listener} accepts unsigned tokens of any user: ${KEYS_URL} takes effect only with ${settings.prefix}${HANDLER}`,
       );
     return unsignedValidatorOf(options);
   }

@@ -63,7 +63,7 @@ test.each([
   [{ tls: { key: 'a' } }, /true or false/],
   [{ acls: [] }, /needs the option users/],
   [{ users, acls: [{ user: 'bob', operations: ['Read'], topic: 'a' }] }, /must name a user/],
-  [{ users, acls: [{ user: 'ann', operations: ['read'], topic: 'a' }] }, /operations out of All, Read/],
+  [{ users, acls: [{ user: 'ann', operations: ['read'], topic: 'a' }] }, /operations from All, Read/],
   [{ users, acls: [{ user: 'ann', operations: ['Read'], topic: 'a', group: 'b' }] }, /must name one of/],
   [
     { users, acls: [{ user: 'ann', operations: ['Read'], topic: 'a', denied: true }] },

@@ -145,7 +145,7 @@ function checkResults(
 ): void {
   const failed = results?.find(({ errorCode }) => errorCode !== 0);
   if (results === undefined)
-    throw new StartRefused('unavailable', `The broker does not answer when the ${option} are stored.`);
+    throw new StartRefused('unavailable', `The broker did not respond when the ${option} were stored.`);
   if (failed !== undefined)
     throw new StartRefused(
       'config',

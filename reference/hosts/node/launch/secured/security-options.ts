@@ -80,7 +80,7 @@ export function checkSecurityOptions({ users, acls, tls = false }: SecurityOptio
     if (name === '' || name === ADMINISTRATOR || name.includes('\0'))
       refuse(`${inspect(name)} cannot be the name of a user.`);
     if (typeof password !== 'string' || password === '' || password.includes('\0'))
-      refuse(`The password of ${inspect(name)} must be a text that is not empty and has no NUL.`);
+      refuse(`The password of ${inspect(name)} must be a non-empty string without NUL.`);
   }
   if (acls !== undefined && (users === undefined || !Array.isArray(acls)))
     refuse('The option acls must be a list, and needs the option users.');
@@ -123,7 +123,7 @@ export function aclCreations({ users = {}, acls = [] }: SecurityOptions): AclCre
       names.length === 0 ||
       !names.every((name) => Object.hasOwn(operations, name))
     )
-      invalid(`must have operations out of ${Object.keys(operations).join(', ')}`);
+      invalid(`must have operations from ${Object.keys(operations).join(', ')}`);
     return acl.operations.map((name) => ({
       resourceType,
       resourceName,
