@@ -128,7 +128,7 @@ test('failures are judged again without the broker', () => {
   const again = ktck('recheck', 'whole', '--out', 'rechecked');
   expect([again.status, again.stderr]).toEqual([
     1,
-    expect.stringMatching(/^Judged again: \d+, of which 0 have/),
+    expect.stringMatching(/^Re-evaluated: \d+, of which 0 have/),
   ]);
   expect(again.stderr).toContain('  the report has no record of them: ');
   const failures = (path: string): string[] => verdicts(path).filter((line) => line.endsWith(' fail'));

@@ -93,10 +93,7 @@ function metadataIn(path: string): ReadMetadata {
 function foundAt(root: Directory, path: string): readonly FoundEntry[] {
   const found = findEntries(root, path);
   if (found.length > 0) return found;
-  throw new CommandError(
-    exitCodes.badData,
-    `There is no ${path} in the metadata; \`find\` lists all paths.`,
-  );
+  throw new CommandError(exitCodes.badData, `There is no ${path} in the metadata; \`find\` lists all paths.`);
 }
 
 function textOf(verb: Verb, found: FoundEntry, isOneOfMany: boolean, { json }: ShellFlags): string {

@@ -6,6 +6,7 @@
  * Source  KIP-35, KIP-511: ApiVersions v0 is understood by every broker since 0.10.
  */
 
+import { errorName } from '../../spec/protocol/errors.ts';
 import { decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Deadlines } from './deadlines.ts';
@@ -92,7 +93,9 @@ async function openingApiVersions(subject: Subject, node: NodeAddress, deadlines
       );
     }
     if (body.errorCode !== 0) {
-      throw new SubjectUnavailable(`${where} answered ApiVersions v0 with error ${body.errorCode}.`);
+      throw new SubjectUnavailable(
+        `${where} answered ApiVersions v0 with ${errorName(Number(body.errorCode)) ?? `error ${body.errorCode}`}.`,
+      );
     }
     return body;
   } catch (error) {

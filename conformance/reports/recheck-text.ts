@@ -23,10 +23,10 @@ export function recheckText(results: readonly CaseResult[], left: ReadonlyMap<st
     return `  ${reason}: ${names.slice(0, shownCases).join(', ')}${rest}`;
   });
   return [
-    `Judged again: ${judged.length}, of which ${changed.length} ${changed.length === 1 ? 'has' : 'have'} a different verdict`,
+    `Re-evaluated: ${judged.length}, of which ${changed.length} ${changed.length === 1 ? 'has' : 'have'} a different verdict`,
     ...lines,
     ...more,
-    ...(left.size === 0 ? [] : [`Not judged again: ${left.size}`, ...notJudged]),
+    ...(left.size === 0 ? [] : [`Not re-evaluated: ${left.size}`, ...notJudged]),
     ...([...reasons.keys()].includes('the report has no record of them')
       ? ['With --evidence all, ktck run keeps the record of all cases, up to 8 MiB each.']
       : []),

@@ -71,7 +71,7 @@ async function changeLink(
 }
 
 function textOf(fault: ScriptedFault): string {
-  if ('node' in fault) return `node ${fault.node} ${fault.kind === 'pause' ? 'stands still' : fault.how}`;
+  if ('node' in fault) return `node ${fault.node} ${fault.kind === 'pause' ? 'is paused' : fault.how}`;
   const link = `link ${fault.from}→${fault.to}`;
   return fault.kind === 'cut' ? `${link} is cut` : `${link} is slower by ${fault.delayMs} ms`;
 }

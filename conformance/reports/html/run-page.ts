@@ -22,7 +22,7 @@ export function runPage(report: Report): VNode {
     ['Round trip', `${invocation.measuredRttMs} ms, deadlines × ${invocation.timeoutScale}`],
     ['Started, finished', `${header.startedAt}, ${footer.finishedAt}`],
     ...(mergedFrom ? [['Merged', `from ${mergedFrom.length} runs`] as const] : []),
-    ...(recheckOf ? [['Judged again', `from the evidence of the run ${recheckOf}`] as const] : []),
+    ...(recheckOf ? [['Re-evaluated', `from the evidence of the run ${recheckOf}`] as const] : []),
     ['Exit code', String(summary.exitCode)],
   ];
   const versions = Object.entries(subject.identity.apiVersions).sort(([a], [b]) => (a < b ? -1 : 1));

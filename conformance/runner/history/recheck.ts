@@ -34,7 +34,7 @@ export async function recheck(
 ): Promise<CaseResult | string> {
   const header = headerOfCase(ofRun, result);
   if (definition === undefined) return 'this version of ktck has no such case';
-  if (result.surface !== 'wire') return 'only cases on brokers can be judged again';
+  if (result.surface !== 'wire') return 'only cases on brokers can be re-evaluated';
   const evidence = result.evidence.find(({ kind }) => kind === 'history');
   if (evidence === undefined) return hasRun(result) ? 'the report has no record of them' : 'they did not run';
   const history = frames.get(evidence.path);
