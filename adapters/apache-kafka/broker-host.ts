@@ -77,6 +77,9 @@ public final class ${hostClass} {
 }
 `;
 
+/** Release 4.4 has moved the class `Exit`. */
+const sources = [source, source.replace('utils.Exit;', 'utils.internals.Exit;')];
+
 /** Changes with the program, so that caches of other versions stay valid. */
 export const hostVersion = createHash('sha256').update(source).digest('hex').slice(0, 8);
 
@@ -88,10 +91,13 @@ export function hostJar(java: string, cacheDirectory: string, jars: readonly str
   const tool = (name: string): string => (java === 'java' ? name : join(dirname(java), name));
   const run = (name: string, args: readonly string[]): boolean =>
     spawnSync(tool(name), args, { cwd: draft }).status === 0;
+  const compiles = (text: string): boolean => {
+    writeFileSync(join(draft, `${hostClass}.java`), text);
+    return run('javac', ['-cp', jars.join(delimiter), `${hostClass}.java`]);
+  };
   mkdirSync(draft, { recursive: true });
   try {
-    writeFileSync(join(draft, `${hostClass}.java`), source);
-    if (!run('javac', ['-cp', jars.join(delimiter), `${hostClass}.java`])) return undefined;
+    if (!sources.some(compiles)) return undefined;
     const classes = readdirSync(draft).filter((file) => file.endsWith('.class'));
     if (!run('jar', ['--create', '--file', 'host.jar', ...classes])) return undefined;
     renameSync(join(draft, 'host.jar'), jar);
