@@ -65,14 +65,17 @@ export const top = area('TOP', {
     title: 'A deleted topic disappears from Metadata and can no longer be read',
     text: `DeleteTopics MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for an unknown name and UNKNOWN_TOPIC_ID (100)
       for an unknown id. A topic that was deleted without an error MUST disappear from Metadata, after which
-      requests for its partitions MUST get an error.`,
+      requests for its partitions MUST eventually get an error.`,
     why: 'Deleted data must not be readable under any name.',
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CONTROLLER_APIS}#deleteTopics`, `${REPLICATION}#deleteTopics`, 'KIP-516'],
-    observed: ['4.3.1, 3.9.2: as stated; Metadata by the old id returns UNKNOWN_TOPIC_ID'],
+    observed: [
+      '4.3.1, 3.9.2: as stated; Metadata by the old id returns UNKNOWN_TOPIC_ID',
+      '3.9.2 in ZooKeeper mode: ListOffsets can succeed for a moment after the topic has left Metadata',
+    ],
   }),
   'TOP-014': must({
     title: 'Topic names that differ only in "." and "_" collide',

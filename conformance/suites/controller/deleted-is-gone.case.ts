@@ -22,17 +22,19 @@ export default defineCase({
     expect('TOP-010', await existing(client, [name], 0), 'topics of that name').equals([]);
     expect('TOP-010', await codes(), 'error codes of a second deletion').equals([UNKNOWN_TOPIC_OR_PARTITION]);
 
-    const read = await client.eventually(
-      async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }),
-      ({ errorCode }) => errorCode !== NONE,
-      { timeoutMs: 20_000, intervalMs: 50 },
-    );
+    const untilError = async <Result extends { errorCode: number }>(send: () => Promise<Result>) =>
+      await client.eventually(send, ({ errorCode }) => errorCode !== NONE, {
+        timeoutMs: 20_000,
+        intervalMs: 50,
+      });
+    const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
     expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(NONE);
     if (read.errorCode !== NONE)
       expect('WIRE-021', read.highWatermark, 'high watermark beside the error').equals(-1n);
     const written = await client.produce(name, 0, await aBatch(client));
     expect('TOP-010', written.errorCode, 'error code of a Produce').notEquals(NONE);
-    const listed = await client.listOffset(name, 0, -1n);
+    // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.
+    const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
     expect('TOP-010', listed.errorCode, 'error code of ListOffsets').notEquals(NONE);
     if (version >= 6) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
