@@ -11,6 +11,7 @@ export default defineCase({
   id: 'election/eligible-leaders',
   why: 'A replica whose broker crashed may have lost acknowledged records that it had not flushed.',
   checks: ['ELE-015', 'ELE-016'],
+  since: '4.1',
   controllers: 1,
   config: { 'broker.session.timeout.ms': '5000' },
   destructive: true,
