@@ -2,9 +2,12 @@
  * A port of the case, to which nodes of the cluster can connect, and the requests that they send there.
  *
  * Shape   `take()` is called again and again; nothing happens in between.
- * Errors  bytes that are no request throw `WireError`.
+ *         ApiVersions in a version that the runner does not know is answered here, so that a newer node retries with an older one.
+ * Errors  bytes that are not a request throw `WireError`.
  */
+import { UNSUPPORTED_VERSION } from '../../spec/protocol/generated/error-codes.ts';
 import { decodeRequest, encodeResponse } from '../wire/request.ts';
+import { messageOf } from '../wire/schema.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Listener, NodeRequest } from './client.ts';
 import type { Subject } from './operations.ts';
@@ -73,9 +76,31 @@ export class CaseListener implements Listener {
       if (!('frame' in received)) return requests;
       const bytes = fromBase64(received.frame);
       this.#transcript.note({ direction: 'received', what: 'bytes', bytes, connection });
+      if (await this.#rejectNewerApiVersions(connection, bytes)) continue;
       const { header, body, api, version } = decodeRequest(bytes);
       const correlationId = header.correlationId as number;
       requests.push({ connection, api, version, correlationId, clientId: header.clientId as string, body });
     }
+  }
+
+  /** Returns whether the request was one. The response has version 0, as KIP-511 requires. */
+  async #rejectNewerApiVersions(connection: number, bytes: Uint8Array): Promise<boolean> {
+    const { apiKey, validVersions } = messageOf('ApiVersionsRequest');
+    const maxVersion = Number(validVersions.split('-').at(-1));
+    const header = Buffer.from(bytes.subarray(0, 8));
+    if (header.length < 8 || header.readInt16BE(0) !== apiKey || header.readInt16BE(2) <= maxVersion)
+      return false;
+    await this.answer(
+      {
+        connection,
+        api: 'ApiVersions',
+        version: 0,
+        correlationId: header.readInt32BE(4),
+        clientId: '',
+        body: {},
+      },
+      { errorCode: UNSUPPORTED_VERSION, apiKeys: [{ apiKey, minVersion: 0, maxVersion }] },
+    );
+    return true;
   }
 }

@@ -1,0 +1,27 @@
+/** Goal: a case can play a peer of a node that is newer than the runner. Method: a subject that delivers two given requests. */
+import { expect, test } from 'vitest';
+import { decodeResponse, encodeRequest } from '../wire/request.ts';
+import { CaseListener } from './listener.ts';
+import { fromBase64, toBase64 } from './perform.ts';
+import { Transcript } from './transcript.ts';
+
+test('rejects an unknown version of ApiVersions, and passes the retry to the case', async () => {
+  const request = (correlationId, apiVersion) =>
+    toBase64(encodeRequest('ApiVersions', 4, {}, { correlationId, clientId: 'node', apiVersion }));
+  const frames = [request(7, 5), request(8, 4)];
+  const sent = [];
+  const operations = {
+    'wire.listen': () => ({ listener: 1, host: '127.0.0.1', port: 1 }),
+    'wire.accept': () => ({ connection: 2 }),
+    'wire.receive': () => (frames.length > 0 ? { frame: frames.shift() } : { timeout: true }),
+    'wire.send': ({ bytes }) => sent.push(fromBase64(bytes).subarray(4)),
+  };
+  const subject = { call: async (name, args) => ({ ok: operations[name](args) }) };
+  const listener = await CaseListener.open(subject, new Transcript());
+  await listener.take();
+
+  expect(await listener.take()).toMatchObject([{ api: 'ApiVersions', version: 4, correlationId: 8 }]);
+  expect(sent.map((payload) => decodeResponse('ApiVersions', 0, payload))).toMatchObject([
+    { header: { correlationId: 7 }, body: { errorCode: 35, apiKeys: [{ apiKey: 18, maxVersion: 4 }] } },
+  ]);
+});
