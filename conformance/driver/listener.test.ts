@@ -5,7 +5,7 @@ import { CaseListener } from './listener.ts';
 import { fromBase64, toBase64 } from './perform.ts';
 import { Transcript } from './transcript.ts';
 
-test('rejects an unknown version of ApiVersions, and passes the retry to the case', async () => {
+test('rejects an unknown version of ApiVersions, and offers only known versions in the response to the retry', async () => {
   const request = (correlationId, apiVersion) =>
     toBase64(encodeRequest('ApiVersions', 4, {}, { correlationId, clientId: 'node', apiVersion }));
   const frames = [request(7, 5), request(8, 4)];
@@ -20,8 +20,13 @@ test('rejects an unknown version of ApiVersions, and passes the retry to the cas
   const listener = await CaseListener.open(subject, new Transcript());
   await listener.take();
 
-  expect(await listener.take()).toMatchObject([{ api: 'ApiVersions', version: 4, correlationId: 8 }]);
-  expect(sent.map((payload) => decodeResponse('ApiVersions', 0, payload))).toMatchObject([
+  const [retry] = await listener.take();
+  await listener.answer(retry, { errorCode: 0, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }] });
+  expect([
+    decodeResponse('ApiVersions', 0, sent[0]),
+    decodeResponse('ApiVersions', 4, sent[1]),
+  ]).toMatchObject([
     { header: { correlationId: 7 }, body: { errorCode: 35, apiKeys: [{ apiKey: 18, maxVersion: 4 }] } },
+    { header: { correlationId: 8 }, body: { errorCode: 0, apiKeys: [{ apiKey: 18, maxVersion: 4 }] } },
   ]);
 });

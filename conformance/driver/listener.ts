@@ -10,13 +10,29 @@ import { decodeRequest, encodeResponse } from '../wire/request.ts';
 import { messageOf } from '../wire/schema.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Listener, NodeRequest } from './client.ts';
+import { rowsOf } from './destinations.ts';
 import type { Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
+import { apiNameOf } from './ranges.ts';
 import { framed } from './session.ts';
 import type { Transcript } from './transcript.ts';
 
 /** How long `take` waits for a connection if it has nothing else to do. */
 const pauseMs = 20;
+
+const highestVersion = (api: string): number =>
+  Number(messageOf(`${api}Request`).validVersions.split('-').at(-1));
+
+/** A played peer repeats the versions of a real node, but must not offer one that the runner cannot decode. */
+function withKnownVersions(response: Tree): Tree {
+  const apiKeys = rowsOf(response.apiKeys).map((entry) => {
+    const api = apiNameOf(Number(entry.apiKey));
+    return api !== undefined && Number(entry.maxVersion) > highestVersion(api)
+      ? { ...entry, maxVersion: highestVersion(api) }
+      : entry;
+  });
+  return { ...response, apiKeys };
+}
 
 export class CaseListener implements Listener {
   readonly host: string;
@@ -52,7 +68,8 @@ export class CaseListener implements Listener {
   }
 
   async answer({ connection, api, version, correlationId }: NodeRequest, body: Tree): Promise<void> {
-    const bytes = framed(encodeResponse(api, version, body, { correlationId }));
+    const sent = api === 'ApiVersions' ? withKnownVersions(body) : body;
+    const bytes = framed(encodeResponse(api, version, sent, { correlationId }));
     this.#transcript.note({ direction: 'sent', what: 'bytes', bytes, connection });
     await perform(this.#subject, 'wire.send', { connection, bytes: toBase64(bytes) });
   }
@@ -85,8 +102,8 @@ export class CaseListener implements Listener {
 
   /** Returns whether the request was one. The response has version 0, as KIP-511 requires. */
   async #rejectNewerApiVersions(connection: number, bytes: Uint8Array): Promise<boolean> {
-    const { apiKey, validVersions } = messageOf('ApiVersionsRequest');
-    const maxVersion = Number(validVersions.split('-').at(-1));
+    const { apiKey } = messageOf('ApiVersionsRequest');
+    const maxVersion = highestVersion('ApiVersions');
     const header = Buffer.from(bytes.subarray(0, 8));
     if (header.length < 8 || header.readInt16BE(0) !== apiKey || header.readInt16BE(2) <= maxVersion)
       return false;
