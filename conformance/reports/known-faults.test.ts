@@ -39,7 +39,9 @@ describe.each(knownFaults)('$id', async (fault) => {
     at: path,
   }));
 
-  function reportOf(address = 'apache-kafka@4.3.1', trace = {}, stated = {}) {
+  const affected = fault.reproducedOn.at(-1);
+
+  function reportOf(address = `apache-kafka@${affected}`, trace = {}, stated = {}) {
     const judgement = judge(definition, { observations, counters: {}, ...trace }, claims);
     const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
     const run = { subject: { ...stated, address }, seed: 1, claims };
@@ -55,7 +57,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     expect(definition.checks).toEqual(expect.arrayContaining(violatedBy(fault)));
   });
 
-  test.each([...fault.reproducedOn, '4.3.1?controllers=3'])(
+  test.each([...fault.reproducedOn, `${affected}?brokers=3`])(
     'does not count on apache-kafka@%s',
     (release) => {
       const { cases, summary } = reportOf(`apache-kafka@${release}`);
@@ -66,7 +68,7 @@ describe.each(knownFaults)('$id', async (fault) => {
   );
 
   test('does not count on a subject that its file names as this release', () => {
-    const { summary } = reportOf('file:ktck.subject.yaml', {}, { knownAs: 'apache-kafka@4.3.1' });
+    const { summary } = reportOf('file:ktck.subject.yaml', {}, { knownAs: `apache-kafka@${affected}` });
     expect(summary.exitCode).toBe(0);
   });
 

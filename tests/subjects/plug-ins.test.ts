@@ -100,7 +100,12 @@ test('an interrupted run does not wait for what an adapter left behind', limits,
 test.each<[string, string, () => string, string]>([
   ['broker-throws', oneCase, () => broker('throw new Error("no route");'), 'threw in wire.open: no route'],
   ['broker-lies', oneCase, () => broker('return { ok: { handle: 1 } };'), otherForm],
-  ['broker-says-nothing', oneCase, () => broker('return undefined;'), 'answered wire.open in another form'],
+  [
+    'broker-says-nothing',
+    oneCase,
+    () => broker('return undefined;'),
+    'answered wire.open in the wrong format',
+  ],
   [
     'library-throws',
     'records/checksum',

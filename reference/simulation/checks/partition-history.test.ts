@@ -40,11 +40,11 @@ test('finds another batch where one was committed', () => {
   expect(() => history.acknowledged(0, other.crc)).toThrow('another batch at offset 0');
 });
 
-test('finds a record that is there twice, or behind a later one of a producer that waits for each answer', () => {
+test('finds a record that is there twice, or after a later one of a producer that waits for each answer', () => {
   const strict = newHistory();
   strict.promised(write(strict, 0, ['strict:2']), 'was read');
   const earlier = write(strict, 1, ['strict:1']);
-  expect(() => strict.promised(earlier, 'was read')).toThrow('behind number 2');
+  expect(() => strict.promised(earlier, 'was read')).toThrow('after number 2');
   const loose = newHistory();
   loose.promised(write(loose, 0, ['loose:2', 'loose:1']), 'was read');
   const again = write(loose, 2, ['loose:2']);
