@@ -20,7 +20,7 @@ function loading(mutant: string): NodeJS.ProcessEnv {
 
 const sound = {
   status: 0,
-  shows: /last committed offset\.\nEvery committed transaction was read whole/,
+  shows: /last committed offset\.\nEvery committed transaction was read completely/,
   env: {},
 };
 const runs = [
