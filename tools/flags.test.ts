@@ -46,7 +46,7 @@ test.each<[string, string[], string]>([
   ['tools/mutants.ts', ['--wirte'], 'did you mean --write?'],
   ['tools/mutants.ts', ['--jobs', 'many'], '--jobs takes a whole number of at least 1'],
   ['tools/mutants.ts', ['--share', '5/4'], '--share takes one like 2/4'],
-  ['tools/mutants.ts', ['--write', '--changed'], '--write renews the kill matrix as a whole'],
+  ['tools/mutants.ts', ['--write', '--changed'], '--write records a subset of the mutants only with --own'],
   ['tools/update.ts', ['PRD-002'], 'without --relock'],
   ['tools/update.ts', ['--relock'], 'needs the ids'],
   ['tools/test-external.ts', ['--only', 'nobody'], "contains 'nobody'"],

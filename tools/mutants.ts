@@ -78,10 +78,7 @@ const isPart = values.changed || values.only !== undefined || values.id !== unde
 if (!isScored && (values['subject-file'] || values.sample || values.seed || values.select || values.continue))
   refuse(help, '--subject-file, --sample, --seed, --select and --continue need --generated or --fields.');
 if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
-  refuse(
-    help,
-    '--write renews the kill matrix as a whole: with --own it can record some mutants, but no share.',
-  );
+  refuse(help, '--write records a subset of the mutants only with --own, and never a share.');
 if (!isShare(values.share ?? '1/1')) refuse(help, `--share takes one like 2/4, not '${values.share}'.`);
 
 /** The first of four is `1/4`, the last `4/4`. */
