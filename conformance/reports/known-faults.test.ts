@@ -57,7 +57,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     expect(definition.checks).toEqual(expect.arrayContaining(violatedBy(fault)));
   });
 
-  test.each([...fault.reproducedOn, `${affected}?brokers=3`])(
+  test.each([...fault.reproducedOn, `${affected}?controllers=3`])(
     'does not count on apache-kafka@%s',
     (release) => {
       const { cases, summary } = reportOf(`apache-kafka@${release}`);
@@ -75,8 +75,8 @@ describe.each(knownFaults)('$id', async (fault) => {
   test.each([
     'builtin:reference',
     'tcp:127.0.0.1:9092',
-    'file:apache-kafka@4.3.1',
-    'apache-kafka@3.9.2?mode=mixed',
+    `file:apache-kafka@${affected}`,
+    `apache-kafka@${affected}?mode=mixed`,
     'apache-kafka@2.7.0',
     `apache-kafka@${fault.until}.0`,
   ])('counts on %s', (address) => {
