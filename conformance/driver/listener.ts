@@ -7,7 +7,7 @@
  */
 import { UNSUPPORTED_VERSION } from '../../spec/protocol/generated/error-codes.ts';
 import { decodeRequest, encodeResponse } from '../wire/request.ts';
-import { messageOf } from '../wire/schema.ts';
+import { messageOf, versionsOf } from '../wire/schema.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Listener, NodeRequest } from './client.ts';
 import { rowsOf } from './destinations.ts';
@@ -20,8 +20,7 @@ import type { Transcript } from './transcript.ts';
 /** How long `take` waits for a connection if it has nothing else to do. */
 const pauseMs = 20;
 
-const highestVersion = (api: string): number =>
-  Number(messageOf(`${api}Request`).validVersions.split('-').at(-1));
+const highestVersion = (api: string): number => versionsOf(messageOf(`${api}Request`).validVersions).at(-1)!;
 
 /** A played peer repeats the versions of a real node, but must not offer one that the runner cannot decode. */
 function withKnownVersions(response: Tree): Tree {
