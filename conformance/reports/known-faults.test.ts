@@ -9,7 +9,7 @@ import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'j
 import { committedVerdicts } from '../ledger/verdict-file.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/header.ts';
-import { knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { knownFaultOf, knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { summarise } from '../runner/summary.ts';
 import { judge } from '../runner/verdicts.ts';
 import { changed, marked } from './baseline/baseline.ts';
@@ -26,6 +26,17 @@ const isResult = new Ajv2020({ strict: true, strictRequired: false })
 
 test('each known fault has an id of its own', () => {
   expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
+});
+
+test.each([
+  ['[{offset: 2, time: …', '[{offset: 2, time: 17}]', true],
+  ['[{offset: 2, time: …', '[{offset: 3, time: 17}]', false],
+  ['[{offset: 2, time: ', '[{offset: 2, time: 17}]', false],
+])('the recorded value %s explains %s: %s', (recorded, actual, isExplained) => {
+  const check = { req: 'CMP-001', path: 'values' };
+  const fault = { ...knownFaults[0], failures: [{ ...check, actual: recorded }] };
+  const result = { caseId: fault.case, verdict: 'fail', checks: [{ ...check, verdict: 'fail', actual }] };
+  expect(knownFaultOf(result, 'apache-kafka@4.3.1', [fault])).toBe(isExplained ? fault : undefined);
 });
 
 describe.each(knownFaults)('$id', async (fault) => {
@@ -115,7 +126,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     const [requirement] = violatedBy(fault);
     const committed = (address?) => committedVerdicts(reportOf(address), () => new Uint8Array(0));
     expect(committed().requirements[requirement]).toBe('known-fault');
-    expect(committed().failures).toMatchObject([{ knownFault: fault.id }]);
+    expect(committed().failures).toMatchObject(violatedBy(fault).map(() => ({ knownFault: fault.id })));
     expect(committed('builtin:reference').requirements[requirement]).toBe('covered-fail');
   });
 

@@ -33,8 +33,11 @@ const releaseAt = (address: string): string | undefined =>
 
 const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
   failures.some(
-    ({ req, path, actual }) => req === check.req && path === check.path && actual === check.actual,
+    ({ req, path, actual }) => req === check.req && path === check.path && matches(actual, check.actual),
   );
+
+const matches = (known: string, actual = ''): boolean =>
+  known.endsWith('…') ? actual.startsWith(known.slice(0, -1)) : actual === known;
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownFault): string[] => [
