@@ -80,7 +80,7 @@ function shownRequest(api: string, request: Tree, response: Tree): string | unde
   if (controlApis.has(api)) return `${shownControl(api, request)} ⇒ ${refusalIn(response) ?? result}`;
   if (api !== 'BrokerHeartbeat') return `${api} ⇒ ${result}`;
   if (request.wantShutDown !== true) return undefined;
-  return `BrokerHeartbeat, wants to stop ⇒ ${response.shouldShutDown === true ? 'may stop' : 'not yet'}`;
+  return `BrokerHeartbeat, requests shutdown ⇒ ${response.shouldShutDown === true ? 'may shut down' : 'not yet'}`;
 }
 
 const controlApis = new Set(['LeaderAndIsr', 'UpdateMetadata', 'StopReplica']);

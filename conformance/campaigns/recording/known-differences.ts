@@ -15,19 +15,19 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     only: 'Apache Kafka',
     what: /^BrokerRegistration ⇒ DUPLICATE_BROKER_REGISTRATION$/,
-    why: 'Release 4.3.1 keeps the id of a broker that stopped in good order until its session expires. The reference gives it back at once.',
+    why: 'Release 4.3.1 keeps the id of a broker after a clean shutdown until its session expires. The reference releases it immediately.',
   },
   {
     only: 'Apache Kafka',
     what: /^(LeaderAndIsr|UpdateMetadata|StopReplica)/,
     link: /^broker 3 → broker [12]$/,
     step: /^broker [12] (is asked to stop|stops)/,
-    why: 'Apache Kafka still answers the controller while it closes its logs. The reference ends when its partitions have moved.',
+    why: 'Apache Kafka still answers the controller while it closes its logs. The reference exits when its partitions have moved.',
   },
   {
     only: 'Apache Kafka',
     what: /^AlterPartition, .* ⇒ NOT_CONTROLLER$/,
-    why: 'After a failover Apache Kafka 3.9.2 first asks another broker than the controller. The reference knows it from UpdateMetadata.',
+    why: 'After a failover Apache Kafka 3.9.2 first sends it to a broker that is not the controller. The reference learns the controller from UpdateMetadata.',
   },
   {
     only: 'Apache Kafka',
@@ -38,7 +38,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     only: 'Apache Kafka',
     what: /^UpdateMetadata/,
     step: /^the controller is asked to stop/,
-    why: 'The reference ends when other brokers lead its partitions. The next controller sends the same metadata.',
+    why: 'The reference exits when other brokers lead its partitions. The next controller sends the same metadata.',
   },
   {
     only: 'Apache Kafka',

@@ -69,7 +69,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await untilPartition(client, topic, (state) => state.leader !== killed);
       await step('a producer writes a record');
       await producer.write(1, 'b');
-      await step(`broker ${killed} is started again`);
+      await step(`broker ${killed} is restarted`);
       await cluster.start(killed);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -90,7 +90,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await untilPartition(client, topic, ({ leader }) => others.includes(leader));
       await step('a producer writes a record');
       await producer.write(1, 'new');
-      await step(`broker ${old} is started again`);
+      await step(`broker ${old} is restarted`);
       for (const other of others) await cluster.mend(old, other);
       await cluster.start(old);
       await untilInSync(client, topic, cluster.nodes);
@@ -103,7 +103,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await step(`broker ${stopping} is asked to stop`);
       await cluster.stop(stopping, 'clean');
       await untilPartition(client, topic, (state) => state.leader !== stopping);
-      note('it has ended');
+      note('the process has exited');
     },
   },
   'below-minimum': {
@@ -150,7 +150,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await step('the controller is killed, and a producer writes a record');
       await cluster.stop(controller, 'kill');
       await producer.write(1, 'b');
-      await step('the controller is started again');
+      await step('the controller is restarted');
       await cluster.start(controller);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -178,7 +178,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await step(`the partition is assigned to brokers ${both.join(' and ')}`);
       await errorOfReassignment(client, topic, both);
       await untilPartition(client, topic, ({ replicas }) => replicas.join() === both.join());
-      await step(`broker ${third} is cut off from the others, and is to replace broker ${second}`);
+      await step(`broker ${third} is isolated, and a reassignment replaces broker ${second} with it`);
       for (const source of both) await cluster.cut(source, third);
       await errorOfReassignment(client, topic, [first, third]);
       await untilPartition(client, topic, ({ replicas }) => replicas.length === 3);
@@ -192,10 +192,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     config: noRebalance,
     run: async ({ client, cluster, topic, step }) => {
       const [preferred] = cluster.nodes as [number];
-      await step(`broker ${preferred} stops and is started again`);
+      await step(`broker ${preferred} stops and is restarted`);
       await cluster.restart(preferred, 'clean');
       await untilInSync(client, topic, cluster.nodes);
-      await step('a client asks for a preferred election');
+      await step('a client requests a preferred election');
       await errorOfElection(client, topic, 'preferred');
       await untilPartition(client, topic, ({ leader }) => leader === preferred);
     },
@@ -207,10 +207,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       const { client, cluster, topic, step } = stage;
       const [last, eligible, outdated] = cluster.nodes as [number, number, number];
       await loseInSyncReplicas(stage, producer);
-      await step(`broker ${last} is started again`);
+      await step(`broker ${last} is restarted`);
       await cluster.start(last);
       await untilListed(client, last);
-      await step(`broker ${eligible} is started again, and gives broker ${outdated} nothing`);
+      await step(`broker ${eligible} is restarted, but broker ${outdated} cannot fetch from it`);
       await cluster.cut(eligible, outdated);
       await cluster.start(eligible);
       await untilInSync(client, topic, [last, eligible]);
@@ -220,16 +220,16 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'unclean-election': {
-    title: 'A client asks for an unclean election',
+    title: 'A client requests an unclean election',
     config: noRebalance,
     run: async (stage, producer) => {
       const { client, cluster, topic, step } = stage;
       const [last, , outdated] = cluster.nodes as [number, number, number];
       await loseInSyncReplicas(stage, producer);
-      await step('a client asks for an unclean election');
+      await step('a client requests an unclean election');
       await errorOfElection(client, topic, 'unclean');
       await untilPartition(client, topic, ({ leader }) => leader === outdated);
-      await step(`broker ${last} is started again`);
+      await step(`broker ${last} is restarted`);
       await cluster.start(last);
       await untilInSync(client, topic, [last, outdated]);
     },
@@ -251,7 +251,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     title: 'A follower returns without its files',
     run: async ({ client, cluster, topic, step }) => {
       const follower = cluster.nodes[2]!;
-      await step(`broker ${follower} stops, its files of the partition are removed, and it is started again`);
+      await step(`broker ${follower} stops, its files of the partition are removed, and it is restarted`);
       await cluster.restart(follower, 'clean', async (disk) => await disk.remove(`${topic}-0`));
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -273,7 +273,7 @@ async function loseInSyncReplicas(
   await producer.write(1, 'b');
   await step(`broker ${eligible} stops`);
   await stop(eligible);
-  await step(`broker ${outdated} is started again, and gets nothing from broker ${last}`);
+  await step(`broker ${outdated} is restarted, but cannot fetch from broker ${last}`);
   await cluster.cut(last, outdated);
   await cluster.start(outdated);
   await step(`broker ${last} is killed`);

@@ -67,7 +67,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'deleted-topic': {
-    title: 'A topic is deleted, and another one while a replica is away',
+    title: 'A topic is deleted, and another one while a replica is offline',
     run: async ({ client, cluster, topic, step }) => {
       const [absent, other] = cluster.nodes as Nodes;
       await step('a client deletes the topic');
@@ -80,7 +80,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await untilInSync(client, 'payments', [other]);
       await step('a client deletes this topic');
       await client.deleteTopic('payments');
-      await step(`broker ${absent} is started again`);
+      await step(`broker ${absent} is restarted`);
       await cluster.start(absent);
     },
   },
@@ -134,7 +134,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
   'preferred-leader': scenarios['preferred-leader']!,
   'paused-leader': scenarios['paused-leader']!,
   'unclean-election': {
-    title: 'A client asks for an unclean election',
+    title: 'A client requests an unclean election',
     config: noRebalance,
     replicas: 2,
     run: async ({ client, cluster, topic, step }) => {
@@ -143,17 +143,17 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await cluster.stop(outdated, 'clean');
       await untilInSync(client, topic, [last]);
       await client.produce(topic, 0, batch(records(1, await wallClock(client), 'b')), { acks: 1 });
-      await step(`broker ${outdated} is started again, and gets nothing from broker ${last}`);
+      await step(`broker ${outdated} is restarted, but cannot fetch from broker ${last}`);
       await cluster.cut(last, outdated);
       await cluster.start(outdated);
       await step(`broker ${last} is killed`);
       await cluster.stop(last, 'kill');
       await untilPartition(client, topic, ({ leader }) => leader === -1);
       await cluster.mend(last, outdated);
-      await step('a client asks for an unclean election');
+      await step('a client requests an unclean election');
       await errorOfElection(client, topic, 'unclean');
       await untilPartition(client, topic, ({ leader }) => leader === outdated);
-      await step(`broker ${last} is started again`);
+      await step(`broker ${last} is restarted`);
       await cluster.start(last);
       await untilInSync(client, topic, [last, outdated]);
     },
@@ -168,7 +168,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
         await cluster.stop(controller, 'kill');
       });
       await producer.write(1, 'b');
-      await step('the controller is started again');
+      await step('the controller is restarted');
       await cluster.start(controller);
       await untilInSync(client, topic, cluster.nodes);
     },
@@ -220,7 +220,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await errorOfReassignment(client, topic, both);
       await untilPartition(client, topic, ({ replicas }) => replicas.join() === both.join());
       await step(
-        `broker ${added} gets nothing from broker ${leader}, and is to replace broker ${controller}`,
+        `broker ${added} cannot fetch from broker ${leader}, and a reassignment replaces broker ${controller} with it`,
       );
       await cluster.cut(leader, added);
       await errorOfReassignment(client, topic, [leader, added]);
@@ -231,7 +231,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'duplicate-id': {
-    title: 'A broker starts whose id another process has registered',
+    title: 'A broker starts with an id that another process has registered',
     run: async ({ client, cluster, step, note }) => {
       const node = cluster.nodes[1]!;
       const path = `/brokers/ids/${node}`;
@@ -240,7 +240,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await cluster.stop(node, 'clean');
       await zookeeper.change({ create: path, data: JSON.stringify(registration), isEphemeral: true });
       await step(`broker ${node} is started while ${path} exists`);
-      if (await refusesToStart(cluster, node)) note('it ends');
+      if (await refusesToStart(cluster, node)) note('the process exits');
     },
   },
 };
