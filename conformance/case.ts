@@ -64,7 +64,7 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
    * their own controllers, the case gets enough of them for a majority.
    */
   readonly down?: number;
-  /** The case stops, kills or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
+  /** The case stops, kills, reconfigures or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
   readonly destructive?: boolean;
   /**
    * A destructive case that may run beside others with this flag, so that all share each restart or failover. It changes only its own topics,

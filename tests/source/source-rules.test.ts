@@ -97,3 +97,13 @@ test('the site can highlight the language of every code block', () => {
   expect(used).toContain('yaml');
   expect([...new Set(used)].filter((language) => !known.includes(language))).toEqual([]);
 });
+
+test('a case that changes a setting of a broker does not run on the default cluster', () => {
+  // In ZooKeeper mode, one of two concurrent changes of a broker can be lost.
+  const changing = sources.filter(
+    (path) =>
+      path.endsWith('.case.ts') && /(until|untilValue|waitForConfig)\([^;]*\[BROKER,/.test(read(path)),
+  );
+  expect(changing.filter((path) => !/^ {2}(destructive: true|config: )/m.test(read(path)))).toEqual([]);
+  expect(changing.length).toBeGreaterThan(4);
+});

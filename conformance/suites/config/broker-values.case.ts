@@ -21,6 +21,7 @@ export default defineCase({
   apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
   // A broker that ktck did not start keeps its settings; no other value is tried on it.
   needs: ['config'],
+  destructive: true,
 
   async run({ client, cluster, expect }) {
     const node = String(cluster.nodes[0]);

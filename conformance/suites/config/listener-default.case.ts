@@ -11,6 +11,7 @@ export default defineCase({
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
   // A broker that ktck did not start keeps its settings.
   needs: ['config'],
+  destructive: true,
 
   async run({ client, expect }) {
     const resource = '';
