@@ -109,10 +109,9 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '2.2.3',
     fixed: '2.2.4',
     symptom: 'A consumer crashes or loops endlessly when it cannot reach a broker.',
-    cases: ['outage-under-consumer', 'fetch-connection-closed', 'new-address', 'mixed-faults'],
+    cases: ['new-address'],
     sign: stalls,
-    whyMissed:
-      'The release recovers from the outages and lost connections of the cases, or reports an error.',
+    onlySometimes: '4 of 6 runs',
   },
   {
     report: '5088',
