@@ -21,8 +21,8 @@ export interface NodeEvent {
   readonly what: string;
 }
 
-/** Requests about connections, which no scenario is about. */
-const ignored = new Set(['ApiVersions', 'Metadata']);
+/** Requests that set up a connection, and the registration of the only controller with itself. */
+const ignored = new Set(['ApiVersions', 'Metadata', 'ControllerRegistration']);
 
 const accepted = 'accepted';
 
