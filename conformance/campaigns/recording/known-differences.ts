@@ -11,6 +11,10 @@ export interface KnownDifference {
   readonly why: string;
 }
 
+const settingsAreWritten = /^a client (creates a topic|changes)|^another topic is created/;
+const inOneMulti =
+  'The reference writes a configuration in one multi with its topic or its notification, so that a crash cannot separate them.';
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     only: 'Apache Kafka',
@@ -28,6 +32,18 @@ export const knownDifferences: readonly KnownDifference[] = [
     only: 'Apache Kafka',
     what: /^AlterPartition, .* ⇒ NOT_CONTROLLER$/,
     why: 'After a failover Apache Kafka 3.9.2 first sends it to a broker that is not the controller. The reference learns the controller from UpdateMetadata.',
+  },
+  {
+    only: 'Apache Kafka',
+    what: /^(creates|sets) \/(config|brokers\/topics)\/[^;]+$/,
+    step: settingsAreWritten,
+    why: inOneMulti,
+  },
+  {
+    only: 'reference',
+    what: /^(creates|sets) \/config\/[^;]+; creates \/(config\/changes|brokers\/topics)\/[^;]+$/,
+    step: settingsAreWritten,
+    why: inOneMulti,
   },
   {
     only: 'Apache Kafka',

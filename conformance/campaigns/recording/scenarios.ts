@@ -244,7 +244,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await producer.write(1, 'b');
       await step(`broker ${paused} resumes`);
       await cluster.resume(paused);
-      await untilInSync(client, topic, cluster.nodes);
+      // Its own stale metadata also has a complete ISR.
+      await untilPartition(client, topic, ({ leader, isr }) => leader !== paused && isr.includes(paused));
     },
   },
   'lost-replica': {
