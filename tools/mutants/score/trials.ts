@@ -89,12 +89,12 @@ export class Trials {
     for (const { running } of this.#idle) running.stop();
   }
 
-  /** A failure counts only if the case passes in the same process without the mutant: an earlier one may have left wrong state behind. */
+  /** A result other than a pass counts only if the case passes in the same process without the mutant: an earlier one may have left wrong state behind. */
   async #checked(running: TrialProcess, trial: Trial): Promise<TrialResult> {
     const result = await running.run(trial);
     const isOfOneChangeOfCode =
       this.#mutations !== undefined && trial.on.length === 1 && !this.atLoad.has(trial.on[0]!);
-    if (!isOfOneChangeOfCode || !['fail', 'crash'].includes(result.verdict)) return result;
+    if (!isOfOneChangeOfCode || ['pass', 'endless'].includes(result.verdict)) return result;
     if ((await running.run({ ...trial, on: [] })).verdict === 'pass') return result;
     running.stop();
     return await running.run(trial).finally(() => running.stop());
