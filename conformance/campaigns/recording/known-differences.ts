@@ -35,7 +35,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     only: 'Apache Kafka',
-    what: /^(creates|sets) \/(config|brokers\/topics)\/[^;]+$/,
+    what: /^(creates|sets) \/(config\/[^;]+|brokers\/topics\/[^/;]+)$/,
     step: settingsAreWritten,
     why: inOneMulti,
   },
