@@ -89,7 +89,7 @@ export class Trials {
     for (const { running } of this.#idle) running.stop();
   }
 
-  /** A result other than a pass counts only if the case passes in the same process without the mutant: an earlier one may have left wrong state behind. */
+  /** Repeats a trial in a new process if the case does not pass without the mutant either: an earlier one may have left wrong state behind. */
   async #checked(running: TrialProcess, trial: Trial): Promise<TrialResult> {
     const result = await running.run(trial);
     const isOfOneChangeOfCode =
