@@ -16,6 +16,7 @@ import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { caseCodes, sourceCode, sourceText } from '../case-sources.ts';
+import { withoutWording } from '../case-wording.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { isOfClient } from './kill-client.ts';
 
@@ -33,7 +34,7 @@ export interface Selection {
 const hasCaseFile = (mutant: Mutant): boolean => !isKilledByVectors(mutant) && !isOfClient(mutant);
 
 function killerOf(mutant: Mutant): unknown {
-  if (hasCaseFile(mutant)) return caseCodes([mutant.killedBy]);
+  if (hasCaseFile(mutant)) return caseCodes([mutant.killedBy]).map(withoutWording);
   if (isKilledByVectors(mutant)) return sourceText(mutant.killedBy);
   return clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest);
 }

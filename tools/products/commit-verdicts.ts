@@ -2,7 +2,7 @@
  * Commits what a report says about a product, with a digest for each case. Committed results of other cases stay.
  *
  * Shape   a digest covers the case, its helpers, the facts of its requirements, the claims of the product and the files that start it; not
- *         the runner. A case gets none if it did not run whole, or if its result is worth a repetition.
+ *         the runner, nor the wording of descriptions. A case gets none if it did not run whole, or if its result is worth a repetition.
  */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,6 +21,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { caseCodes, sourceCode } from '../case-sources.ts';
+import { withoutWording } from '../case-wording.ts';
 import type { ExternalSubject } from './external-subjects.ts';
 import { versionsServedBy } from './served-versions.ts';
 import { readVerdicts, verdictsFolder, writeVerdicts } from './verdict-files.ts';
@@ -39,7 +40,9 @@ export async function caseDigests(subject: ExternalSubject, claims?: Claims): Pr
       .map((each) => requirements[each])
       .map((one) => [one.level, one.profile, one.applies]);
     const faults = knownFaults.filter((fault) => fault.case === id);
-    return digest(canonical([ofProduct, facts, faults, code])).slice(0, 12);
+    // A known fault is recognized by the descriptions of the failed checks.
+    const relevant = faults.length > 0 ? code : withoutWording(code);
+    return digest(canonical([ofProduct, facts, faults, relevant])).slice(0, 12);
   };
   return new Map(suite.map((definition, at) => [definition.id, digestOf(definition, codes[at]!)]));
 }
