@@ -6,10 +6,10 @@
  *     const shard = log.find('my-group');    // the state of the partition, or an error code
  *
  * Shape   one state object for each partition that this node leads. It is loaded piece by piece, in turns of the node's own; until then its
- *         keys answer 14. `PartitionWriter` appends records and calls back when they are on all in-sync replicas. The state follows each
+ *         keys get COORDINATOR_LOAD_IN_PROGRESS. `PartitionWriter` appends records and calls back when they are on all in-sync replicas. The state follows each
  *         record and marker in the order of the log, so that it is always what a replay would give.
  * Units   offsets count records; timeouts are milliseconds.
- * Errors  14 while a partition is loaded, 16 when this node does not lead it; what a failed write answers is in `WRITE_ERRORS`.
+ * Errors  NOT_COORDINATOR if this node does not lead the partition or cannot read it. `WRITE_ERRORS` has the errors of a failed write.
  * Source  kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -42,6 +42,7 @@ export interface CoordinatorLogOptions<State> {
 }
 
 interface Led<State> {
+  readonly number: number;
   readonly partition: Partition;
   readonly leaderEpoch: LeaderEpoch;
   readonly writer: PartitionWriter;
@@ -109,6 +110,11 @@ export class CoordinatorLog<State extends CoordinatorState> {
     const led = this.#loading[0];
     if (led === undefined) return;
     const next = replayFrom(led.partition.log, led.writer.end, this.#options.ports.compression, led.state);
+    if (led.partition.log.logDir.offline) {
+      // An incomplete state would return outdated offsets and producer epochs.
+      this.#resign(led.number, now);
+      return;
+    }
     if (next !== undefined) {
       led.writer.end = next;
       if (next < led.partition.log.logEndOffset) return;
@@ -131,7 +137,7 @@ export class CoordinatorLog<State extends CoordinatorState> {
     const { open, replicas, ports, config } = this.#options;
     const writer = new PartitionWriter({ partition, replicas, ports, config });
     const { leaderEpoch, log } = partition;
-    const led: Led<State> = { partition, leaderEpoch, writer, state: open(writer), phase: 'loading' };
+    const led: Led<State> = { number, partition, leaderEpoch, writer, state: open(writer), phase: 'loading' };
     this.#led.set(number, led);
     if (log.logStartOffset === log.logEndOffset) this.#activate(led, now);
     else this.#loading.push(led);

@@ -41,7 +41,7 @@ export interface Replay {
   transactionEnded(producerId: Int64, committed: boolean): void;
 }
 
-/** The offset behind the piece, or `undefined` when there is nothing more to read. */
+/** The offset behind the piece, or `undefined` when there is nothing more to read or the disk has failed. */
 export function replayFrom(
   log: PartitionLog,
   from: Offset,
@@ -53,8 +53,9 @@ export function replayFrom(
   if (isLogError(read) || read.region === undefined) return undefined;
   const { file, position, length, release } = read.region;
   const bytes = new Uint8Array(length);
-  file.read(position, bytes);
+  const copied = log.logDir.guard(() => file.read(position, bytes));
   release.call(read.region);
+  if (typeof copied !== 'number') return undefined;
   let next: Offset | undefined;
   let at = 0;
   for (let size = batchSizeAt(bytes, at); size >= 0; size = batchSizeAt(bytes, at)) {

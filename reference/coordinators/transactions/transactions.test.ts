@@ -67,6 +67,14 @@ test('a coordinator that starts again writes the markers that are missing', () =
   expect(rig.state('t')).toBe('CompleteCommit');
 });
 
+// The first read locates the batches, and the second one copies them.
+test.each([0, 1])('a coordinator does not serve a partition if read %i of its log fails', (after) => {
+  const producer = begun(0);
+  rig.replicas.disk.inject({ code: 'EIO', call: 'read', path: '__transaction_state', after });
+  rig.restarted();
+  expect(rig.add('t', producer, 1)).toEqual([NOT_COORDINATOR]);
+});
+
 test('while a state is not on all in-sync replicas, other requests for the id wait', () => {
   const [producer] = rig.init('t');
   const topicId = 'd0'.repeat(16);
