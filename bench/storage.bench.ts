@@ -172,7 +172,7 @@ function loadRows(apache: Side): Row[] {
       return seconds!;
     };
     const after = how === 'clean' ? 'a clean stop' : 'a kill, one round';
-    // Apache Kafka needs about nine minutes for ten thousand segments after a kill, so this runs once.
+    // Apache Kafka needs ten to twenty minutes for ten thousand segments after a kill, so this runs once.
     const turns = how === 'clean' ? rounds : 1;
     return raced(`open ${segments} segments after ${after}: s`, load, apache, { digits: 2, turns });
   });
@@ -307,7 +307,9 @@ async function main(): Promise<void> {
   if (chosen('memory')) rows.push(...(await memoryRows()));
   if (chosen('copies')) rows.push(...(await copyRows()));
   if (chosen('load')) rows.push(...loadRows(apache));
-  const sections: Section[] = rows.length > 0 ? [{ title: 'Storage', text: storageText(rows) }] : [];
+  const isPartial = flags.only !== undefined;
+  const sections: Section[] =
+    rows.length > 0 ? [{ title: 'Storage', text: storageText(rows), isPartial }] : [];
   if (points.length > 0)
     sections.push({ title: 'Lookups against the number of segments', text: lookupText(points) });
   publish('bench:storage', sections, flags.write);
