@@ -75,7 +75,7 @@ async function transaction(
 export const batchCases: readonly ClientCase[] = [
   consumerCase({
     id: 'clients/cut-batch',
-    why: 'Each answer has one whole batch and a part of the next: of its length, its header, or its records.',
+    why: 'Each response has one whole batch and part of the next, cut in its length, its header, or its records.',
     checks: ['CLT-044', 'CLT-001'],
     async run(context) {
       const { proxy } = context;
@@ -95,7 +95,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/empty-batch',
-    why: 'An answer has only a batch from which compaction has removed all records.',
+    why: 'A response has only a batch from which compaction has removed all records.',
     checks: ['CLT-045', 'CLT-001'],
     async run(context) {
       const consumer = await Consumer.open(context, await compacted(context, []));
@@ -105,7 +105,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/compacted-batch',
-    why: 'An answer has only a batch of which compaction has left the second and the fourth record.',
+    why: 'A response has only a batch in which compaction has kept the second and the fourth record.',
     checks: ['CLT-046', 'CLT-001'],
     async run(context) {
       const consumer = await Consumer.open(context, await compacted(context, [6, 8]));
@@ -130,7 +130,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/marker-alone',
-    why: 'An answer has only the marker of a committed transaction.',
+    why: 'A response has only the marker of a committed transaction.',
     checks: ['CLT-048', 'CLT-001'],
     async run(context) {
       const topic = await Topic.create(context);
@@ -144,7 +144,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/aborted-records-without-marker',
-    why: 'Answers have only aborted records; their marker comes in a later one.',
+    why: 'Responses have only aborted records; their marker comes in a later one.',
     checks: ['CLT-049', 'CLT-001'],
     async run(context) {
       const topic = await Topic.create(context);
@@ -159,7 +159,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/aborts-and-commits-in-turn',
-    why: 'One answer has transactions of one producer: aborted without records, aborted, committed, aborted, committed.',
+    why: 'One response has transactions of one producer: aborted without records, aborted, committed, aborted, committed.',
     checks: ['CLT-050', 'CLT-001'],
     async run(context) {
       const topic = await Topic.create(context);
@@ -191,7 +191,7 @@ export const batchCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/null-and-empty-values',
-    why: 'A null value and an empty one stand between others.',
+    why: 'A null value and an empty one are between other values.',
     checks: ['CLT-052', 'CLT-001'],
     async run(context) {
       const topic = await Topic.create(context);

@@ -72,7 +72,7 @@ export const groupCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/offset-fetch-while-loading',
-    why: 'The first two answers to OffsetFetch say that the coordinator is loading.',
+    why: 'The first two OffsetFetch responses report that the coordinator is loading.',
     checks: ['CLT-061', 'CLT-001'],
     async run(context) {
       const { proxy } = context;
@@ -88,7 +88,7 @@ export const groupCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/unstable-offset',
-    why: 'An open transaction has an offset of the group for two answers to OffsetFetch.',
+    why: 'An open transaction has a pending offset of the group for two OffsetFetch responses.',
     checks: ['CLT-062', 'CLT-001'],
     async run(context) {
       const { proxy } = context;
@@ -153,7 +153,7 @@ export const groupCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/commit-refused-in-rebalance',
-    why: 'A rebalance begins, or the member is removed, while an OffsetCommit is on its way. Each commit is refused until it joins again.',
+    why: 'A rebalance begins, or the member is removed, while an OffsetCommit is in flight. Each commit is refused until it rejoins.',
     checks: ['CLT-088', 'CLT-001'],
     axes: { error: ['REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID'] },
     async run(context) {

@@ -14,7 +14,7 @@ const pipelineMs = 300;
 export const idempotenceCases: readonly ClientCase[] = [
   producerCase({
     id: 'clients/stored-without-answer',
-    why: 'A batch is stored, and the producer does not learn it.',
+    why: 'A batch is stored, but the producer is not informed.',
     checks: ['CLT-032', 'CLT-002'],
     axes: { answer: ['closed', 'timed out'] },
     async run(context) {
@@ -36,7 +36,7 @@ export const idempotenceCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/refused-batch-before-others',
-    why: 'The first of three batches is refused while the others are on their way.',
+    why: 'The first of three batches is refused while the others are in flight.',
     checks: ['CLT-033', 'CLT-002'],
     async run(context) {
       const { client, proxy, subject } = context;
@@ -84,7 +84,7 @@ export const idempotenceCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/topic-unknown-for-a-while',
-    why: 'A broker that has just started does not know the topic for two answers.',
+    why: 'A broker that has just started reports the topic as unknown in two responses.',
     checks: ['CLT-035', 'CLT-002'],
     async run(context) {
       const { proxy } = context;
@@ -113,7 +113,7 @@ export const idempotenceCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/producer-id-later',
-    why: 'The first two answers to InitProducerId say that the coordinator is loading.',
+    why: 'The first two InitProducerId responses report that the coordinator is loading.',
     checks: ['CLT-036', 'CLT-002'],
     async run(context) {
       const { expect, proxy } = context;

@@ -78,7 +78,7 @@ export const metadataCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/send-without-leader',
-    why: 'The partition of a record has no leader for three answers to Metadata.',
+    why: 'The partition of a record has no leader in three Metadata responses.',
     checks: ['CLT-010', 'CLT-002'],
     async run(context) {
       const { subject } = context;
@@ -94,7 +94,7 @@ export const metadataCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/new-address',
-    why: 'The leader returns at another port.',
+    why: 'The leader comes back on another port.',
     checks: ['CLT-011', 'CLT-001'],
     async run(context) {
       const { proxy } = context;

@@ -61,7 +61,7 @@ export const moveCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/new-leader-epoch',
-    why: 'The partition moves away and back while a Fetch is on its way.',
+    why: 'The partition moves away and back while a Fetch is in flight.',
     checks: ['CLT-018', 'CLT-001'],
     async run(context) {
       const { proxy, subject } = context;
@@ -88,7 +88,7 @@ export const moveCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/fetch-error',
-    why: 'Two answers to Fetch have a retriable error, while new records are waiting.',
+    why: 'Two Fetch responses have a retriable error while new records are available.',
     checks: ['CLT-019', 'CLT-001'],
     axes: { error: ['NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR'] },
     async run(context) {
@@ -106,7 +106,7 @@ export const moveCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/list-offsets-error',
-    why: 'The first two answers to ListOffsets say that the broker does not lead yet.',
+    why: 'The first two ListOffsets responses report that the broker is not yet the leader.',
     checks: ['CLT-020', 'CLT-001'],
     async run(context) {
       const { proxy } = context;
@@ -120,7 +120,7 @@ export const moveCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/fetch-connection-closed',
-    why: 'The connection is closed in place of an answer with records.',
+    why: 'The connection is closed in place of a response with records.',
     checks: ['CLT-021', 'CLT-001'],
     async run(context) {
       const { proxy, subject } = context;
@@ -137,7 +137,7 @@ export const moveCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/coordinator-not-available',
-    why: 'The first two answers to FindCoordinator name no coordinator.',
+    why: 'The first two FindCoordinator responses name no coordinator.',
     checks: ['CLT-022', 'CLT-001'],
     async run(context) {
       const { proxy } = context;

@@ -70,7 +70,7 @@ export const positionCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/position-below-the-log-without-reset',
-    why: 'The records at the committed offset are deleted, and the consumer shall not reset.',
+    why: 'The records at the committed offset are deleted, and the consumer is set not to reset.',
     checks: ['CLT-055'],
     async run(context) {
       const topic = await Topic.create(context);
@@ -82,7 +82,7 @@ export const positionCases: readonly ClientCase[] = [
 
   consumerCase({
     id: 'clients/reset-to-latest',
-    why: 'The consumer shall reset to the latest offset, and its group has no offset, or one whose records are deleted.',
+    why: 'The consumer is set to reset to the latest offset, and its group has no offset, or one whose records are deleted.',
     checks: ['CLT-083', 'CLT-001'],
     features: ['start-latest'],
     axes: { committed: ['none', 'deleted'] },

@@ -13,7 +13,7 @@ const retryBackoffMs = 400;
 export const retryCases: readonly ClientCase[] = [
   producerCase({
     id: 'clients/retriable-produce-error',
-    why: 'Three answers to Produce say that there are too few replicas.',
+    why: 'Three Produce responses report that there are too few replicas.',
     checks: ['CLT-024', 'CLT-025', 'CLT-002'],
     async run(context) {
       const { expect, proxy } = context;
@@ -120,7 +120,7 @@ export const retryCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/unanswered-produce',
-    why: 'A Produce is neither stored nor answered.',
+    why: 'A Produce is not stored and gets no response.',
     checks: ['CLT-030', 'CLT-002'],
     async run(context) {
       const { proxy } = context;

@@ -10,7 +10,7 @@ const throttleTimeMs = 1_500;
 export const throttleCases: readonly ClientCase[] = [
   consumerCase({
     id: 'clients/throttled-fetch',
-    why: 'The first two answers to Fetch have a short throttle time and no topics.',
+    why: 'The first two Fetch responses have a short throttle time and no topics.',
     checks: ['CLT-068', 'CLT-001'],
     async run(context) {
       const { proxy } = context;
@@ -24,7 +24,7 @@ export const throttleCases: readonly ClientCase[] = [
 
   producerCase({
     id: 'clients/throttled-produce',
-    why: 'An answer to Produce has a throttle time, and the application sends the next record at once.',
+    why: 'A Produce response has a throttle time, and the application sends the next record at once.',
     checks: ['CLT-069'],
     async run(context) {
       const { expect, proxy } = context;

@@ -32,7 +32,7 @@ const silence = (result: string): string | false => result !== 'done' && result 
 export const transactionCases: readonly ClientCase[] = [
   transactionCase({
     id: 'clients/commit-while-loading',
-    why: 'The first two answers to EndTxn say that the coordinator is loading.',
+    why: 'The first two EndTxn responses report that the coordinator is loading.',
     checks: ['CLT-037', 'CLT-002'],
     async run(context) {
       const { expect, proxy, subject } = context;

@@ -29,7 +29,7 @@ const violationIn = ({ findings }: Played): Finding | undefined =>
 const mixedFaults: ClientCase = {
   ...facts,
   id: 'clients/mixed-faults',
-  why: 'Producers and a group work under a seeded mix of errors, unusual answers, moves, rebalances and lost connections.',
+  why: 'Producers and a group work under a seeded mix of errors, unusual responses, moves, rebalances and lost connections.',
   async run(context) {
     const first = await play(context, drawSteps(context.random));
     const played = violationIn(first) && context.shrinks ? await shrunk(context, first) : first;

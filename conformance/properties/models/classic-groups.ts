@@ -237,7 +237,7 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
 
 export const classicGroups: Model<State> = {
   name: 'classic-groups',
-  why: 'Each request of a member gets the answer that belongs to the phase of the rebalance, in whatever order the members send them.',
+  why: 'Each request of a member gets the response that matches the phase of the rebalance, in whatever order the members send them.',
   checks: [
     'GRP-004',
     'GRP-003',

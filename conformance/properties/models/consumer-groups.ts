@@ -270,7 +270,7 @@ const duringHeartbeat = interruptions('heartbeat', { member, says }, async (stat
 
 export const consumerGroups: Model<State> = {
   name: 'consumer-groups',
-  why: 'No partition has two members and none stays without one, in whatever order the members send whatever heartbeats.',
+  why: 'No partition has two owners and none stays unassigned, whatever heartbeats the members send and in whatever order.',
   checks: ['CGP-003', 'CGP-001', 'CGP-002', 'CGP-005', 'CGP-010', 'CGP-012', 'CGP-013', 'CGP-021'],
   apis: consumerApis,
   since: consumersSince,

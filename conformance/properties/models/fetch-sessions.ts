@@ -223,7 +223,7 @@ const wait = stepKind(
 
 export const fetchSessions: Model<State> = {
   name: 'fetch-sessions',
-  why: 'A fetch session returns what the same requests would return without a session, however its partitions come and go.',
+  why: 'A fetch session returns the same as the requests would without a session, however its partitions are added and removed.',
   checks: ['FSN-001', 'FSN-002', 'FSN-005', 'FSN-006', 'FSN-007', 'FSN-008', 'FET-021'],
   apis: { Fetch: 7, Produce: 3 },
   steps: {

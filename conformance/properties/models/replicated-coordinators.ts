@@ -199,7 +199,7 @@ const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, as
 
 export const replicatedCoordinators: Model<State> = {
   name: 'replicated-coordinators',
-  why: 'Transactions stay all or nothing, fenced producers stay fenced and commits stay known, whichever broker coordinates afterwards.',
+  why: 'Transactions stay atomic, fenced producers stay fenced and commits are kept, whichever broker coordinates afterwards.',
   checks: ['TXN-005', 'GUA-030', 'GUA-036'],
   apis: { ...partitionApis, ...commitApis, ...transactionApis },
   since: '2.8',

@@ -324,7 +324,7 @@ const duringChange = interruptions(
 
 export const topics: Model<State> = {
   name: 'topics',
-  why: 'A topic has exactly the partitions and settings of the accepted requests since it was created last.',
+  why: 'A topic has exactly the partitions and settings of the accepted requests since it was last created.',
   checks: [
     'GUA-002',
     'TOP-006',

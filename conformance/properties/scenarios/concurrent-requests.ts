@@ -42,8 +42,8 @@ export async function answersTo(sent: readonly Sent[]): Promise<Tree[]> {
     const reply = await connection.receive();
     const name = `${request[0]} v${request[1]}`;
     if (reply.kind === 'closed')
-      unexpected('closed', `the connection was closed instead of answering ${name}`);
-    if (reply.kind === 'timeout') unexpected('no-answer', `${name} was not answered`);
+      unexpected('closed', `the connection was closed without a response to ${name}`);
+    if (reply.kind === 'timeout') unexpected('no-answer', `${name} got no response`);
     answers.push(reply.body);
   }
   await closeAll(sent);

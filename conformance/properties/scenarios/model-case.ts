@@ -142,7 +142,7 @@ function judge({ expect }: CaseContext, { held, failures }: Played): void {
   const ending = failures.find(({ error }) => error instanceof CaseEnded)?.error;
   // The runner counts an unexpected ending against the first requirement of the model that has no check.
   for (const requirement of ending ? [] : held)
-    expect(requirement, 'as the model', 'the answer').equals('as the model');
+    expect(requirement, 'as the model', 'the response').equals('as the model');
   for (const { error, steps } of failures)
     if (error instanceof Violation)
       expect(error.requirement, error.actual, `${error.message} after ${stepsText(steps)}`).equals(

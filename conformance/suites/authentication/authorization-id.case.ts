@@ -7,7 +7,7 @@ import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/authorization-id',
-  why: 'A user with a valid password must not become another user by asking for it.',
+  why: 'A user with a valid password must not become another user by requesting it.',
   checks: ['AUN-007'],
   needs: ['sasl'],
   apis: saslApis,
@@ -24,7 +24,7 @@ export default defineCase({
       return scram({ name, user: ann.name, password: ann.password!, nonce: 'ktckNonce', authzid });
     };
 
-    expect('AUN-007', await attempt(context, actingAs(ann.name)), 'login with the own name').equals(accepted);
+    expect('AUN-007', await attempt(context, actingAs(ann.name)), 'login with its own name').equals(accepted);
     expect('AUN-007', (await attempt(context, actingAs(topicName('other')))).isServed, 'isServed').equals(
       false,
     );

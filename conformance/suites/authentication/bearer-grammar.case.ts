@@ -61,7 +61,7 @@ export default defineCase({
     const token = unsecuredToken({ sub, iat: seconds - hour, exp: seconds + hour });
     for (const [text, wanted] of messages) {
       const message = utf8(text.replaceAll('|', '\x01').replace('$', token));
-      expect('AUN-049', await bearerReply(context, message), `answer to ${text}`).equals(wanted);
+      expect('AUN-049', await bearerReply(context, message), `response to ${text}`).equals(wanted);
     }
     const basic = utf8(`n,,\x01auth=Basic ${token}\x01\x01`);
     expect('AUN-049', await bearerReply(context, basic), 'response to auth=Basic').notEquals('accepted');
@@ -70,7 +70,7 @@ export default defineCase({
       expect(
         'AUN-050',
         await bearerReply(context, bearerMessage(invalid)),
-        `answer to a token with ${what}`,
+        `response to a token with ${what}`,
       ).equals('invalid_token');
     await client.expectAlive();
   },

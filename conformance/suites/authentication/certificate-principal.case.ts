@@ -3,7 +3,7 @@ import { principalOn } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/certificate-principal',
-  why: 'ACLs for certificates match only if the subject is written to the letter as Kafka writes it.',
+  why: 'ACLs for certificates match only if the subject is written exactly as Kafka writes it.',
   checks: ['AUN-031'],
   needs: ['tls', 'config'],
   apis: { CreateDelegationToken: 1 },

@@ -3,7 +3,7 @@ import { isServed } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/certificates',
-  why: 'Only a valid certificate of a trusted authority is a login.',
+  why: 'Only a valid certificate from a trusted authority authenticates a client.',
   checks: ['AUN-030'],
   needs: ['tls'],
   apis: { Metadata: 1 },

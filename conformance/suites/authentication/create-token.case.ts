@@ -4,7 +4,7 @@ import { askForToken, lifetimeMs, tokenApis } from '../../testkit/security/deleg
 
 export default defineCase({
   id: 'authentication/create-token',
-  why: 'A token is a secret of its own for one user and a limited time.',
+  why: 'Each token has its own secret and is valid for one user and a limited time.',
   checks: ['AUN-033'],
   needs: ['sasl', 'accounts'],
   apis: tokenApis,
@@ -20,7 +20,7 @@ export default defineCase({
     expect(
       'AUN-033',
       Buffer.from(token.hmac as Uint8Array).equals(other.hmac as Uint8Array),
-      'two tokens have one secret',
+      'two tokens share a secret',
     ).equals(false);
     const issuedMs = token.issueTimestampMs as bigint;
     expect('AUN-033', token.maxTimestampMs, 'maxTimestampMs').atMost(issuedMs + lifetimeMs);

@@ -18,7 +18,7 @@ import {
 
 export default defineCase({
   id: 'authentication/describe-credentials',
-  why: 'Tools find out by this API which users exist.',
+  why: 'Tools use this API to find out which users exist.',
   checks: ['AUN-019', 'AUN-020'],
   needs: ['sasl'],
   apis: { ...credentialApis, DescribeUserScramCredentials: 0 },

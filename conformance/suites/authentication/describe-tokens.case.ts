@@ -4,7 +4,7 @@ import { principalOf, tokenApis, tokenOf } from '../../testkit/security/delegati
 
 export default defineCase({
   id: 'authentication/describe-tokens',
-  why: 'The description of a token has its secret.',
+  why: 'The description of a token includes its secret.',
   checks: ['AUN-037'],
   needs: ['sasl', 'acls'],
   apis: tokenApis,

@@ -11,7 +11,7 @@ import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/expired-token',
-  why: 'The expiry must count at once, and not only when the token is removed.',
+  why: 'The expiry must take effect at once, not only when the token is removed.',
   checks: ['AUN-038'],
   needs: ['sasl', 'accounts'],
   apis: tokenApis,

@@ -12,7 +12,7 @@ import {
 
 export default defineCase({
   id: 'authentication/invalid-tokens',
-  why: 'A secret that is nearly right must not name a token.',
+  why: 'A secret that is nearly right must not match a token.',
   checks: ['AUN-057'],
   needs: ['sasl', 'accounts'],
   apis: tokenApis,

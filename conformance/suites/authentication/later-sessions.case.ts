@@ -7,7 +7,7 @@ const sessionMs = 3_000;
 
 export default defineCase({
   id: 'authentication/later-sessions',
-  why: 'A connection lives through many sessions. Each needs the password, and each ends.',
+  why: 'A connection can span many sessions. Each needs the password, and each ends.',
   checks: ['AUN-025', 'AUN-026', 'AUN-027', 'AUN-051'],
   needs: ['sasl', 'config'],
   apis: saslApis,

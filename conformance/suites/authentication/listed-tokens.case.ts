@@ -18,7 +18,7 @@ const describeTokensOnUser = { ...allowed, operation: 14, resourceType: 7 };
 
 export default defineCase({
   id: 'authentication/listed-tokens',
-  why: 'The list of owners and the permissions each choose among the tokens.',
+  why: 'The list of owners and the permissions each filter the tokens.',
   checks: ['AUN-055', 'AUN-056'],
   needs: ['sasl', 'acls'],
   apis: { ...tokenApis, CreateAcls: 3 },

@@ -10,7 +10,7 @@ const headerBytes = 10;
 
 export default defineCase({
   id: 'authentication/login-limits',
-  why: 'The operator chooses what a client without a password can make the broker do.',
+  why: 'The operator limits the work that a client without a password can cause.',
   checks: ['AUN-010', 'AUN-062'],
   needs: ['sasl', 'config'],
   apis: settingsApis,
@@ -24,7 +24,9 @@ export default defineCase({
     await replyTo(guessing, plainMessage('ann', 'wrong'));
     const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
     // Timers round.
-    expect('AUN-062', tookMs, 'milliseconds until a wrong password is answered').atLeast(failureDelayMs - 50);
+    expect('AUN-062', tookMs, 'milliseconds until the response to a wrong password').atLeast(
+      failureDelayMs - 50,
+    );
 
     const connection = await security.connect();
     const clientId = 'k'.repeat(frameBytes - headerBytes);

@@ -39,7 +39,9 @@ export default defineCase({
     ];
     for (const [what, claims, wanted] of rows) {
       const message = bearerMessage(unsecuredToken({ ...valid, ...claims }));
-      expect('AUN-059', await bearerReply(context, message), `answer to a token with ${what}`).equals(wanted);
+      expect('AUN-059', await bearerReply(context, message), `response to a token with ${what}`).equals(
+        wanted,
+      );
     }
   },
 });

@@ -34,7 +34,7 @@ export default defineCase({
     expect(
       'AUN-065',
       await acls.soon(refusals, [false, true]),
-      'whether the own topic and that of another user are refused',
+      'whether its own topic and that of another user are refused',
     ).equals([false, true]);
   },
 });

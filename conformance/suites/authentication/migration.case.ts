@@ -10,7 +10,7 @@ const mechanism = 'SCRAM-SHA-256';
 
 export default defineCase({
   id: 'authentication/migration',
-  why: 'Users must be able to log in during the migration, and after a way back.',
+  why: 'Users must be able to log in during the migration, and after a rollback.',
   checks: ['AUN-042', 'MIG-023'],
   apis: { AlterUserScramCredentials: 0 },
   since: '3.7',

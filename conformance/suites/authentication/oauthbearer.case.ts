@@ -7,7 +7,7 @@ const hour = 3600;
 
 export default defineCase({
   id: 'authentication/oauthbearer',
-  why: 'A token counts only with a subject and until its expiry.',
+  why: 'A token is valid only with a subject and until its expiry.',
   checks: ['AUN-022', 'AUN-023'],
   needs: ['sasl'],
   apis: saslApis,

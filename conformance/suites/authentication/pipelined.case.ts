@@ -34,7 +34,7 @@ export default defineCase({
     for (const correlationId of [1, 2, 3]) {
       const reply = await connection.receiveFrame();
       const found = reply.kind === 'frame' ? reply.frame[3] : reply.kind;
-      expect('AUN-011', found, 'correlation id of the next answer').equals(correlationId).orStop();
+      expect('AUN-011', found, 'correlation id of the next response').equals(correlationId).orStop();
     }
   },
 });

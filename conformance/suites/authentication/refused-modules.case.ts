@@ -19,7 +19,7 @@ const invalid: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 export default defineCase({
   id: 'authentication/refused-modules',
-  why: 'A mistake in the settings of a login is found at the start.',
+  why: 'A mistake in the login settings is detected at startup.',
   checks: ['AUN-063'],
   needs: ['sasl', 'config', 'lifecycle'],
   apis: settingsApis,

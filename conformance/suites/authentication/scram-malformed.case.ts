@@ -6,7 +6,7 @@ import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/scram-malformed',
-  why: 'The parser of SCRAM reads bytes of clients that have not logged in.',
+  why: 'The SCRAM parser reads bytes from clients that have not logged in.',
   checks: ['AUN-015'],
   needs: ['sasl'],
   apis: saslApis,

@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'authentication/scram-names',
-  why: 'The two characters that divide the fields of SCRAM can be part of a name.',
+  why: 'The two characters that delimit SCRAM fields can be part of a name.',
   checks: ['AUN-016'],
   needs: ['sasl'],
   apis: credentialApis,

@@ -9,7 +9,7 @@ const printable = Array.from({ length: 94 }, (_, at) => String.fromCharCode(33 +
 
 export default defineCase({
   id: 'authentication/scram-nonces',
-  why: 'A broker that stumbles over one character of a random nonce refuses some logins and accepts others.',
+  why: 'A broker that mishandles one character of a random nonce refuses some logins and accepts others.',
   checks: ['AUN-044'],
   needs: ['sasl'],
   apis: saslApis,

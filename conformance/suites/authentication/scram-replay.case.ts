@@ -6,7 +6,7 @@ import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/scram-replay',
-  why: 'Somebody who has recorded a login sends the same bytes again.',
+  why: 'An attacker who has recorded a login sends the same bytes again.',
   checks: ['AUN-014'],
   needs: ['sasl'],
   apis: saslApis,
@@ -21,7 +21,7 @@ export default defineCase({
       const server = parseServerFirst((await replyTo(connection, scramFirst(login))) ?? utf8(''));
       return {
         connection,
-        server: server ?? untestable('the subject does not answer the first SCRAM message'),
+        server: server ?? untestable('the subject does not respond to the first SCRAM message'),
       };
     };
     const [recorded, replayed] = [await begin(), await begin()];

@@ -13,7 +13,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/token-expiry',
-  why: 'The expiry in an answer counts only if the cluster has stored it, for this token alone.',
+  why: 'The expiry in a response is valid only if the cluster has stored it, for this token alone.',
   checks: ['AUN-053'],
   needs: ['sasl', 'accounts'],
   apis: tokenApis,

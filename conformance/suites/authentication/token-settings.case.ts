@@ -20,7 +20,7 @@ const marginMs = 120_000n;
 
 export default defineCase({
   id: 'authentication/token-settings',
-  why: 'A client gets no longer time than the operator allows, whatever it asks for.',
+  why: 'A client gets no longer lifetime than the operator allows, whatever it requests.',
   checks: ['AUN-061'],
   needs: ['sasl', 'config'],
   apis: { ...settingsApis, ...tokenApis },

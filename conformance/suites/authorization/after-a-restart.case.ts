@@ -8,7 +8,7 @@ import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testk
 
 export default defineCase({
   id: 'authorization/after-a-restart',
-  why: 'A Deny that a restart forgets opens a topic without any sign.',
+  why: 'A Deny that is lost in a restart silently exposes a topic.',
   checks: ['ACL-001', 'ACL-025'],
   needs: ['acls', 'lifecycle'],
   apis: aclApis,

@@ -4,7 +4,7 @@ import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testk
 
 export default defineCase({
   id: 'authorization/allow-everyone',
-  why: 'The first ACL on a resource closes it for all other users.',
+  why: 'The first ACL on a resource blocks access for all other users.',
   checks: ['ACL-007'],
   needs: ['acls'],
   apis: aclApis,

@@ -10,7 +10,7 @@ import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls
 
 export default defineCase({
   id: 'authorization/automatic-creation',
-  why: 'Asking for a topic must not create it for a user who may not create it.',
+  why: 'Requesting a topic must not create it for a user who may not create it.',
   checks: ['ACL-013'],
   needs: ['acls'],
   apis: { ...aclApis, Metadata: 4 },

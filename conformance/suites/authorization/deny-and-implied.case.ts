@@ -12,7 +12,7 @@ import {
 
 export default defineCase({
   id: 'authorization/deny-and-implied',
-  why: 'A Deny must win over every Allow, and take away only the operation that it names.',
+  why: 'A Deny must override every Allow, and deny only the operation that it names.',
   checks: ['ACL-004', 'ACL-005'],
   needs: ['acls'],
   apis: { ...aclApis, DescribeConfigs: 0 },

@@ -4,7 +4,7 @@ import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/
 
 export default defineCase({
   id: 'authorization/invalid-acls',
-  why: 'An ACL that can never apply would make an operator believe in a protection.',
+  why: 'An ACL that can never apply would give an operator a false sense of security.',
   checks: ['ACL-022'],
   needs: ['acls'],
   apis: aclApis,

@@ -6,7 +6,7 @@ import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/revoked',
-  why: 'A consumer whose permission is deleted must stop getting records, although it never connects again.',
+  why: 'A consumer whose permission is deleted must stop getting records, even if it never reconnects.',
   checks: ['ACL-008'],
   needs: ['acls'],
   apis: { ...aclApis, Fetch: 7 },

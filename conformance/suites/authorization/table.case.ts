@@ -5,7 +5,7 @@ import { tryTable } from './try-table.ts';
 
 export default defineCase({
   id: 'authorization/table',
-  why: 'Each operation must open the APIs that need it, and no others.',
+  why: 'Each operation must authorize the APIs that need it, and no others.',
   checks: ['ACL-010'],
   needs: ['acls'],
   apis: aclApis,

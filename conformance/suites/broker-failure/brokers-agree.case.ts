@@ -8,7 +8,7 @@ const sessionTimeoutMs = 6_000;
 
 export default defineCase({
   id: 'broker-failure/brokers-agree',
-  why: 'Clients that get different answers from different brokers do not find the leader.',
+  why: 'Clients that get different responses from different brokers do not find the leader.',
   checks: ['FAI-004'],
   nodes: 3,
   needs: ['zookeeper', 'crash'],

@@ -6,7 +6,7 @@ import { statePath, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'broker-failure/stopping-broker',
-  why: 'Clients wait for a new leader only as long as the old one does not hand over its partitions.',
+  why: 'Clients wait for a new leader only until the old one hands over its partitions.',
   checks: ['SHD-001'],
   nodes: 2,
   needs: ['zookeeper', 'lifecycle'],
@@ -23,7 +23,7 @@ export default defineCase({
 
     await cluster.stop(stopping, 'clean');
     const state = await storedPartition(zookeeper, topic);
-    expect('SHD-001', state?.leader, 'leader when the broker has ended').equals(controller);
+    expect('SHD-001', state?.leader, 'leader after the broker has stopped').equals(controller);
     const moved = (await zookeeper.get(statePath(topic)))!.mzxid;
     const left = (await zookeeper.get('/brokers/ids'))!.pzxid;
     expect('SHD-001', moved < left, 'the leader changed before the broker left').equals(true);

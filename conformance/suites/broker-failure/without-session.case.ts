@@ -28,7 +28,7 @@ async function untilLeading(client: Client, topic: string, node: number): Promis
 
 export default defineCase({
   id: 'broker-failure/without-session',
-  why: 'A broker that is cut off from ZooKeeper alone is one of two leaders of the same partition.',
+  why: 'A broker that is cut off only from ZooKeeper is one of two leaders of the same partition.',
   checks: ['FAI-006'],
   nodes: 3,
   needs: ['zookeeper', 'links'],

@@ -12,7 +12,7 @@ const lastWithRetentionTime = 4;
 
 export default defineCase({
   id: 'committed-offsets/expiry-with-members',
-  why: 'A group that runs must keep the offsets that it may need, also in the middle of a rebalance.',
+  why: 'An active group must keep the offsets that it may need, even in the middle of a rebalance.',
   checks: ['GOF-019', 'GOF-010'],
   apis: { ...groupApis, ...offsetApis },
   needs: ['config'],

@@ -7,7 +7,7 @@ const severalChecksMs = 2_000;
 
 export default defineCase({
   id: 'committed-offsets/expiry',
-  why: 'Offsets of groups that nobody uses any more must not stay for ever, those of a running group must.',
+  why: 'Offsets of groups that are no longer used must expire; those of an active group must not.',
   checks: ['GOF-010', 'GOF-011', 'GOF-023'],
   apis: { ...groupApis, ...offsetApis, DescribeGroups: 0 },
   needs: ['config'],

@@ -10,7 +10,7 @@ import { openProducer, transactionApis } from '../../testkit/producers/transacti
 
 export default defineCase({
   id: 'committed-offsets/transaction-and-kill',
-  why: 'A coordinator that starts again reads the offset, the change of the group and the marker one after the other.',
+  why: 'A restarted coordinator reads the offset, the change of the group and the marker one after the other.',
   checks: ['GOF-015'],
   since: consumersSince,
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis, DeleteGroups: 0 },

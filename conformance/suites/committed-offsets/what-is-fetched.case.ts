@@ -19,7 +19,7 @@ const shown = (topics: Tree[string] | undefined): Readonly<Record<string, unknow
 
 export default defineCase({
   id: 'committed-offsets/what-is-fetched',
-  why: 'Without a committed offset a consumer starts where its configuration says, and not at offset 0.',
+  why: 'Without a committed offset a consumer starts at the configured position, not at offset 0.',
   checks: ['GOF-002'],
   apis: offsetApis,
   axes: { version: { api: 'OffsetFetch', from: 1 } },
@@ -61,7 +61,7 @@ export default defineCase({
       expect(
         'GOF-002',
         beside && [beside.errorCode, shown(beside.topics)],
-        'answer for another group',
+        'response for another group',
       ).equals([0, { [keys[1]!]: [[0, 3n, 0, '']] }]);
       return shown(own?.topics);
     };

@@ -11,7 +11,7 @@ const perBatch = 2_000;
 
 export default defineCase({
   id: 'compaction/more-keys-than-room',
-  why: `A round whose offset map is full knows only some keys and has to keep the records of all others.`,
+  why: `A round whose offset map is full covers only some keys and has to keep the records of all others.`,
   checks: ['CMP-013', 'CMP-001', 'CMP-002'],
   waitsFor: ['compaction'],
   config: { 'log.cleaner.dedupe.buffer.size': String(memoryBytes) },

@@ -31,7 +31,7 @@ export default defineCase({
     await writer.end(false);
     await table.send([['k4', 'third']]);
     const { errorCode } = await deleteRecords(client, table.topic, start);
-    if (errorCode !== NONE) untestable(`DeleteRecords was answered with error ${errorCode}`);
+    if (errorCode !== NONE) untestable(`DeleteRecords returned error ${errorCode}`);
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);

@@ -6,7 +6,7 @@ import { Writer } from './writer.ts';
 
 export default defineCase({
   id: 'compaction/several-transactions',
-  why: 'One producer aborts and commits in turn, and the cleaner must not take one transaction for the next.',
+  why: 'One producer aborts and commits in turn, and the cleaner must not mistake one transaction for the next.',
   checks: ['CMP-006', 'CMP-001', 'CMP-002'],
   apis: transactionApis,
   waitsFor: ['compaction'],

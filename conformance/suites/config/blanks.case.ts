@@ -6,7 +6,7 @@ const name = 'compression.type';
 
 export default defineCase({
   id: 'config/blanks',
-  why: 'Values come from files and shell scripts, where blanks are not seen.',
+  why: 'Values come from files and shell scripts, where whitespace is easy to miss.',
   checks: ['CFG-030'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
 

@@ -31,7 +31,7 @@ const fileOf = (settings: Readonly<Record<string, number>>): Record<string, stri
 
 export default defineCase({
   id: 'config/file-limits',
-  why: 'Settings that contradict each other are found at the start, and not when followers begin to time out.',
+  why: 'Settings that contradict each other are detected at startup, not when followers begin to time out.',
   checks: ['CFG-043'],
   since: '3.9',
   needs: ['config', 'lifecycle'],

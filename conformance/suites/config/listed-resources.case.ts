@@ -6,7 +6,7 @@ const [TOPIC, BROKER] = [2, 4];
 
 export default defineCase({
   id: 'config/listed-resources',
-  why: 'Tools ask for the names of all resources before they describe their configurations.',
+  why: 'Tools request the names of all resources before they describe their configurations.',
   checks: ['CFG-036', 'CFG-037'],
   apis: { ListConfigResources: 1 },
 

@@ -23,7 +23,7 @@ export default defineCase({
     await until(client, [BROKER, resource, marker], (entry) => entry !== undefined);
     const entries = await described(client, BROKER, resource);
     const stored = [marker, password].filter((name) => entries.has(name));
-    expect('CFG-045', stored, 'stored settings, of a later one and the refused one').equals([marker]);
+    expect('CFG-045', stored, 'stored settings among a later one and the refused one').equals([marker]);
     await errorsOf(client, [[BROKER, resource, stored.map((name) => [name, DELETE, null])]]);
   },
 });

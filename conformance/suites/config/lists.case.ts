@@ -44,7 +44,7 @@ export default defineCase({
     // With another default of the broker, deleting the value gives another list than the steps below expect.
     const chosen = fresh?.configSource === 4 && fresh.value !== 'delete';
     if (chosen || fresh?.configSource === 1)
-      untestable('a topic of this broker does not begin with the policy of Kafka');
+      untestable('a new topic on this broker lacks the default policy of Kafka');
     for (const [operation, value, list] of steps) {
       const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
       const what = `after operation ${operation} with ${value}`;

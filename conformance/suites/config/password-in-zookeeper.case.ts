@@ -6,7 +6,7 @@ const marker = 'plugin.marker';
 
 export default defineCase({
   id: 'config/password-in-zookeeper',
-  why: 'A password in a znode is readable for every client of ZooKeeper.',
+  why: 'A password in a znode is readable by every ZooKeeper client.',
   checks: ['CFG-046'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
   // A broker that ktck did not start keeps its settings.
@@ -24,7 +24,7 @@ export default defineCase({
     await until(client, [BROKER, resource, marker], (entry) => entry !== undefined);
     const entries = await described(client, BROKER, resource);
     const stored = [marker, password].filter((name) => entries.has(name));
-    expect('CFG-046', stored, 'stored settings, of a later one and the refused one').equals([marker]);
+    expect('CFG-046', stored, 'stored settings among a later one and the refused one').equals([marker]);
     await errorsOf(client, [[BROKER, resource, stored.map((name) => [name, DELETE, null])]]);
   },
 });

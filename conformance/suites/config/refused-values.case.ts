@@ -31,7 +31,7 @@ export default defineCase({
       ['INVALID_CONFIG', 'INVALID_REQUEST'],
       'AMB-CFG-5',
     );
-    expect('CFG-011', await valuesOf(client, topic, ['retention.ms']), 'what was set before').equals({
+    expect('CFG-011', await valuesOf(client, topic, ['retention.ms']), 'the earlier setting').equals({
       'retention.ms': '7000',
     });
     await client.expectAlive();

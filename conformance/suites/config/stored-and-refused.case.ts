@@ -9,7 +9,7 @@ const fromFile = '134217728';
 
 export default defineCase({
   id: 'config/stored-and-refused',
-  why: 'A stored dynamic configuration that no longer fits server.properties must not prevent the start.',
+  why: 'A stored dynamic configuration that no longer fits server.properties must not prevent startup.',
   checks: ['CFG-032'],
   apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
   needs: ['config', 'lifecycle'],

@@ -5,7 +5,7 @@ const selector = (name: string) => ({ 'replica.selector.class': name });
 
 export default defineCase({
   id: 'config/unknown-selector',
-  why: 'A mistyped name would otherwise send all consumers to the leaders without a word.',
+  why: 'A mistyped name would otherwise silently send all consumers to the leaders.',
   checks: ['CFG-035'],
   needs: ['config', 'lifecycle'],
   destructive: true,

@@ -5,7 +5,7 @@ const name = 'retention.ms';
 
 export default defineCase({
   id: 'config/unlimited-retention',
-  why: 'Many files say -1 hours for "no limit"; taken literally it would delete every segment at once.',
+  why: 'Many files use -1 hours for "no limit"; taken literally it would delete every segment at once.',
   checks: ['CFG-028'],
   apis: { CreateTopics: 0, DescribeConfigs: 1 },
   needs: ['config'],

@@ -5,7 +5,7 @@ const unlimited = '9223372036854775807';
 
 export default defineCase({
   id: 'config/until-release-4',
-  why: 'Clients of the time read these configurations, and records may lie far in the future.',
+  why: 'Older clients read these configurations, and timestamps may be far in the future.',
   checks: ['CFG-034'],
   since: '3.6',
   until: '4.0',

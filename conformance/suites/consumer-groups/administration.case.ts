@@ -24,7 +24,7 @@ const namesIn = (assignment: unknown): string[] =>
 
 export default defineCase({
   id: 'consumer-groups/administration',
-  why: 'Tools show who reads which partition.',
+  why: 'Tools show which member reads which partition.',
   checks: ['CGP-013'],
   apis: {
     ...consumerApis,

@@ -15,7 +15,7 @@ import { untilToldToRevoke } from './revoking.ts';
 
 export default defineCase({
   id: 'consumer-groups/after-a-kill',
-  why: 'The restart of one broker must not make all consumers begin anew.',
+  why: 'The restart of one broker must not force all consumers to rejoin.',
   checks: ['CGP-014', 'CGP-017', 'CGP-039', 'CGP-007'],
   apis: { ...consumerApis, OffsetCommit: 2, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
   since: consumersSince,

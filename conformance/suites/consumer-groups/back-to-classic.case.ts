@@ -24,7 +24,7 @@ export default defineCase({
       return classic.generation === consumer!.epoch && (await classic.heartbeat()) === 0;
     };
     if (!(await client.eventually(follow, (isLatest) => isLatest)))
-      untestable('the members do not come to the same epoch (CGP-016)');
+      untestable('the members do not reach the same epoch (CGP-016)');
 
     await consumer!.leave();
     expect('CGP-023', await classic.heartbeat(), 'Heartbeat after the other member has left').isError(

@@ -24,7 +24,7 @@ export default defineCase({
     expect(
       'CGP-050',
       (await modern.beat({ serverAssignor: 'uniform' })).errorCode,
-      'join with the assignor uniform',
+      'join with the uniform assignor',
     ).isError('UNSUPPORTED_ASSIGNOR');
     expect('CGP-050', (await modern.beat()).errorCode, 'join without an assignor')
       .equals(0)
@@ -43,7 +43,7 @@ export default defineCase({
     await modern.leave();
     const ids = rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
     expect('CGP-049', ids, 'members in DescribeGroups after the other one has left').equals([old.id]);
-    expect('CGP-049', (await modern.beat()).errorCode, 'join with the consumer protocol then').isError(
+    expect('CGP-049', (await modern.beat()).errorCode, 'later join with the consumer protocol').isError(
       'GROUP_ID_NOT_FOUND',
     );
   },

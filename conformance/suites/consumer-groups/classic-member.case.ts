@@ -22,7 +22,7 @@ const nobody = 'ktck-nobody';
 
 export default defineCase({
   id: 'consumer-groups/classic-member',
-  why: 'During an upgrade, consumers with the classic protocol depend on the errors that they have always got.',
+  why: 'During an upgrade, consumers with the classic protocol rely on getting the same errors as before.',
   checks: ['CGP-027'],
   apis: {
     ...groupApis,

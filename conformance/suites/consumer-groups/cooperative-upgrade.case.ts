@@ -16,7 +16,7 @@ import { describeConsumers } from './described.ts';
 
 export default defineCase({
   id: 'consumer-groups/cooperative-upgrade',
-  why: 'A consumer with the classic protocol reads its partitions until it says that it has given them up.',
+  why: 'A consumer with the classic protocol reads its partitions until it reports that it has revoked them.',
   checks: ['CGP-045'],
   apis: {
     ...groupApis,
@@ -91,10 +91,12 @@ export default defineCase({
     );
 
     expect('CGP-045', await joinWith(kept), 'its partitions after it has given up the others').equals(kept);
-    expect('CGP-045', await old.heartbeat(), 'Heartbeat then').equals(0);
+    expect('CGP-045', await old.heartbeat(), 'Heartbeat afterwards').equals(0);
     const rest = all.filter((name) => !kept.includes(name));
-    expect('CGP-045', await beatUntil(context, modern, rest), 'partitions of the other member then').equals(
-      rest,
-    );
+    expect(
+      'CGP-045',
+      await beatUntil(context, modern, rest),
+      'partitions of the other member afterwards',
+    ).equals(rest);
   },
 });

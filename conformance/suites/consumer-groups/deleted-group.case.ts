@@ -42,7 +42,7 @@ export default defineCase({
       'Empty',
       [],
     ]);
-    expect('CGP-039', await deleteGroup(client, groupId), 'error code of DeleteGroups then')
+    expect('CGP-039', await deleteGroup(client, groupId), 'error code of DeleteGroups afterwards')
       .equals(0)
       .orStop();
     expect(

@@ -11,7 +11,7 @@ import {
 
 export default defineCase({
   id: 'consumer-groups/deleted-topic',
-  why: 'A consumer goes on reading a topic that was deleted and created again.',
+  why: 'A consumer continues to read a topic that was deleted and created again.',
   checks: ['CGP-037'],
   apis: { ...consumerApis, DeleteTopics: 1 },
   since: consumersSince,

@@ -4,7 +4,7 @@ import { Consumer, consumerApis, consumersSince, memberId } from '../../testkit/
 
 export default defineCase({
   id: 'consumer-groups/empty-group',
-  why: 'An application stops, changes its protocol, and goes on where it has stopped.',
+  why: 'An application stops, changes its protocol, and resumes where it left off.',
   checks: ['CGP-017'],
   apis: { ...groupApis, ...consumerApis, OffsetCommit: 2 },
   since: consumersSince,

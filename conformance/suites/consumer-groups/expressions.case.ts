@@ -9,7 +9,7 @@ import {
 
 export default defineCase({
   id: 'consumer-groups/expressions',
-  why: 'A consumer reads all topics of an application, also those that will be created.',
+  why: 'A consumer reads all topics of an application, including those created later.',
   checks: ['CGP-011'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
   since: consumersSince,

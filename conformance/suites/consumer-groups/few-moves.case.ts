@@ -15,7 +15,7 @@ export default defineCase({
     const [, ...members] = await openOnTopic(context, 3, 6, { assignor: 'uniform' });
     const present = members.slice(0, 2);
     if ((await present[0]!.beat()).errorCode === unsupportedAssignor)
-      untestable('the broker has no assignor uniform');
+      untestable('the broker has no uniform assignor');
     await settle(context, present, 6);
     const before = present.map((member) => member.has());
     expect(
@@ -29,7 +29,7 @@ export default defineCase({
     expect(
       'ASG-005',
       members.map((member) => member.has().length),
-      'numbers of partitions of three',
+      'numbers of partitions of three members',
     ).equals([2, 2, 2]);
     const kept = present.map((member, i) => member.has().filter((each) => before[i]!.includes(each)).length);
     expect('ASG-005', kept, 'numbers of partitions that stay with the first two').equals([2, 2]);

@@ -12,7 +12,7 @@ import { describeConsumers } from './described.ts';
 
 export default defineCase({
   id: 'consumer-groups/full',
-  why: 'An application that starts consumers without end must not fill the memory of the coordinator.',
+  why: 'An application that keeps starting consumers must not exhaust the memory of the coordinator.',
   checks: ['CGP-029'],
   apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
   since: consumersSince,

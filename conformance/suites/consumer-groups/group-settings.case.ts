@@ -8,7 +8,7 @@ const interval = 'consumer.heartbeat.interval.ms';
 
 export default defineCase({
   id: 'consumer-groups/group-settings',
-  why: 'One application needs other timeouts than the others.',
+  why: 'One application needs different timeouts from the others.',
   checks: ['CGP-020'],
   apis: { ...consumerApis, AlterConfigs: 0, IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
   since: consumersSince,

@@ -14,7 +14,7 @@ import { describeConsumers } from './described.ts';
 
 export default defineCase({
   id: 'consumer-groups/lost-response',
-  why: 'A consumer that has lost the response with its new epoch goes on. One that has missed more may read partitions of others.',
+  why: 'A consumer that missed the response with its new epoch continues. One that missed more may read partitions of other members.',
   checks: ['CGP-025', 'CGP-004', 'CGP-032'],
   apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
   since: consumersSince,

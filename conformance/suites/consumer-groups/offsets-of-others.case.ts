@@ -11,7 +11,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'consumer-groups/offsets-of-others',
-  why: 'Tools read and reset offsets without being members, and must not do it under running consumers.',
+  why: 'Tools read and reset offsets without being members, and must not reset them while consumers run.',
   checks: ['CGP-031', 'GOF-012'],
   since: consumersSince,
   apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9, OffsetDelete: 0 },

@@ -12,7 +12,7 @@ const stale = 113;
 
 export default defineCase({
   id: 'consumer-groups/older-epochs',
-  why: 'A consumer commits while the response with its next epoch is on the way.',
+  why: 'A consumer commits while the response with its next epoch is in flight.',
   checks: ['CGP-041', 'CGP-042', 'CGP-010'],
   apis: { ...consumerApis, OffsetCommit: 9 },
   since: '4.3',

@@ -33,7 +33,7 @@ export default defineCase({
     await untilAssigned(context, [former, away, other], 3);
 
     const memberEpoch = former.epoch;
-    expect('CGP-035', await former.leave(), 'error code when a static member leaves for good').equals(0);
+    expect('CGP-035', await former.leave(), 'error code when a static member leaves permanently').equals(0);
     expect('CGP-035', (await former.beat({ memberEpoch })).errorCode, 'its next heartbeat').isError(
       'UNKNOWN_MEMBER_ID',
     );

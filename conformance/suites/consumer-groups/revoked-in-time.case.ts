@@ -12,7 +12,7 @@ const beatMs = 1_000;
 
 export default defineCase({
   id: 'consumer-groups/revoked-in-time',
-  why: 'A member that has done what it was told must not be removed one rebalance timeout later.',
+  why: 'A member that has revoked its partitions must not be removed one rebalance timeout later.',
   checks: ['CGP-024'],
   apis: consumerApis,
   since: consumersSince,

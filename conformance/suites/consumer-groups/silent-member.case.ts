@@ -32,7 +32,7 @@ export default defineCase({
     expect('CGP-006', b!.has(), 'partitions of the member that sends heartbeats').equals(
       partitionsOf(topic, 3),
     );
-    expect('CGP-006', (await a!.beat()).errorCode, 'heartbeat of the silent one').isError(
+    expect('CGP-006', (await a!.beat()).errorCode, 'heartbeat of the silent member').isError(
       'UNKNOWN_MEMBER_ID',
     );
   },

@@ -23,7 +23,7 @@ const rebalanceTimeoutMs = 4_000;
 
 export default defineCase({
   id: 'consumer-groups/slow-classic-members',
-  why: 'A consumer with the classic protocol that hangs must lose its partitions also in a group with both protocols.',
+  why: 'A consumer with the classic protocol that hangs must lose its partitions even in a group with both protocols.',
   checks: ['CGP-028'],
   apis: { ...groupApis, ...consumerApis, JoinGroup: 1, ConsumerGroupDescribe: 0 },
   since: consumersSince,

@@ -11,7 +11,7 @@ import { untilToldToRevoke } from './revoking.ts';
 
 export default defineCase({
   id: 'consumer-groups/state-after-a-kill',
-  why: 'A coordinator that restarts in the middle of a rebalance must still know who has which partition.',
+  why: 'A coordinator that restarts during a rebalance must still know the owner of each partition.',
   checks: ['CGP-026'],
   apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, ConsumerGroupDescribe: 0 },
   since: consumersSince,
@@ -54,7 +54,9 @@ export default defineCase({
       expect('CGP-026', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
         .equals(0)
         .orStop();
-    expect('CGP-026', b.has(), 'partitions of the newcomer before the first member has confirmed').equals([]);
+    expect('CGP-026', b.has(), 'partitions of the new member before the first member has confirmed').equals(
+      [],
+    );
     expect(
       'CGP-026',
       (await gone.beat({ instanceId: 'one' })).errorCode,

@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'consumer-groups/static-members',
-  why: 'A consumer that is restarted for an update goes on with the same partitions.',
+  why: 'A consumer that is restarted for an update keeps the same partitions.',
   checks: ['CGP-008'],
   apis: consumerApis,
   since: consumersSince,
@@ -28,7 +28,7 @@ export default defineCase({
       'UNRELEASED_INSTANCE_ID',
     );
     const gone = await a!.beat({ memberId: formerId, memberEpoch: -2, topicPartitions: null });
-    expect('CGP-008', gone.errorCode, 'error code when the member leaves for a moment').equals(0);
+    expect('CGP-008', gone.errorCode, 'error code when the member leaves temporarily').equals(0);
     a!.begin();
     await settle(context, [b!], others.length);
     expect('CGP-008', b!.has(), 'partitions of the other member meanwhile').equals(others);

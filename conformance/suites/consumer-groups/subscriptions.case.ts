@@ -26,7 +26,7 @@ export default defineCase({
     expect('CGP-003', [...a!.has(), ...b!.has()].sort(), 'partitions of both members').equals(both);
     expect('CGP-003', b!.has(), 'partitions of the only member with the second topic').holds(
       (has: string[]) => partitionsOf(other, 3).every((partition) => has.includes(partition)),
-      'all of this topic',
+      'all partitions of this topic',
     );
 
     a!.options = { topics: [other] };

@@ -40,7 +40,7 @@ export default defineCase({
         return groupEpoch === assignmentEpoch;
       };
       if (!(await client.eventually(look, (isDone) => isDone)))
-        untestable('the members get no targets (CGP-003)');
+        untestable('the members get no target assignment (CGP-003)');
     };
     const follow = async (): Promise<readonly unknown[]> => {
       await old.join();
@@ -64,7 +64,7 @@ export default defineCase({
     expect('CGP-046', await old.heartbeat(), 'Heartbeat when its partition is free').isError(
       'REBALANCE_IN_PROGRESS',
     );
-    expect('CGP-046', await follow(), 'version and size of the assignment then').equals([0, 1]);
+    expect('CGP-046', await follow(), 'version and size of the next assignment').equals([0, 1]);
     expect('CGP-046', await old.heartbeat(), 'Heartbeat with its partition').equals(0);
 
     old.options = { protocols: [{ name: 'range', metadata: subscriptionWith(topic, [], 'west') }] };

@@ -14,7 +14,7 @@ const notifications = ['/isr_change_notification', '/log_dir_event_notification'
 
 export default defineCase({
   id: 'controller-election/changes-between-controllers',
-  why: 'No watch reports what has changed while the cluster had no controller.',
+  why: 'No watch reports changes made while the cluster had no controller.',
   checks: ['FOV-004', 'FOV-005', 'FOV-006', 'FOV-007', 'CEL-010'],
   needs: ['zookeeper', 'listen'],
   apis: { ListPartitionReassignments: 0 },
@@ -121,7 +121,7 @@ export default defineCase({
     expect(
       'FOV-006',
       await isDeleted(client, [fake, returned], deleted),
-      'it is deleted after the return',
+      'it is deleted after the broker returns',
     ).equals(true);
     const state = await eventualStored(clients, led, 2, ({ leader }) => leader === lost);
     expect('FOV-004', state?.leader, 'leader after the return of the only replica').equals(lost);

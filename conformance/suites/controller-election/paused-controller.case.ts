@@ -40,7 +40,9 @@ export default defineCase({
       async () => await connection.call('Metadata', client.version('Metadata', 12), { topics: [] }),
       (body) => body.controllerId === elected!.brokerId,
     );
-    expect('CEL-006', controllerId, 'controller in Metadata of the former one').equals(elected!.brokerId);
+    expect('CEL-006', controllerId, 'controller in Metadata of the former controller').equals(
+      elected!.brokerId,
+    );
     const topics = [
       { name: topicName(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ];

@@ -5,7 +5,7 @@ import { errorOfCreation, eventualStored, storedPartition } from '../../testkit/
 
 export default defineCase({
   id: 'controller-election/raised-epoch',
-  why: 'A controller that was replaced without noticing must not overwrite what its successor decides.',
+  why: 'A controller that was replaced without noticing must not overwrite the changes of its successor.',
   checks: ['CEL-005'],
   needs: ['zookeeper'],
   destructive: true,

@@ -89,7 +89,7 @@ export default defineCase({
     for (const [what, send] of refusals)
       expect('TOP-051', await send(), `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
     const codes = [await create(assigned(manual, [[0, [stopping, serving]]])), await grow([fenced, serving])];
-    expect('TOP-051', codes, 'error codes with one broker that serves').equals([NONE, NONE]).orStop();
+    expect('TOP-051', codes, 'error codes with one active broker').equals([NONE, NONE]).orStop();
     for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
       expect('TOP-051', [leader, isr], 'leader and ISR').equals([serving, [serving]]);
 
@@ -98,7 +98,7 @@ export default defineCase({
       await broker.call('UnregisterBroker', { brokerId });
     }
     await broker.heartbeat({ wantFence: true });
-    expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker serves').isError(
+    expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker is active').isError(
       'INVALID_REPLICATION_FACTOR',
     );
   },

@@ -15,7 +15,9 @@ export default defineCase({
     const second = topicName(String(axis.second));
     const wanted = first === second ? 'TOPIC_ALREADY_EXISTS' : 'INVALID_TOPIC_EXCEPTION';
     const result = (await create(client, version, [aTopic(second)])).get(second);
-    expect('TOP-014', result?.errorCode, `error code of ${axis.second} beside ${axis.first}`).isError(wanted);
+    expect('TOP-014', result?.errorCode, `error code of ${axis.second} when ${axis.first} exists`).isError(
+      wanted,
+    );
     const apart = (await create(client, version, [aTopic(topicName('a-b'))], { validateOnly: true }))
       .values()
       .next();

@@ -10,7 +10,7 @@ const configs = [
 
 export default defineCase({
   id: 'controller/configuration-as-given',
-  why: 'Tools compare what they asked for with the answer.',
+  why: 'Tools compare the requested configuration with the response.',
   checks: ['TOP-039'],
   axes: { version: { api: 'CreateTopics', from: 5 } },
   minEvidence: { values: configs.length },

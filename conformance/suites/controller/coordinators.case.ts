@@ -25,12 +25,12 @@ export default defineCase({
     const rows: readonly Tree[] = version >= 4 ? answer.coordinators! : [answer];
     // Before version 4 a response does not repeat its key.
     const answered = rows.map((row) => row.key ?? keys[0]).sort();
-    expect('TOP-026', answered, 'keys of the answer').equals(keys);
+    expect('TOP-026', answered, 'keys in the response').equals(keys);
     for (const { errorCode, nodeId, host, port } of rows) {
       const place = [nodeId, host, port];
       if (errorCode === NONE) expect('TOP-026', place, 'coordinator').oneOf(brokers);
       const isNamed = errorCode !== NONE && (nodeId !== -1 || host !== '' || port !== -1);
-      expect('WIRE-021', isNamed ? place : null, `coordinator beside error ${errorCode}`).equals(null);
+      expect('WIRE-021', isNamed ? place : null, `coordinator returned with error ${errorCode}`).equals(null);
       if (version === 0 || keyType === 0 || keyType === 1) {
         const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
         expect('TOP-026', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');

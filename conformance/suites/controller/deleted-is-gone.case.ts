@@ -30,7 +30,7 @@ export default defineCase({
     const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
     expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(NONE);
     if (read.errorCode !== NONE)
-      expect('WIRE-021', read.highWatermark, 'high watermark beside the error').equals(-1n);
+      expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
     const written = await client.produce(name, 0, await aBatch(client));
     expect('TOP-010', written.errorCode, 'error code of a Produce').notEquals(NONE);
     // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.

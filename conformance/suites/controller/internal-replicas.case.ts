@@ -7,7 +7,7 @@ const [attempts, pauseMs] = [5, 300];
 
 export default defineCase({
   id: 'controller/internal-replicas',
-  why: 'An internal topic keeps the replicas that it got when only the first brokers of a cluster had started.',
+  why: 'An internal topic keeps its initial replicas, even if only some brokers had started when it was created.',
   checks: ['TOP-058'],
   apis: { FindCoordinator: 1, Metadata: 4 },
   needs: ['config'],

@@ -26,7 +26,7 @@ const setForTopic = 1;
 
 export default defineCase({
   id: 'controller/internal-topics',
-  why: 'Groups and transactional ids are spread over these partitions by their number, which can never change.',
+  why: 'Groups and transactional ids are mapped to these partitions by the partition count, which can never change.',
   checks: ['TOP-037', 'TOP-056', 'META-033'],
   apis: { DescribeConfigs: 1, Metadata: 4 },
   axes: { topic: Object.keys(partitionSettings) },

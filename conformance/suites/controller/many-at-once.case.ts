@@ -61,7 +61,7 @@ export default defineCase({
           expect,
           'TOP-059',
           await connection.receive(2 * timeoutMs),
-          `reply to ${api}`,
+          `response to ${api}`,
         );
         const [result] = rowsOf(body.topics ?? body.responses);
         expect('TOP-059', result?.errorCode, `error code of ${api}`).isError('NONE').orStop();

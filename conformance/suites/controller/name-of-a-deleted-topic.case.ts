@@ -8,7 +8,7 @@ import { aTopic, create, waitForDeletion } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/name-of-a-deleted-topic',
-  why: 'A deleted topic must not stand in the way of the next one.',
+  why: 'A deleted topic must not block the creation of the next one.',
   checks: ['TOP-045'],
   apis: { CreateTopics: 0, DeleteTopics: 0 },
   axes: { next: ['a.b', 'a_b'] },

@@ -43,7 +43,7 @@ export default defineCase({
     expect('TOP-034', twice.length, 'results for a topic that is named twice').equals(1);
     expect('TOP-034', twice[0], 'a topic that is named twice').isError('INVALID_REQUEST');
     const others = results.filter((row) => row.name !== topic).map((row) => [row.name, row.errorCode]);
-    expect('TOP-036', others, 'results beside a topic that is named twice').equals([[fine, NONE]]);
+    expect('TOP-036', others, 'results for topics other than the duplicate').equals([[fine, NONE]]);
     if (results.some((row) => row.name === fine && row.errorCode === NONE)) await grown(client, fine, 3);
     expect('TOP-034', await partitionsOf(client, topic), 'its partitions').equals(3);
     await client.expectAlive();

@@ -27,7 +27,8 @@ export default defineCase({
     for (const connection of open)
       for (let received = 0; received < each; received++) {
         const reply = await connection.receive();
-        if (reply.kind !== 'answer') expect('TOP-024', reply, 'reply to InitProducerId').isAnswer().orStop();
+        if (reply.kind !== 'answer')
+          expect('TOP-024', reply, 'response to InitProducerId').isAnswer().orStop();
         else if (reply.body.errorCode === NONE) ids.push(reply.body.producerId);
       }
     evidence('ids', ids.length);

@@ -30,7 +30,7 @@ export default defineCase({
       );
       const values = (result?.configs ?? []) as readonly Tree[];
       const found = values.find((row) => row.name === 'retention.ms');
-      expect('TOP-020', found?.value, 'retention.ms in the answer').equals('123456789');
+      expect('TOP-020', found?.value, 'retention.ms in the response').equals('123456789');
     }
     if (version >= 7) expect('TOP-020', result?.topicId, 'topic id').equals(topic?.topicId);
     for (const row of topic?.partitions ?? []) {

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'controller/without-waiting',
-  why: 'The same error means in ZooKeeper mode that the change is on its way, and in KRaft mode that it was not made.',
+  why: 'The same error means in ZooKeeper mode that the change is in progress, and in KRaft mode that it was not made.',
   checks: ['TOP-052'],
   needs: ['zookeeper'],
   apis: { CreateTopics: 0, CreatePartitions: 0, DeleteTopics: 0 },

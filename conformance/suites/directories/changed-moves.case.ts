@@ -59,7 +59,7 @@ async function interfere(context: CaseContext): Promise<Moving[]> {
   const begun = async (name: string, script: string): Promise<[Moving, string[]]> => {
     const moving = await written(context, name, script);
     const places = await ask(context, moving);
-    if (!places.some((place) => place.endsWith('-future'))) untestable('the move has ended at once');
+    if (!places.some((place) => place.endsWith('-future'))) untestable('the move finished immediately');
     return [moving, places];
   };
   const [repeated, before] = await begun('repeated', transactions);

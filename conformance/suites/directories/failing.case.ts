@@ -63,7 +63,7 @@ async function expectNoMoves(
 
 export default defineCase({
   id: 'directories/failing',
-  why: 'When one log directory fails, only its partitions are affected, and they return with it.',
+  why: 'When one log directory fails, only its partitions are affected, and they recover when it does.',
   checks: ['RCV-011', 'DIR-005', 'DIR-013', 'DIR-026'],
   needs: ['disk', 'lifecycle'],
   apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
@@ -86,8 +86,7 @@ export default defineCase({
       await client.store(topic, partition, bytes);
     const places = await partitionsByDirectory(context, topic);
     const [gone] = places.get(lost) ?? [];
-    if (gone === undefined)
-      return context.untestable('no partition of the topic lies in the second directory');
+    if (gone === undefined) return context.untestable('no partition of the topic is in the second directory');
 
     await cluster.failDirectory(node!, lost);
     await untilOffline(context, topic, gone);

@@ -6,7 +6,7 @@ const longest = 213;
 
 export default defineCase({
   id: 'directories/longest-name',
-  why: 'A directory that cannot be made would count as a failed disk.',
+  why: 'A directory that cannot be created would count as a failed disk.',
   checks: ['DIR-025'],
   since: '3.9',
   needs: ['disk'],

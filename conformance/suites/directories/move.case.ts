@@ -31,7 +31,7 @@ export default defineCase({
       const from = await placeOf(context, topic);
       const to = await anotherThan(context, from.path);
       const codes = await move(client, to, topic, [0], Number(axis.version));
-      expect('DIR-014', [...codes], `answer to move ${round}`).equals([[0, 0]]);
+      expect('DIR-014', [...codes], `response to move ${round}`).equals([[0, 0]]);
       await expectMoved(context, 'DIR-014', to, topic);
       expect('DIR-014', await served(context, topic), `records after move ${round}`).equals(before);
       expect('DIR-014', await epochOf(), `end of epoch 0 after move ${round}`).equals(epoch);

@@ -23,14 +23,14 @@ export default defineCase({
     const bytes = batch(records(3, await wallClock(client), 'v-'));
     const { topic, places } = await spreadTopic(context, bytes);
     const gone = places.indexOf(lost);
-    if (gone < 0) return context.untestable('no partition of the topic lies in the last directory');
+    if (gone < 0) return context.untestable('no partition of the topic is in the last directory');
     const before = await served(context, topic, gone);
 
     await cluster.stop(node!, 'clean');
     await cluster.failDirectory(node!, lost);
     await cluster.start(node!);
     const answer = await client.fetch(topic, gone, 0n);
-    expect('DIR-017', answer.errorCode === NONE, `Fetch is answered with ${answer.errorCode}`).equals(false);
+    expect('DIR-017', answer.errorCode === NONE, `Fetch returns ${answer.errorCode}`).equals(false);
     const listed = (await describe(client, [{ topic, partitions: [gone] }])).flatMap(
       ({ replicas }) => replicas,
     );

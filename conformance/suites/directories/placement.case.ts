@@ -50,7 +50,7 @@ export default defineCase({
     const ids = before.map(([, , id]) => id);
     expect('DIR-006', new Set(ids).size, `different ids among ${ids}`).equals(3);
     await cluster.restart(node!, 'clean');
-    expect('DIR-006', await identities(), 'the same after a restart').equals(before);
+    expect('DIR-006', await identities(), 'identities after a restart').equals(before);
 
     for (const at of [0, 1, 2]) {
       const hasMetadata = (await namesIn(cluster.disk(node!, at), '.')).includes('__cluster_metadata-0');

@@ -36,7 +36,7 @@ export default defineCase({
     const before = valuesOf(await readUpTo(client, topic, BigInt(batches)));
     // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, `${first}`, [[rate, SET, '1000']]]]);
-    expect('DIR-022', codes, 'error code of the rate').equals([NONE]).orStop();
+    expect('DIR-022', codes, 'error code of setting the rate').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.

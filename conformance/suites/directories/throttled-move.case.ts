@@ -22,7 +22,7 @@ export default defineCase({
     const rate = ['replica.alter.log.dirs.io.max.bytes.per.second', SET, `${bytesPerSecond}`] as const;
     const broker = `${cluster.nodes[0]}`; // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, broker, [rate]]]);
-    expect('DIR-021', codes, 'error code of the rate').equals([NONE]).orStop();
+    expect('DIR-021', codes, 'error code of setting the rate').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-017', [BROKER, broker, rate[0]], rate[2]);
     const topic = topicName();
     await client.createTopic(topic);

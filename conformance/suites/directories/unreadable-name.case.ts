@@ -24,7 +24,7 @@ export default defineCase({
     const bytes = batch(records(3, await wallClock(client), 'v-'));
     const { topic, places } = await spreadTopic(context, bytes);
     const [gone, other] = [places.indexOf(unreadable), places.findIndex((place) => place !== unreadable)];
-    if (gone < 0 || other < 0) return context.untestable('the partitions lie in one directory');
+    if (gone < 0 || other < 0) return context.untestable('the partitions are in one directory');
     const before = await served(context, topic, gone);
 
     await cluster.stop(node!, 'clean');
@@ -38,7 +38,7 @@ export default defineCase({
     });
     const answer = await client.fetch(topic, gone, 0n);
     const isServed = answer.errorCode === NONE;
-    expect('RCV-025', isServed, `Fetch is answered with ${answer.errorCode}`).equals(false);
+    expect('RCV-025', isServed, `Fetch returns ${answer.errorCode}`).equals(false);
     evidence('absent');
 
     await cluster.stop(node!, 'clean');

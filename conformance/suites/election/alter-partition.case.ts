@@ -51,7 +51,7 @@ export default defineCase({
     }
 
     const accepted = await broker.alterPartition(topicId, current);
-    expect('FEN-003', accepted, 'error code with all epochs as they are').equals(NONE);
+    expect('FEN-003', accepted, 'error code with all current epochs').equals(NONE);
     const after = await eventualIsr(client, topic, [leader]);
     expect('FEN-003', after.isr, 'ISR after the accepted request').equals([leader]);
     evidence('accepted');

@@ -61,7 +61,7 @@ export default defineCase({
       .equals(state([leader.id], 1))
       .orStop();
     const [same] = await alter([topicId, proposal([leader.id], 1)]);
-    expect('ELE-006', same, 'response for the ISR that the partition has')
+    expect('ELE-006', same, 'response for an unchanged ISR')
       .equals(state([leader.id], 1))
       .orStop();
 

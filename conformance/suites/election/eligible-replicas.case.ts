@@ -120,7 +120,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
   expect(
     'ELE-020',
     await errorOfElection(client, topic, 'unclean'),
-    'error code of an unclean election beside leader 0',
+    'error code of an unclean election while 0 leads',
   ).isError('ELECTION_NOT_NEEDED');
   await cluster.unfence(b);
 }

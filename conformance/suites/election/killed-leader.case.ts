@@ -13,7 +13,7 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 
 export default defineCase({
   id: 'election/killed-leader',
-  why: 'An acknowledged record must survive the broker that acknowledged it.',
+  why: 'An acknowledged record must survive the loss of the broker that acknowledged it.',
   checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064', 'REG-043'],
   nodes: 3,
   apis: { Metadata: 5 },
@@ -73,7 +73,7 @@ export default defineCase({
       await cluster.start(killed);
       await untilInSync(client, topic, cluster.nodes, 'ISR-003');
       const back = await eventualPartition(client, topic, (state) => state.offline.length === 0);
-      expect('REG-043', back.offline, 'offline replicas after the return').equals([]);
+      expect('REG-043', back.offline, 'offline replicas after the broker returns').equals([]);
     }
   },
 });

@@ -8,7 +8,7 @@ import { Partition } from '../../testkit/cluster/partition-requests.ts';
 
 export default defineCase({
   id: 'election/lost-preferred-leader',
-  why: 'Tools that balance leaders ask for elections all the time, also while a broker is down.',
+  why: 'Tools that balance leaders request elections all the time, even while a broker is down.',
   checks: ['ELE-020', 'ELE-021'],
   nodes: 3,
   apis: { ...topicApis, ElectLeaders: 1 },
@@ -48,7 +48,7 @@ export default defineCase({
     evidence('lostLeaders');
     // The lost broker may have been the controller.
     const errorCode = await brokers.waitFor(
-      preparation('a controller that answers ElectLeaders'),
+      preparation('a controller that responds to ElectLeaders'),
       async () => {
         const found = await errorOfElection(client, topic, 'preferred');
         return found === errorCodes.NOT_CONTROLLER || found === errorCodes.REQUEST_TIMED_OUT

@@ -13,7 +13,7 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 
 export default defineCase({
   id: 'election/lower-minimum',
-  why: 'Operators lower min.insync.replicas to go on writing while a broker is down.',
+  why: 'Operators lower min.insync.replicas to continue writing while a broker is down.',
   checks: ['ELE-017'],
   nodes: 3,
   down: 2,

@@ -36,7 +36,7 @@ export default defineCase({
     await cluster.start(behind);
     await untilListed(client, behind);
     const still = await eventualPartition(client, topic, () => true);
-    expect('ELE-002', still.leader, 'leader after a replica returned that lacks records').equals(-1);
+    expect('ELE-002', still.leader, 'leader after a replica that lacks records returned').equals(-1);
 
     await cluster.start(last);
     await untilInSync(client, topic, [last, behind], 'ISR-003');

@@ -6,7 +6,7 @@ import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.
 
 export default defineCase({
   id: 'election/preferred-leader',
-  why: 'Operators bring leaders back to their own broker after a restart, without losing records.',
+  why: 'Operators move leadership back to the preferred replica after a restart, without losing records.',
   checks: ['ELE-020', 'ELE-021'],
   nodes: 3,
   apis: { ElectLeaders: 1 },
@@ -35,7 +35,7 @@ export default defineCase({
     await cluster.cut(first, second);
     await producer.write(1, 'b');
     const { isr } = await eventualIsr(client, topic, [first, third]);
-    if (isr.includes(second)) untestable('Metadata shows a replica in sync that gets no records');
+    if (isr.includes(second)) untestable('Metadata shows an in-sync replica that gets no records');
     expect('ELE-021', await elect(), 'error code while the preferred replica is out of sync').isError(
       'PREFERRED_LEADER_NOT_AVAILABLE',
     );

@@ -6,7 +6,7 @@ import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake
 
 export default defineCase({
   id: 'election/replaced-leader',
-  why: 'A leader that ends a reassignment may have removed itself, and must not go on.',
+  why: 'A leader that completes a reassignment may have removed itself, and must stop leading.',
   checks: ['ELE-011'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 0 },

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'election/several-partitions',
-  why: 'kafka-leader-election asks for all partitions after a restart, and reports those that have changed.',
+  why: 'kafka-leader-election requests elections for all partitions after a restart, and reports those that changed.',
   checks: ['ELE-027'],
   nodes: 2,
   apis: { ElectLeaders: 1, AlterPartitionReassignments: 0 },
@@ -44,7 +44,7 @@ export default defineCase({
       { topic: missing, partitions: [0] },
       { topic: named, partitions: [1, 0] },
     ]);
-    expect('ELE-027', codes, 'error codes beside a missing topic and partition').equals({
+    expect('ELE-027', codes, 'error codes with a missing topic and partition').equals({
       [`${missing}-0`]: UNKNOWN_TOPIC_OR_PARTITION,
       [`${named}-1`]: UNKNOWN_TOPIC_OR_PARTITION,
       [`${named}-0`]: NONE,

@@ -4,7 +4,7 @@ import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake
 
 export default defineCase({
   id: 'election/stopping-replica',
-  why: 'A broker that stops still fetches. Back in the ISR it could be elected just before it ends.',
+  why: 'A stopping broker still fetches. If it rejoined the ISR, it could be elected just before it exits.',
   checks: ['ELE-010'],
   controllers: 1,
   config: fakeBrokerConfig,

@@ -28,7 +28,7 @@ export default defineCase({
       'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     );
     await unfence(behind);
-    expect('ELE-026', await elect(), 'error code when a replica outside the ISR is there')
+    expect('ELE-026', await elect(), 'error code when a replica outside the ISR is online')
       .equals(NONE)
       .orStop();
     const elected = await eventualPartition(client, topic, (state) => state.leader !== -1);

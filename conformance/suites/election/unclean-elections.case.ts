@@ -13,7 +13,7 @@ import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'election/unclean-elections',
-  why: 'After an unclean election the former leader must give up even committed records, or the replicas differ.',
+  why: 'After an unclean election the former leader must discard even committed records, or the replicas diverge.',
   checks: ['ELE-032', 'REP-001'],
   nodes: 3,
   down: 2,

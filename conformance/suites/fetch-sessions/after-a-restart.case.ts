@@ -24,6 +24,6 @@ export default defineCase({
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
     const repeated = (await openSome()).map(({ id }) => id).filter((id) => before.has(id));
-    expect('FSN-021', repeated, 'session ids that were also given before the restart').equals([]);
+    expect('FSN-021', repeated, 'session ids that were also issued before the restart').equals([]);
   },
 });

@@ -4,7 +4,7 @@ import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/closed-by-epoch',
-  why: 'A client that starts again or ends gives its slot back.',
+  why: 'A client that starts a new session or closes releases its slot.',
   checks: ['FSN-010'],
   apis: { Fetch: 7 },
   axes: { epoch: [0, -1] },

@@ -8,7 +8,7 @@ import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch-sessions/continued-while-waiting',
-  why: 'A client that gave up a request must not lose the partitions of its late response.',
+  why: 'A client that abandoned a request must not lose the partitions of its late response.',
   checks: ['FSN-014'],
   apis: { Fetch: 7 },
   minEvidence: { refused: 1 },

@@ -4,7 +4,7 @@ import { openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/errors-repeat',
-  why: 'A client must not take a partition that fails for an idle one.',
+  why: 'A client must not mistake a failing partition for an idle one.',
   checks: ['FSN-006'],
   apis: { Fetch: 7 },
   minEvidence: { errors: 3 },

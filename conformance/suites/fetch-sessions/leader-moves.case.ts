@@ -37,7 +37,7 @@ export default defineCase({
     const errorWithoutSession = async (): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { version, connection, maxWaitMs: 0 })).errorCode;
     if ((await client.eventually(errorWithoutSession, Boolean)) === 0)
-      untestable('the former leader answers without an error');
+      untestable('the former leader responds without an error');
     for (const which of ['first', 'second'])
       expect(
         'FSN-006',

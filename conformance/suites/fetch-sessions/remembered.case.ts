@@ -4,7 +4,7 @@ import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/remembered',
-  why: 'A partition that is not listed again must be read with the values that the client gave last.',
+  why: 'A partition that is not listed again must be read with the values that the client last sent.',
   checks: ['FSN-007'],
   apis: { Fetch: 9 },
   minEvidence: { reads: 5 },

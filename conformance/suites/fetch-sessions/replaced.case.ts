@@ -7,7 +7,7 @@ const slots = 8;
 
 export default defineCase({
   id: 'fetch-sessions/replaced',
-  why: 'Clients that ended without closing their session must not occupy the slots for ever.',
+  why: 'Clients that exited without closing their session must not occupy the slots forever.',
   checks: ['FSN-016', 'FSN-017'],
   needs: ['time'],
   apis: { Fetch: 7 },
@@ -33,7 +33,7 @@ export default defineCase({
       }
       return sessions;
     };
-    expect('FSN-016', await created(one), 'new sessions while all are young').equals(0);
+    expect('FSN-016', await created(one), 'new sessions while all existing ones are recent').equals(0);
     for (let i = 0; i < 2; i++) {
       await client.sleep(61_000);
       expect('FSN-016', (await used.fetch()).errorCode, 'error code of the session in use').equals(NONE);

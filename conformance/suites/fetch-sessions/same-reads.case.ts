@@ -9,7 +9,7 @@ const writes = 10;
 
 export default defineCase({
   id: 'fetch-sessions/same-reads',
-  why: 'A client that keeps the last state of each partition knows the same with a session as without.',
+  why: 'A client that keeps the last state of each partition sees the same data with or without a session.',
   checks: ['FSN-005', 'FSN-007'],
   apis: { Fetch: 7 },
   minEvidence: { comparisons, recordsRead: writes },

@@ -6,7 +6,7 @@ const slots = 16;
 
 export default defineCase({
   id: 'fetch-sessions/slots',
-  why: 'Sessions cost memory of the broker, and replication needs them more than consumers do.',
+  why: 'Sessions use broker memory, and replication needs them more than consumers do.',
   checks: ['FSN-015', 'FSN-018', 'FSN-025'],
   apis: { Fetch: 7 },
   config: { 'max.incremental.fetch.session.cache.slots': String(slots) },

@@ -5,7 +5,7 @@ import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/topic-deleted',
-  why: 'A session outlives its topics, and must not go on in the next topic of the same name.',
+  why: 'A session outlives its topics, and must not continue with a new topic of the same name.',
   checks: ['FSN-022', 'FSN-023'],
   apis: { Fetch: 13, DeleteTopics: 0 },
 

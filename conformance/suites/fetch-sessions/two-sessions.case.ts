@@ -5,7 +5,7 @@ import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/two-sessions',
-  why: 'Two consumers read the same partition, and what one asks or is told says nothing about the other.',
+  why: 'Two consumers read the same partition, and the fetch session of one must not affect the other.',
   checks: ['FSN-001', 'FSN-005', 'FSN-007'],
   apis: { Fetch: 7 },
 
@@ -31,9 +31,11 @@ export default defineCase({
     expect('FSN-005', await offsetsOf(ahead), 'first offset in the second session after a write').equals(2n);
 
     await behind.fetch({ forget: [{ topic }] });
-    expect('FSN-007', await offsetsOf(ahead), 'the same when the first has forgotten the partition').equals(
-      2n,
-    );
+    expect(
+      'FSN-007',
+      await offsetsOf(ahead),
+      'first offset in the second session after the first has forgotten the partition',
+    ).equals(2n);
     await behind.close();
     expect('FSN-001', (await ahead.fetch()).errorCode, 'error code when the first is closed').equals(NONE);
     await ahead.close();

@@ -7,7 +7,7 @@ import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch-sessions/waits-for-unlisted',
-  why: 'An idle consumer lists no partition in its Fetch, and must get a new record at once all the same.',
+  why: 'An idle consumer lists no partition in its Fetch, but must still get a new record at once.',
   checks: ['FET-021', 'FSN-005'],
   apis: { Fetch: 7 },
 

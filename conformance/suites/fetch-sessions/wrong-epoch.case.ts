@@ -4,7 +4,7 @@ import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/wrong-epoch',
-  why: 'A request that was lost or came twice must not be answered as if client and broker agreed.',
+  why: 'A lost or duplicated request must not be handled as if client and broker were in sync.',
   checks: ['FSN-002', 'FSN-003'],
   apis: { Fetch: 7 },
   axes: { version: { api: 'Fetch', from: 7 } },

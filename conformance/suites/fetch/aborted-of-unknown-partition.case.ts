@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 
 export default defineCase({
   id: 'fetch/aborted-of-unknown-partition',
-  why: 'A broker that replaces Apache Kafka gives the same bytes for a partition that does not exist.',
+  why: 'A broker that replaces Apache Kafka returns the same bytes for a partition that does not exist.',
   checks: ['FET-039'],
   apis: { Fetch: 4 },
   axes: { isolationLevel: [0, 1] },

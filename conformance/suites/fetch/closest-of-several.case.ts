@@ -24,7 +24,7 @@ const rows: readonly (readonly [
 
 export default defineCase({
   id: 'fetch/closest-of-several',
-  why: 'A consumer that is sent to a follower without its offset comes back with an error.',
+  why: 'A consumer that is redirected to a follower that lacks its offset gets an error.',
   checks: ['FET-040'],
   since: '3.9',
   controllers: 1,

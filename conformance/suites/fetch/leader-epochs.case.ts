@@ -44,7 +44,7 @@ export default defineCase({
       expect(
         'FET-010',
         result.errorCode,
-        `error code with epoch ${wrong}, the leader being at ${epoch}`,
+        `error code with epoch ${wrong} when the leader epoch is ${epoch}`,
       ).isError(error);
       expect('FET-010', result.records.length, `bytes with epoch ${wrong}`).equals(0);
     }

@@ -5,7 +5,7 @@ import { untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'fetch/leader-hint',
-  why: 'A consumer goes on at the broker that the response names, without asking for Metadata.',
+  why: 'A consumer continues at the broker named in the response, without a Metadata request.',
   checks: ['FET-037', 'FET-038'],
   nodes: 3,
   apis: { Metadata: 7 },

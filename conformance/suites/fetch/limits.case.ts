@@ -46,7 +46,7 @@ export default defineCase({
       ).equals(true);
     }
     const total = all.reduce((sum, records) => sum + records.length, 0);
-    expect('FET-005', total, 'bytes of the whole answer').atMost(limit);
-    expect('FET-005', total, 'bytes of the whole answer').atLeast(sent[0]!.length);
+    expect('FET-005', total, 'bytes of the whole response').atMost(limit);
+    expect('FET-005', total, 'bytes of the whole response').atLeast(sent[0]!.length);
   },
 });

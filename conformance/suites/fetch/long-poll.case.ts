@@ -50,12 +50,12 @@ export default defineCase({
       maxWaitMs: longWaitMs,
     });
     const early = await connection.receiveFrame(300);
-    expect('FET-007', early.kind, 'after one batch of the two that min_bytes asks for')
+    expect('FET-007', early.kind, 'result after one of the two batches that min_bytes requires')
       .equals('timeout')
       .orStop();
     await client.store(topic, 0, small);
     const reply = await connection.receive(patienceMs);
-    const response = expectResponse(expect, 'FET-021', reply, 'answer after the second batch');
+    const response = expectResponse(expect, 'FET-021', reply, 'response after the second batch');
     expect('FET-007', readFetch(response).records.length, 'bytes').atLeast(small.length * 2);
     evidence('woken');
   },

@@ -4,7 +4,7 @@ import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts'
 
 export default defineCase({
   id: 'fetch/negative-limits',
-  why: 'A negative size limit is a fault of the client, and it should see an error instead of records.',
+  why: 'A negative size limit is a client bug, so the client should get an error instead of records.',
   checks: ['FET-032'],
   axes: { version: fewVersions },
 

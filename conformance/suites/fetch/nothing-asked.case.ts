@@ -22,9 +22,11 @@ export default defineCase({
     const connection = await client.connect();
     const { monotonicMs } = await client.now();
     const answer = await connection.call('Fetch', version, { ...one, topics: [] });
-    expect('FET-023', (await client.now()).monotonicMs - monotonicMs, 'milliseconds until the answer').atMost(
-      patienceMs,
-    );
+    expect(
+      'FET-023',
+      (await client.now()).monotonicMs - monotonicMs,
+      'milliseconds until the response',
+    ).atMost(patienceMs);
     expect('FET-023', answer.responses, 'topics').equals([]);
     if (version >= 7) expect('FET-023', answer.errorCode, 'error code').equals(NONE);
   },

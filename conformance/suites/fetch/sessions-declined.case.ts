@@ -44,7 +44,7 @@ export default defineCase({
     expect(
       'FET-025',
       readFetch(opened).batches.length,
-      'batches of the fetch that asks for a session',
+      'batches of the fetch that requests a session',
     ).equals(1);
     if (opened.sessionId! === 0) return;
     const again = await ask(opened.sessionId!, 1);

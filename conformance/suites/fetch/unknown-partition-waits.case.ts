@@ -18,7 +18,7 @@ const waitMs = 400;
 
 export default defineCase({
   id: 'fetch/unknown-partition-waits',
-  why: 'A consumer of many topics, one of them deleted, would ask again without a pause.',
+  why: 'A consumer of many topics, one of them deleted, would fetch in a busy loop.',
   checks: ['FET-031'],
   axes: { version: fewVersions, unknown: ['topic', 'partition'] },
   minEvidence: { woken: 1 },
@@ -52,7 +52,7 @@ export default defineCase({
       axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
     const waited = await ask(asked(waitMs, true));
-    expect('FET-031', waited.elapsedMs, 'milliseconds until the answer').atLeast(waitMs - 1);
+    expect('FET-031', waited.elapsedMs, 'milliseconds until the response').atLeast(waitMs - 1);
     expect('FET-031', waited.errors, 'error codes after the wait').equals([NONE, isUnknown]);
 
     const alone = await ask(asked(longWaitMs, false));
@@ -66,7 +66,7 @@ export default defineCase({
       expect,
       'FET-031',
       reply,
-      'answer after an append to the partition that exists',
+      'response after an append to the partition that exists',
     );
     expect('FET-031', errorsOf(response), 'error codes after the append').equals([NONE, isUnknown]);
     evidence('woken');

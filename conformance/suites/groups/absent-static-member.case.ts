@@ -24,10 +24,7 @@ export default defineCase({
       .equals([0, present!.id])
       .orStop();
     const instances = rowsOf(members).map(({ groupInstanceId }) => groupInstanceId);
-    expect('GRP-032', instances.sort(), 'instance ids that the leader is told of').equals([
-      'absent',
-      'present',
-    ]);
+    expect('GRP-032', instances.sort(), 'instance ids returned to the leader').equals(['absent', 'present']);
 
     // The leader has not sent the assignment, and would give it to the former member id.
     const again = await group.member(absent!.options);
@@ -44,8 +41,6 @@ export default defineCase({
     const ids = [present!, again]
       .flatMap(({ joined }) => rowsOf(joined.members))
       .map(({ memberId }) => memberId);
-    expect('GRP-032', ids.sort(), 'member ids that the leader is told of').equals(
-      [again.id, present!.id].sort(),
-    );
+    expect('GRP-032', ids.sort(), 'member ids returned to the leader').equals([again.id, present!.id].sort());
   },
 });

@@ -11,7 +11,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'groups/administration',
-  why: 'Tools show who reads which partition, and remove groups that nobody uses.',
+  why: 'Tools show which member reads which partition, and remove unused groups.',
   checks: ['GRP-021', 'GRP-022', 'GRP-023'],
   apis: { ...groupApis, OffsetCommit: 2, ListGroups: 0, DescribeGroups: 0, DeleteGroups: 0 },
   minEvidence: { states: 4 },
@@ -42,7 +42,7 @@ export default defineCase({
       expect(
         'GRP-022',
         [ids.length, missing],
-        `numbers of members and of missing ones in state ${wanted}`,
+        `member count and missing member count in state ${wanted}`,
       ).equals([members.length, 0]);
       evidence('states');
       return described;

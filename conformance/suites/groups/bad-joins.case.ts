@@ -4,7 +4,7 @@ import { findGroup, groupApis, subscription } from '../../testkit/groups/classic
 
 export default defineCase({
   id: 'groups/bad-joins',
-  why: 'A client with a wrong setting has to be told which one.',
+  why: 'The error must identify which setting of the client is wrong.',
   checks: ['GRP-020'],
   apis: groupApis,
   axes: { version: { api: 'JoinGroup' } },

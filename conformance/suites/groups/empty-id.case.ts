@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'groups/empty-id',
-  why: 'A client without group.id has to be told so, and not that it is an unknown member.',
+  why: 'A client without group.id must get an error for the group id, not for an unknown member.',
   checks: ['GRP-047'],
   apis: { ...groupApis, OffsetDelete: 0 },
 

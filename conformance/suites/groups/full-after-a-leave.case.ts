@@ -3,7 +3,7 @@ import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/full-after-a-leave',
-  why: 'A consumer that is not let in again must not keep its place.',
+  why: 'A consumer whose rejoin is rejected must not remain a member.',
   checks: ['GRP-027', 'GRP-046'],
   apis: { ...groupApis, DescribeGroups: 0 },
   needs: ['config'],
@@ -20,11 +20,11 @@ export default defineCase({
     expect(
       'GRP-046',
       await client.eventually(count, (members) => members === 3),
-      'members after two newcomers',
+      'members after two new clients',
     )
       .equals(3)
       .orStop();
-    expect('GRP-027', (await late!.join()).errorCode, 'JoinGroup of a member after two newcomers').isError(
+    expect('GRP-027', (await late!.join()).errorCode, 'JoinGroup of a member after two new clients').isError(
       'GROUP_MAX_SIZE_REACHED',
     );
     expect('GRP-027', await late!.heartbeat(), 'its next Heartbeat').isError('UNKNOWN_MEMBER_ID');

@@ -58,7 +58,7 @@ export default defineCase({
         .map(({ memberId, metadata }) => `${text(metadata).slice(8, 9)} ${memberId}`)
         .sort();
       const wanted = answer.memberId === leader ? members.map(({ id }, at) => `${'abc'[at]} ${id}`) : [];
-      expect('GRP-004', names, `what member ${index} is told about the others`).equals(wanted);
+      expect('GRP-004', names, `member list returned to member ${index}`).equals(wanted);
       evidence('joined');
     }
     const leader = members.find(({ id }) => id === first.leader)!;

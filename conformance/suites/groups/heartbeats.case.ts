@@ -59,7 +59,7 @@ export default defineCase({
 
     const follower = [a!, b!, c].find(({ id, joined }) => joined.leader !== id);
     if (!follower)
-      return unexpected('only-leaders', 'JoinGroup has told each of three members that it is the leader');
+      return unexpected('only-leaders', 'JoinGroup has reported each of three members as the leader');
     await follower.sendSync();
     const d = await group.member();
     await d.sendJoin();

@@ -3,7 +3,7 @@ import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/leaving',
-  why: 'A consumer that stops in an orderly way hands over its partitions at once.',
+  why: 'A consumer that shuts down cleanly releases its partitions at once.',
   checks: ['GRP-016'],
   apis: groupApis,
   axes: { version: { api: 'LeaveGroup' } },
@@ -24,7 +24,9 @@ export default defineCase({
     expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of an unknown member').equals([25]);
     expect('GRP-016', await a!.heartbeat(), 'Heartbeat after it').equals(0);
     if (version >= 3)
-      expect('GRP-016', await ask('ktck-nobody', b!.id, c!.id), 'LeaveGroup of three').equals([25, 0, 0]);
+      expect('GRP-016', await ask('ktck-nobody', b!.id, c!.id), 'LeaveGroup of three members').equals([
+        25, 0, 0,
+      ]);
     else expect('GRP-016', await ask(b!.id), 'LeaveGroup of a member').equals([0]);
     expect('GRP-016', await a!.heartbeat(), 'Heartbeat of another member').isError('REBALANCE_IN_PROGRESS');
     expect('GRP-016', await b!.heartbeat(), 'Heartbeat of the one that left').isError('UNKNOWN_MEMBER_ID');

@@ -45,7 +45,7 @@ const alsoPermitted: Readonly<Record<string, readonly string[]>> = {
 
 export default defineCase({
   id: 'groups/other-broker',
-  why: 'A client that asks the wrong broker must get a coordinator error, not be told that its group or offset is missing.',
+  why: 'A request to the wrong broker must get a coordinator error, not a response that the group or offset is missing.',
   checks: ['GRP-002'],
   nodes: 3,
   apis: { ...groupApis, ...offsetApis },

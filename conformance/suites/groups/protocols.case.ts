@@ -13,7 +13,7 @@ const supporting = (...names: readonly string[]): MemberOptions => ({
 
 export default defineCase({
   id: 'groups/protocols',
-  why: 'Consumers change their assignor one after the other, while the group goes on.',
+  why: 'Consumers change their assignor one at a time, while the group keeps running.',
   checks: ['GRP-008'],
   apis: groupApis,
   minEvidence: { votes: 1, refused: 4 },

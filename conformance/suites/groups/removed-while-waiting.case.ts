@@ -6,7 +6,7 @@ const arrivalMs = 500;
 
 export default defineCase({
   id: 'groups/removed-while-waiting',
-  why: 'A client whose request is never answered waits for its whole request timeout.',
+  why: 'A client that never gets a response waits for its whole request timeout.',
   checks: ['GRP-012', 'GRP-037'],
   apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3, LeaveGroup: 3, DescribeGroups: 0 },
 

@@ -32,7 +32,7 @@ export default defineCase({
     const repeated = await again.receiveJoin();
     // A busy broker may have read the two requests in the other order.
     if (repeated.errorCode !== 0 && (await first.poll(arrivalMs))?.errorCode === 0)
-      untestable('the first JoinGroup has got the generation');
+      untestable('the first JoinGroup has returned the generation');
     expect('GRP-041', [repeated.errorCode, repeated.generationId], 'JoinGroup on the second connection')
       .equals([0, generationId])
       .orStop();
@@ -60,7 +60,7 @@ export default defineCase({
     await leader.sync({ [leader.id]: bytes('leader'), [follower.id]: bytes('follower') });
     const synced = await second.receiveSync();
     if (synced.errorCode !== 0 && (await follower.poll(arrivalMs))?.errorCode === 0)
-      untestable('the first SyncGroup has got the assignment');
+      untestable('the first SyncGroup has returned the assignment');
     expect(
       'GRP-041',
       [synced.errorCode, text(synced.assignment)],

@@ -36,7 +36,7 @@ export default defineCase({
         true,
         [again.id, follower.id].sort(),
       ]);
-    else expect('GRP-033', [leader === again.id, ids], 'it is the leader, and members').equals([false, []]);
+    else expect('GRP-033', [leader === again.id, ids], 'leader status and members').equals([false, []]);
     await again.sync();
 
     const changed = await group.member({ ...options, protocols: [other!] });

@@ -5,7 +5,7 @@ const share = 2;
 
 export default defineCase({
   id: 'groups/share-key',
-  why: 'A client retries for ever if it is told that a coordinator which cannot exist is not available.',
+  why: 'A client retries forever if a coordinator that cannot exist is reported as not available.',
   checks: ['TOP-027'],
   axes: { version: { api: 'FindCoordinator', from: 1, to: 5 } },
 

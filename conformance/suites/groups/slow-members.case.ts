@@ -26,7 +26,7 @@ export default defineCase({
     }
     const left =
       (a!.joined.members as readonly unknown[]).length + (c.joined.members as readonly unknown[]).length;
-    expect('GRP-010', left, 'members that the leader is told of').equals(2);
+    expect('GRP-010', left, 'members returned to the leader').equals(2);
     expect('GRP-010', await slow!.heartbeat(), 'Heartbeat of the slow one').isError('UNKNOWN_MEMBER_ID');
     evidence('removed');
 

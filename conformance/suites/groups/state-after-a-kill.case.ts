@@ -11,7 +11,7 @@ const slow = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 6_000 };
 
 export default defineCase({
   id: 'groups/state-after-a-kill',
-  why: 'All that a coordinator stores about a group is needed by some request after its restart.',
+  why: 'Everything a coordinator stores about a group is needed by some request after a restart.',
   checks: ['GRP-034', 'GRP-010', 'GOF-001'],
   apis: {
     ...groupApis,

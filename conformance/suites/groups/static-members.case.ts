@@ -4,7 +4,7 @@ import { findGroup, groupApis, type MemberOptions, text } from '../../testkit/gr
 
 export default defineCase({
   id: 'groups/static-members',
-  why: 'A consumer with an instance id can restart without a rebalance, and its former process must not go on.',
+  why: 'A consumer with an instance id can restart without a rebalance, and its former process must be fenced.',
   checks: ['GRP-012', 'GRP-013'],
   apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
   axes: { version: { api: 'JoinGroup', from: 5 } },

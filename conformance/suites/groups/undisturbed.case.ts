@@ -48,7 +48,7 @@ const histories: Readonly<
 
 export default defineCase({
   id: 'groups/undisturbed',
-  why: 'A timer that outlives its purpose makes all consumers of a group stop, long after its cause.',
+  why: 'A stale timer stops all consumers of a group, long after the event that started it.',
   checks: ['GRP-029'],
   apis: { ...groupApis, JoinGroup: 1 },
 

@@ -21,7 +21,7 @@ export default defineCase({
       rebalanceTimeoutMs: 60_000,
       protocols: [{ name: 'range', metadata: subscription('ktck') }],
     });
-    expect('GRP-024', errorCode, 'JoinGroup of a client that does not go on').equals(79).orStop();
+    expect('GRP-024', errorCode, 'JoinGroup of a client that does not continue').equals(79).orStop();
     const c = await group.member(times);
     const begin = (await client.now()).monotonicMs;
     await c.sendJoin();

@@ -17,7 +17,7 @@ const topicIn = (view: View) => ({ id: view.topicId, partitions: view.partitions
 
 export default defineCase({
   id: 'guarantees/agreement',
-  why: 'A client must get the same picture of the cluster, whichever broker it asks.',
+  why: 'A client must get the same view of the cluster from every broker.',
   checks: ['GUA-001', 'GUA-002'],
   nodes: 3,
   apis: { ...topicApis, DeleteTopics: 0 },

@@ -20,7 +20,7 @@ const [newcomerBeats, betweenBeatsMs] = [8, 250];
 
 export default defineCase({
   id: 'guarantees/consumer-group',
-  why: 'A new coordinator that has forgotten a member gives its partitions to another while it still reads them.',
+  why: 'A new coordinator that has lost the state of a member reassigns partitions that the member still reads.',
   checks: ['GUA-033'],
   since: consumersSince,
   nodes: 3,
@@ -62,7 +62,7 @@ export default defineCase({
     const isForgotten = errorCodes.some((errorCode) => errorCode !== 0);
     if (isForgotten && (await client.now()).monotonicMs - lastBeat.monotonicMs > sessionMs)
       untestable('the failover took as long as the session of a member may last');
-    expect('GUA-033', shared, 'partitions that a new member has beside their owners').equals([]);
+    expect('GUA-033', shared, 'partitions that a new member shares with their owners').equals([]);
     for (const errorCode of errorCodes)
       expect('GUA-033', errorCode, 'error code of a heartbeat').isError('NONE');
   },

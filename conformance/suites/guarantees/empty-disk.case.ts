@@ -6,7 +6,7 @@ import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/empty-disk',
-  why: 'A cluster that trusts the id of a broker elects an empty log, and the other replicas follow it.',
+  why: 'A cluster that relies on the broker id alone elects a replica with an empty log, and the others follow it.',
   checks: ['GUA-012'],
   nodes: 3,
   needs: ['crash', 'wipe'],

@@ -12,7 +12,7 @@ const sessionTimeoutMs = 240_000;
 
 export default defineCase({
   id: 'guarantees/killed-coordinator',
-  why: 'Consumers must be able to go on at a new coordinator, with their partitions and their offsets.',
+  why: 'Consumers must be able to continue at a new coordinator, with their partitions and their offsets.',
   checks: ['GUA-029', 'GUA-030', 'GUA-032'],
   nodes: 3,
   needs: ['crash'],
@@ -75,6 +75,6 @@ export default defineCase({
       generation: generation - 1,
     });
     const refused = errorCodeOf('OffsetCommit', await ofMembers.ask(late));
-    expect('GUA-032', refused, 'error code of a commit with the generation before').notEquals(0);
+    expect('GUA-032', refused, 'error code of a commit with the previous generation').notEquals(0);
   },
 });

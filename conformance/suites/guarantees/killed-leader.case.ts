@@ -12,7 +12,7 @@ import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/killed-leader',
-  why: 'Producers and consumers must be able to go on at a new leader, without a lost or a repeated record.',
+  why: 'Producers and consumers must be able to continue at a new leader, without lost or duplicate records.',
   checks: ['GUA-013', 'GUA-014', 'GUA-015', 'GUA-020', 'GUA-021', 'GUA-022'],
   nodes: 3,
   needs: ['crash'],
@@ -61,7 +61,7 @@ export default defineCase({
       .holds((found) => found !== undefined, 'an acknowledged record')
       .orStop();
     evidence('elections');
-    expect('GUA-022', latestAfter, 'first latest offset of the new leader').atLeast(latestBefore);
+    expect('GUA-022', latestAfter, 'latest offset that the new leader first returns').atLeast(latestBefore);
 
     for (const batch of batches)
       expect('GUA-020', await deliver(batch), 'error code of a batch that is sent again').isError('NONE');

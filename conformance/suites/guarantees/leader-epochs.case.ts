@@ -9,7 +9,7 @@ import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/leader-epochs',
-  why: 'By leader epochs a consumer notices an election, and finds out whether the log still has its position.',
+  why: 'A consumer uses leader epochs to detect an election and to check whether the log still has its position.',
   checks: ['GUA-023', 'GUA-024', 'GUA-025'],
   nodes: 3,
   needs: ['crash'],
@@ -32,7 +32,7 @@ export default defineCase({
 
     const isServedByAll = (await traffic.writeAt(brokers.others(traffic.leader)[0]!)) !== undefined;
     const last = await traffic.write();
-    const before = await brokers.waitFor(preparation('a broker that names itself as leader'), ownView);
+    const before = await brokers.waitFor(preparation('a broker that reports itself as leader'), ownView);
     if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
     await traffic.killLeader();
     const first = await traffic.write();

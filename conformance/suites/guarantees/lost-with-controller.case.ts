@@ -7,7 +7,7 @@ import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/lost-with-controller',
-  why: 'A new controller has never heard from a broker that was lost before its election, and must still replace it.',
+  why: 'A new controller has had no contact with a broker that was lost before its election, and must still replace it.',
   checks: ['GUA-063', 'GUA-014'],
   nodes: 3,
   needs: ['crash'],

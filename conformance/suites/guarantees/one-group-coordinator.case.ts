@@ -31,13 +31,13 @@ export default defineCase({
     const commits = new Commits(new Coordinator(brokers, 'group', topicName('offsets')), topic, 1);
     for (const node of brokers.others(await commits.commitAll())) {
       const fetched = await brokers.waitFor(
-        preparation('an answer to OffsetFetch'),
+        preparation('a response to OffsetFetch'),
         async () => await brokers.ask(node, ...commits.fetchRequest),
       );
       if (!isRefused(errorCodeOf('OffsetFetch', fetched), `OffsetFetch at broker ${node}`))
         expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`).equals([]);
       const errorCode = await brokers.waitFor(
-        preparation('an answer to OffsetCommit'),
+        preparation('a response to OffsetCommit'),
         async () => await commits.commitAt(node),
       );
       isRefused(errorCode, `OffsetCommit at broker ${node}`);

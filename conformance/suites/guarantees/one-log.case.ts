@@ -8,7 +8,7 @@ const partitions = 3;
 
 export default defineCase({
   id: 'guarantees/one-log',
-  why: 'A record must reach the one log of its partition, whichever broker the producer has asked or sent it to.',
+  why: 'A record must reach the one log of its partition, whichever broker the producer queries or sends it to.',
   checks: ['GUA-003', 'GUA-004'],
   nodes: 3,
   apis: partitionApis,

@@ -8,7 +8,7 @@ import { transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'guarantees/one-transaction-coordinator',
-  why: 'A second instance of an application must fence the first, also if it asks another broker.',
+  why: 'A second instance of an application must fence the first, even if it uses another broker.',
   checks: ['GUA-028'],
   nodes: 3,
   apis: { ...topicApis, ...transactionApis },
@@ -23,7 +23,7 @@ export default defineCase({
     for (const node of brokers.others(await coordinator.node())) {
       const first = await openFailoverProducer(coordinator);
       const { errorCode } = await brokers.waitFor(
-        preparation('an answer to InitProducerId'),
+        preparation('a response to InitProducerId'),
         async () => await brokers.ask(node, ...first.initRequest()),
       );
       if (errorCode === 0) {

@@ -8,7 +8,7 @@ import { TopicChanges, topicChangeApis } from './topic-changes.ts';
 
 export default defineCase({
   id: 'guarantees/paused-controller',
-  why: 'A controller that was paused still thinks that it is the controller, and its view of brokers and topics is old.',
+  why: 'A controller that was paused still acts as the controller, and its view of brokers and topics is stale.',
   checks: ['GUA-080', 'GUA-061', 'GUA-014'],
   nodes: 3,
   needs: ['pause', 'crash'],

@@ -10,7 +10,7 @@ const aloneMs = 300;
 
 export default defineCase({
   id: 'guarantees/paused-coordinator',
-  why: 'A coordinator that has lost touch with the cluster must not acknowledge a commit that only it knows.',
+  why: 'A coordinator that is cut off from the cluster must not acknowledge a commit that only it has stored.',
   checks: ['GUA-031'],
   nodes: 3,
   needs: ['crash', 'pause'],

@@ -8,7 +8,7 @@ const waiting = 4;
 
 export default defineCase({
   id: 'guarantees/paused-leader',
-  why: 'A leader that continues after a long pause believes that it still leads, and finds requests of producers in its sockets.',
+  why: 'A leader that resumes after a long pause still acts as leader, and has Produce requests waiting in its sockets.',
   checks: ['GUA-017', 'GUA-019'],
   nodes: 3,
   needs: ['pause'],

@@ -39,7 +39,7 @@ export default defineCase({
     for (const { partition, leader, replicas } of await placed(replicatedPartitions, 3)) {
       expect('GUA-005', replicas, `replicas of partition ${partition}`).holds(
         () => new Set(replicas).size === replicas.length && replicas.includes(leader),
-        `different brokers, among them the leader ${leader}`,
+        `different brokers, including the leader ${leader}`,
       );
     }
   },

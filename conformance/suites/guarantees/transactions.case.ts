@@ -77,7 +77,7 @@ async function expectFenced(
   ).notEquals(0);
   const { identity } = await openFailoverProducer(coordinator);
   for (const earlier of [fenced, successor])
-    expect('GUA-036', identity, 'answer to the next InitProducerId').notEquals(earlier.identity);
+    expect('GUA-036', identity, 'response to the next InitProducerId').notEquals(earlier.identity);
 }
 
 async function expectServed({ client, expect }: CaseContext, coordinator: Coordinator): Promise<void> {
@@ -93,7 +93,7 @@ async function expectServed({ client, expect }: CaseContext, coordinator: Coordi
 
 export default defineCase({
   id: 'guarantees/transactions',
-  why: 'A transaction must be all or nothing, also if its coordinator, a leader and the coordinator of its group are lost.',
+  why: 'A transaction must be atomic, even if its coordinator, a leader and the coordinator of its group are lost.',
   checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037', 'GUA-060'],
   nodes: 3,
   needs: ['crash'],

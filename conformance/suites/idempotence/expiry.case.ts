@@ -52,7 +52,7 @@ export default defineCase({
     expect(
       'IDM-021',
       (await wallClock(client)) - latestMs,
-      'milliseconds from the latest batch until then',
+      'milliseconds from the latest batch until expiry',
     ).atLeast(BigInt(expirationMs - toleranceMs));
   },
 });

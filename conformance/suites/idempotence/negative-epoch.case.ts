@@ -4,7 +4,7 @@ import { expectAppended, expectRefused } from '../../testkit/records/appends.ts'
 
 export default defineCase({
   id: 'idempotence/negative-epoch',
-  why: 'A producer epoch below −1 in the producer state would let every later batch of that producer in.',
+  why: 'With an epoch below −1 in the producer state, every later batch of that producer would be accepted.',
   checks: ['IDM-019'],
   apis: { InitProducerId: 0 },
   axes: { epoch: [-2, -5, -32_768] },

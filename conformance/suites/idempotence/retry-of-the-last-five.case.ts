@@ -8,7 +8,7 @@ const firsts = counts.map((_, i) => counts.slice(0, i).reduce((sum, count) => su
 
 export default defineCase({
   id: 'idempotence/retry-of-the-last-five',
-  why: 'After a lost connection a producer sends again all batches in flight, up to five.',
+  why: 'After a lost connection a producer resends all in-flight batches, up to five.',
   checks: ['IDM-001', 'IDM-016', 'PRD-020'],
   apis: { InitProducerId: 0 },
   axes: { version: { api: 'Produce', from: 3 } },

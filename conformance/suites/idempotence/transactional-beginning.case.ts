@@ -44,7 +44,7 @@ export default defineCase({
     await raiseTransactionVersion(client);
     const transactionalId = `${topic}-transactions`;
     const producer = await initTransactional(client, transactionalId);
-    if (producer === undefined) return untestable('the subject gives no producer id for transactions');
+    if (producer === undefined) return untestable('the subject returns no producer id for transactions');
     const content = records(1, await wallClock(client));
     const send = async (baseSequence: number) => {
       const bytes = batch(content, { ...producer, baseSequence, transactional: true });

@@ -4,7 +4,7 @@ import { expectAppended, expectRefused } from '../../testkit/records/appends.ts'
 
 export default defineCase({
   id: 'idempotence/unknown-producer',
-  why: 'A producer whose state expired while it was idle must be able to go on with its next sequence.',
+  why: 'A producer whose state expired while it was idle must be able to continue with its next sequence.',
   checks: ['IDM-005', 'IDM-002'],
   apis: { InitProducerId: 0 },
   axes: { sequence: [0, 1, 77, 2_147_483_647] },

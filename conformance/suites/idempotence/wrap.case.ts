@@ -19,7 +19,7 @@ const ways: Readonly<Record<string, readonly (readonly [number, number])[]>> = {
 
 export default defineCase({
   id: 'idempotence/wrap',
-  why: 'A producer that sends a million records a second reaches the greatest sequence in 36 minutes.',
+  why: 'A producer that sends a million records a second reaches the maximum sequence in 36 minutes.',
   checks: ['IDM-006', 'IDM-001', 'IDM-014'],
   apis: { InitProducerId: 0 },
   axes: { way: Object.keys(ways) },

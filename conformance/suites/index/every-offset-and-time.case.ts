@@ -38,7 +38,7 @@ export default defineCase({
     const largest = timestamps.reduce((max, one) => (one > max ? one : max), -1n);
     const first = firstAtOrAfter(timestamps, largest);
     const answered = byTime[targets.length] ?? [first.offset, first.timestamp];
-    expect('LOF-005', answered, 'offset and timestamp of the largest').equals([
+    expect('LOF-005', answered, 'offset and timestamp for the largest timestamp').equals([
       first.offset,
       first.timestamp,
     ]);

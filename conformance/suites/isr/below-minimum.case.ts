@@ -7,7 +7,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/below-minimum',
-  why: 'A producer that asks for several copies must not get a success for one.',
+  why: 'A write that requires several replicas must not succeed with only one.',
   checks: ['ISR-020', 'ISR-021', 'ISR-005', 'PRD-031'],
   nodes: 3,
   needs: ['links'],

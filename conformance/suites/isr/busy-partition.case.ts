@@ -10,7 +10,7 @@ const stepMs = 400;
 
 export default defineCase({
   id: 'isr/busy-partition',
-  why: 'The follower of a partition that is written without a pause never reaches the end of the log.',
+  why: 'The follower of a partition with continuous writes never reaches the end of the log.',
   checks: ['ISR-002', 'ISR-001'],
   controllers: 1,
   apis: { Fetch: 15 },

@@ -5,7 +5,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/not-a-replica',
-  why: 'After a reassignment clients still ask the former replicas.',
+  why: 'After a reassignment clients still contact the former replicas.',
   checks: ['ISR-023'],
   nodes: 2,
   apis: { DescribeProducers: 0 },

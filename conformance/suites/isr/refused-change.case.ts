@@ -9,7 +9,7 @@ const fetchMs = 1_000;
 
 export default defineCase({
   id: 'isr/refused-change',
-  why: 'A leader counts a follower from the moment that it asks to add it, and must stop when the controller refuses.',
+  why: 'A leader counts a follower as soon as it requests to add it, and must stop when the controller refuses.',
   checks: ['ISR-009'],
   nodes: 3,
   needs: ['links', 'lifecycle'],

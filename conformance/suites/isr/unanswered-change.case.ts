@@ -27,7 +27,7 @@ export default defineCase({
     await client.sleep(2 * lagMs); // The leader proposes the change after one and a half times the lag at the latest.
     const connection = await client.connect(leader);
     const read = async () => await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 });
-    expect('ISR-004', (await read()).highWatermark, 'high watermark before the controller answers').equals(
+    expect('ISR-004', (await read()).highWatermark, 'high watermark before the controller responds').equals(
       1n,
     );
 

@@ -53,15 +53,15 @@ export default defineCase({
     await reportStart(quick, 3n);
     await reportStart(slow, 2n);
     const early = await deleteAtLeader(client, topic, 3n, 100);
-    expect('DRC-008', early.errorCode, 'error code while one follower begins at 2').isError(
+    expect('DRC-008', early.errorCode, 'error code while one follower has log start offset 2').isError(
       'REQUEST_TIMED_OUT',
     );
     const lower = await deleteAtLeader(client, topic, 2n);
-    expect('DRC-007', lower, 'answer for offset 2').equals({ errorCode: NONE, lowWatermark: 2n });
+    expect('DRC-007', lower, 'response for offset 2').equals({ errorCode: NONE, lowWatermark: 2n });
 
     await reportStart(slow, 3n);
     const reply = await connection.receive();
-    expect('DRC-007', reply, 'reply to the waiting request when all followers begin at 3')
+    expect('DRC-007', reply, 'response to the waiting request when all followers start at offset 3')
       .isAnswer()
       .orStop();
     const results = rowsOf(reply.kind === 'answer' ? reply.body.topics : [])
@@ -101,7 +101,7 @@ export default defineCase({
       async () => await deleteAtLeader(client, topic, 5n, 100),
       ({ errorCode }) => errorCode === NONE,
     );
-    expect('DRC-007', without, 'answer when the slow follower is fenced').equals({
+    expect('DRC-007', without, 'response when the slow follower is fenced').equals({
       errorCode: NONE,
       lowWatermark: 5n,
     });

@@ -24,7 +24,7 @@ export default defineCase({
       expect('CTL-011', errorCode, `error code of ${first} with a later controller epoch`).isError('NONE');
       for (const [api, request] of Object.entries(send)) {
         const refused = await request({ controllerEpoch });
-        expect('CTL-011', refused.errorCode, `error code of ${api} with the epoch before`).isError(
+        expect('CTL-011', refused.errorCode, `error code of ${api} with the previous epoch`).isError(
           'STALE_CONTROLLER_EPOCH',
         );
       }

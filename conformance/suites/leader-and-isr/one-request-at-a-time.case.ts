@@ -39,7 +39,7 @@ export default defineCase({
     await createAssigned({ client, zookeeper }, second, [[node, slow]]);
     await untilLeader(context, second, [node]);
     await fake.serveFor(400);
-    expect('CTL-001', fake.requests.length, 'requests while the first has no answer').equals(sent);
+    expect('CTL-001', fake.requests.length, 'requests while the first has no response').equals(sent);
 
     const open = fake.waiting!;
     await fake.answer(open, hangUp);

@@ -57,7 +57,7 @@ export default defineCase({
         maxWaitMs: 0,
         currentLeaderEpoch: leaderEpoch,
       });
-      expect(id, errorCode, `error code of Fetch with the leader epoch as before`).isError('NONE');
+      expect(id, errorCode, `error code of Fetch with the unchanged leader epoch`).isError('NONE');
       expect(id, await endOffset(client, topic), 'log end offset').equals(2n);
     }
   },

@@ -35,7 +35,7 @@ export default defineCase({
       { partitionIndex: 0, leader: -2 },
       { partitionIndex: 1, leader: -2 },
     ]);
-    expect('CTL-030', await listedBrokers(client), 'brokers after a request without one').equals([node]);
+    expect('CTL-030', await listedBrokers(client), 'brokers after a request that omits one').equals([node]);
     const gone = await partitionState(client, changed);
     expect('CTL-030', gone.errorCode, 'error code of a topic without partitions').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',

@@ -35,7 +35,7 @@ export default defineCase({
     const stored = contents(await client.fetchAll(topic, 0)).map((one) => ({ ...one, headers: [] }));
     const { seen, batches } = await fetchOld(context, topic, version);
     const format = version < 2 ? 0 : 1;
-    expect('OLD-012', [...new Set(batches.map(({ magic }) => magic))], 'formats in the answer').equals([
+    expect('OLD-012', [...new Set(batches.map(({ magic }) => magic))], 'formats in the response').equals([
       format,
     ]);
     expect(

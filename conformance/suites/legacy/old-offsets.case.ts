@@ -6,7 +6,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'legacy/old-offsets',
-  why: 'The oldest clients find the start and the end of a log by ListOffsets v0.',
+  why: 'The oldest clients find the start and the end of a log with ListOffsets v0.',
   checks: ['OLD-028'],
   until: '4.0',
   apis: { ListOffsets: 1 },

@@ -36,7 +36,7 @@ export default defineCase({
     for (let from = 0n; from < 19n; from++) {
       const { batches } = await client.fetch(topic, 0, from);
       const offsets = contents(batches).map(({ offset }) => offset);
-      expect('OLD-022', offsets.includes(from), `a Fetch at ${from} brings that record`).equals(true);
+      expect('OLD-022', offsets.includes(from), `a Fetch at ${from} returns that record`).equals(true);
       evidence('offsets');
     }
     const next = batch(records(2, now));

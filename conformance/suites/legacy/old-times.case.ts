@@ -53,10 +53,10 @@ export default defineCase({
     const tooLate = await client.listOffset(timed, 0, now + 71n);
     expect('OLD-025', [tooLate.errorCode, tooLate.offset], 'a time after all records').equals([NONE, -1n]);
     const nothing = await client.listOffset(without, 0, 0n);
-    expect('OLD-025', [nothing.errorCode, nothing.offset, nothing.timestamp], 'a log without times').equals([
-      NONE,
-      -1n,
-      -1n,
-    ]);
+    expect(
+      'OLD-025',
+      [nothing.errorCode, nothing.offset, nothing.timestamp],
+      'a log without timestamps',
+    ).equals([NONE, -1n, -1n]);
   },
 });

@@ -42,7 +42,7 @@ export default defineCase({
         what: 'a time too old',
         version,
       });
-      expect('OLD-008', errorCode, 'error code for a time too old').isError('INVALID_TIMESTAMP');
+      expect('OLD-008', errorCode, 'error code for a timestamp that is too old').isError('INVALID_TIMESTAMP');
     } else await expectAppended(context, 'OLD-008', bounded, old, { what: 'no time at all', version });
     const big = message(format, { key: 'k', value: 'x'.repeat(600), timestamp: now });
     const many = set(

@@ -22,7 +22,7 @@ export default defineCase({
     expect('RCV-010', foreign, 'meta.properties contains a node id').notEquals(own).orStop();
     await disk.write('meta.properties', new TextEncoder().encode(foreign));
     const refused = await refusesToStart(cluster, node);
-    expect('RCV-010', refused, 'the start on the directory of node 4711 is refused').equals(true);
+    expect('RCV-010', refused, 'startup with the directory of node 4711 is refused').equals(true);
     if (!refused) await cluster.stop(node, 'clean');
     else evidence('refused');
     await disk.write('meta.properties', new TextEncoder().encode(own));

@@ -53,7 +53,7 @@ async function expectStopped(
 
 export default defineCase({
   id: 'log/clean-stop',
-  why: 'The next start trusts the marker, the checkpoints and the indexes that a clean stop has left.',
+  why: 'The next start relies on the marker, the checkpoints and the indexes written by a clean stop.',
   checks: ['LOG-007', 'RCV-007', 'CKP-001', 'CKP-006'],
   needs: ['disk', 'lifecycle'],
   destructive: true,

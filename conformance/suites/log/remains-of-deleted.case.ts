@@ -12,7 +12,7 @@ const leftover = `earlier-0.${'0123456789abcdef'.repeat(2)}-delete`;
 
 export default defineCase({
   id: 'log/remains-of-deleted',
-  why: 'The log start offset of a deleted topic would cut off the records of the next topic of its name.',
+  why: 'The log start offset of a deleted topic would cut off the records of a new topic with the same name.',
   checks: ['CKP-021', 'LOG-019', 'LOG-005'],
   since: '3.9',
   needs: ['disk', 'lifecycle'],
@@ -45,7 +45,7 @@ export default defineCase({
       async () => (await namesIn(disk, '.')).includes(leftover),
       (found) => !found,
     );
-    expect('LOG-019', isThere, 'a directory that was to be removed before the restart is there').equals(
+    expect('LOG-019', isThere, 'a directory marked for deletion before the restart still exists').equals(
       false,
     );
 

@@ -96,7 +96,7 @@ async function expectRolls(context: CaseContext, how: 'clean' | 'kill'): Promise
 
 export default defineCase({
   id: 'log/roll-after-restart',
-  why: 'A restart must not renew the size or the age of the active segment, or retention would never reach its records.',
+  why: 'A restart must not reset the size or the age of the active segment, or retention would never delete its records.',
   checks: ['LOG-004', 'LOG-005', 'LOG-018'],
   since: '3.9',
   needs: ['disk', 'lifecycle', 'crash'],

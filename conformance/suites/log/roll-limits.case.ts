@@ -44,7 +44,7 @@ async function expectNoRollByLag(context: CaseContext): Promise<void> {
 
 export default defineCase({
   id: 'log/roll-limits',
-  why: 'Retention deletes whole segments, so they have to end in time, also if their records have no timestamps.',
+  why: 'Retention deletes whole segments, so they have to roll on time, even if their records have no timestamps.',
   checks: ['LOG-018', 'LOG-020'],
   since: '3.9',
   needs: ['disk'],

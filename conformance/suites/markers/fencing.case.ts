@@ -38,7 +38,7 @@ export default defineCase({
     const old = await txn.send(3);
     expect('MARK-011', old.errorCode, 'a batch of the old epoch').isError('INVALID_PRODUCER_EPOCH');
     const gap = await txn.send(3, { epoch: txn.epoch(3) });
-    expect('MARK-011', gap.errorCode, 'a batch of the new epoch with another sequence than 0').isError(
+    expect('MARK-011', gap.errorCode, 'a batch of the new epoch with a sequence other than 0').isError(
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     );
     expect('MARK-011', await endOffset(client, topic), 'log end offset after both').equals(end);
@@ -72,7 +72,7 @@ function markersOf({ client, expect, axis, evidence }: CaseContext, topic: strin
     const answered = await txn.end(true, { ...said, version: Number(axis.version) });
     expect(id, answered, `error code for ${what}`).equals(code);
     const grown = (await endOffset(client, topic)) - before;
-    expect(id, grown, `growth of the log by ${what}`).equals(code === 0 ? 1n : 0n);
+    expect(id, grown, `growth of the log after ${what}`).equals(code === 0 ? 1n : 0n);
     evidence(answered === 0 ? 'accepted' : 'fenced');
   };
 }

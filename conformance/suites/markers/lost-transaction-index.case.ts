@@ -18,7 +18,7 @@ async function damage({ axis, evidence }: CaseContext, disk: NodeDisk, topic: st
 
 export default defineCase({
   id: 'markers/lost-transaction-index',
-  why: 'After a kill the broker finds aborted and open transactions in the log, whatever its transaction indexes say.',
+  why: 'After a kill the broker finds aborted and open transactions in the log, regardless of its transaction indexes.',
   checks: ['MARK-018', 'MARK-019'],
   needs: ['disk', 'lifecycle'],
   apis: markersApi,

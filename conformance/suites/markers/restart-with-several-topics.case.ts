@@ -16,7 +16,7 @@ interface Retried {
 
 export default defineCase({
   id: 'markers/restart-with-several-topics',
-  why: 'State that is stored by producer or by partition number, without the topic, looks right as long as one topic is written.',
+  why: 'State that is stored by producer or by partition number, without the topic, looks correct while only one topic is written.',
   checks: ['MARK-018', 'MARK-019', 'IDM-007'],
   needs: ['lifecycle'],
   apis: transactionApis,

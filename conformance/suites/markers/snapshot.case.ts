@@ -38,7 +38,7 @@ export default defineCase({
     const newest = (await filesOf(disk, topic)).filter((name) => name.endsWith('.snapshot')).at(-1);
     expect('MARK-017', newest, 'the newest snapshot').equals('00000000000000000010.snapshot').orStop();
     const { entries, flaw } = readSnapshot(await disk.read(`${topic}-0/${newest}`));
-    expect('MARK-017', flaw, 'what is wrong with the snapshot').isAbsent();
+    expect('MARK-017', flaw, 'defect in the snapshot').isAbsent();
     const shown = entries.map((one) => ({
       producerId: one.producerId,
       epoch: one.epoch,

@@ -3,7 +3,7 @@ import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producer
 
 export default defineCase({
   id: 'markers/transaction-version-two',
-  why: 'A late marker of the transaction before looks like one of this transaction, unless its epoch tells them apart.',
+  why: 'A late marker of the previous transaction differs from a marker of the current one only in its epoch.',
   checks: ['MARK-013'],
   since: '4.3',
   apis: { ...markersApi, WriteTxnMarkers: 2 },

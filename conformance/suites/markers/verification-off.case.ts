@@ -4,7 +4,7 @@ import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/verification-off',
-  why: `With verification disabled the broker accepts transactional batches without asking a coordinator.`,
+  why: `With verification disabled the broker accepts transactional batches without contacting a coordinator.`,
   checks: ['MARK-024'],
   since: '3.6',
   apis: markersApi,

@@ -14,7 +14,7 @@ const durationMs = 4_000;
 
 export default defineCase({
   id: 'markers/waiting-reader',
-  why: 'A waiting Fetch that an append wakes before the transaction counts as open returns records that are aborted later.',
+  why: 'If an append completes a waiting Fetch before the transaction counts as open, it returns records that are aborted later.',
   checks: ['MARK-003'],
   apis: { ...transactionApis, Fetch: 4 },
 

@@ -28,8 +28,8 @@ export default defineCase({
     expect('MARK-023', woken, 'Fetch at the last stable offset during a marker').isAnswer().orStop();
     if (woken.kind !== 'answer') return;
     const { batches, lastStableOffset } = readFetch(woken.body);
-    expect('MARK-023', batches.length, 'batches in the answer').atLeast(1);
-    expect('MARK-023', lastStableOffset, 'last stable offset in the answer').equals(marker.baseOffset + 1n);
+    expect('MARK-023', batches.length, 'batches in the response').atLeast(1);
+    expect('MARK-023', lastStableOffset, 'last stable offset in the response').equals(marker.baseOffset + 1n);
     evidence('woken');
   },
 });

@@ -39,6 +39,6 @@ export default defineCase({
     const first = await open.add(1);
     await mark(ended, 'another producer beside an open transaction');
     const held = await endsOf(context, topic);
-    expect('MARK-012', held.lastStableOffset, 'last stable offset beside an open transaction').equals(first);
+    expect('MARK-012', held.lastStableOffset, 'last stable offset while a transaction is open').equals(first);
   },
 });

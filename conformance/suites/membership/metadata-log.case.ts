@@ -39,7 +39,7 @@ export default defineCase({
       meanwhile: async () => await client.createTopic(topic),
     });
     const waitedMs = (await client.now()).monotonicMs - monotonicMs;
-    expect('REG-011', waitedMs, 'milliseconds until the answer').atMost(20_000);
+    expect('REG-011', waitedMs, 'milliseconds until the response').atMost(20_000);
     expect('REG-011', answer.errorCode, 'error code at the end of the log').equals(NONE);
     // Apache Kafka sometimes answers without the records; they are there for the next Fetch.
     const next = await broker.fetchMetadata({ offset, leaderEpoch: current });

@@ -40,7 +40,7 @@ export default defineCase({
       );
       expect('REG-044', after, `the partition without controller ${node}`).equals(before).orStop();
       const errorCode = await tryCreateTopic(brokers, { name, partitions: 1, replicationFactor: 1 });
-      expect('GUA-061', errorCode, 'error code of CreateTopics while one controller is lost').isError('NONE');
+      expect('GUA-061', errorCode, 'error code of CreateTopics while one controller is down').isError('NONE');
       if (node !== inTurn.at(-1)) await brokers.start(node);
     }
   },

@@ -4,7 +4,7 @@ import { FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake
 
 export default defineCase({
   id: 'membership/producer-id-blocks',
-  why: 'Brokers assign producer ids from their blocks without asking the controller, so blocks must not overlap.',
+  why: 'Brokers assign producer ids from their blocks without contacting the controller, so blocks must not overlap.',
   checks: ['REG-042'],
   controllers: 1,
   config: fakeBrokerConfig,

@@ -12,7 +12,7 @@ type Changed = RequestOf<'BrokerRegistration'>;
 
 export default defineCase({
   id: 'membership/refused-registrations',
-  why: 'A broker that does not fit the cluster must learn why before it has any partition.',
+  why: 'A broker that is incompatible with the cluster must get the reason before it hosts any partition.',
   checks: ['REG-001', 'REG-030'],
   nodes: 3,
   destructive: true,
@@ -79,6 +79,6 @@ export default defineCase({
       evidence('refused');
     }
     const { errorCode } = await broker.register('first');
-    expect('REG-001', errorCode, 'error code of a registration without a fault').equals(NONE);
+    expect('REG-001', errorCode, 'error code of a valid registration').equals(NONE);
   },
 });

@@ -8,7 +8,7 @@ const sessionMs = 5_000;
 
 export default defineCase({
   id: 'membership/registration',
-  why: 'The controller must tell a restarted broker from its earlier process, and from a second one with its id.',
+  why: 'The controller must distinguish a restarted broker from its earlier process, and from a second one with its id.',
   checks: ['REG-001', 'REG-002', 'REG-003', 'REG-004', 'REG-005', 'FEN-002'],
   nodes: 3,
   config: { 'broker.session.timeout.ms': String(sessionMs) },

@@ -5,7 +5,7 @@ import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'membership/unregistration',
-  why: 'A broker that is gone for good would stay registered, and hold back upgrades of features.',
+  why: 'A permanently removed broker would stay registered and block feature upgrades.',
   checks: ['REG-040', 'REG-041'],
   nodes: 3,
   needs: ['lifecycle'],

@@ -17,7 +17,7 @@ const fields = 'error code, is_fenced and should_shut_down';
 
 export default defineCase({
   id: 'membership/wishes-of-a-broker',
-  why: 'A broker asks in its heartbeats to be unfenced, fenced or shut down, and the response says whether it may.',
+  why: 'A broker requests unfencing, fencing or shutdown in its heartbeats, and the response contains the decision.',
   checks: ['REG-031', 'REG-032', 'REG-033', 'REG-034', 'REG-035'],
   nodes: 3,
   // The fakes send heartbeats only where the case needs them.
@@ -43,18 +43,22 @@ export default defineCase({
     const other = await FakeBroker.join(context, otherId);
     await stopLeader(context, broker, other, topic);
     const again = answerOf(await broker.heartbeat(wantsShutDown));
-    expect('REG-033', again, `${fields} of a fenced broker that wants to stop`).equals([NONE, true, true]);
+    expect('REG-033', again, `${fields} of a fenced broker that requests shutdown`).equals([
+      NONE,
+      true,
+      true,
+    ]);
     evidence('stopped');
 
     const fenced = answerOf(await other.heartbeat({ ...farAhead, wantFence: true }));
-    expect('REG-032', fenced, `${fields} of a broker that wants to be fenced`).equals([NONE, true, false]);
+    expect('REG-032', fenced, `${fields} of a broker that requests fencing`).equals([NONE, true, false]);
     const listed = await eventualBrokers(client, (brokers) => !brokers.includes(otherId));
     expect('REG-032', listed, 'brokers in Metadata').equals(sorted(cluster.nodes));
     evidence('fenced');
 
     await other.heartbeat(farAhead);
     const unused = answerOf(await other.heartbeat(wantsShutDown));
-    expect('REG-033', unused, `${fields} of a broker that leads nothing and wants to stop`).equals([
+    expect('REG-033', unused, `${fields} of a non-leader broker that requests shutdown`).equals([
       NONE,
       true,
       true,

@@ -10,7 +10,7 @@ const longestMs = 150_000;
 
 export default defineCase({
   id: 'metadata-snapshots/by-time',
-  why: 'A cluster with few changes gets snapshots and loses them by their age alone.',
+  why: 'In a cluster with few changes, snapshots are created and deleted by age alone.',
   checks: ['SNP-006', 'SNP-007', 'SNP-011'],
   needs: ['disk', 'config'],
   apis: { IncrementalAlterConfigs: 0 },
@@ -51,7 +51,7 @@ export default defineCase({
     );
     expect('SNP-007', deleted.length, 'deleted snapshots').atLeast(1).orStop();
     const youngestMs = Math.min(...deleted.map((name) => endedMs - absentAt.get(name)!));
-    expect('SNP-011', youngestMs, 'age of the youngest deleted one in milliseconds').atLeast(
+    expect('SNP-011', youngestMs, 'age of the newest deleted one in milliseconds').atLeast(
       retentionMs - writingMs,
     );
   },

@@ -27,7 +27,7 @@ async function featuresOf({ client }: Pick<CaseContext, 'client'>): Promise<Feat
 
 export default defineCase({
   id: 'metadata-snapshots/features',
-  why: 'A level decides which records and requests all nodes use, so each of them must support it.',
+  why: 'A level determines which records and requests all nodes use, so each of them must support it.',
   checks: ['FEA-001', 'FEA-002', 'FEA-003'],
   apis: { UpdateFeatures: 1, ApiVersions: 4 },
   nodes: 3,
@@ -52,7 +52,7 @@ export default defineCase({
     const { supported, finalized } = await featuresOf(context);
     const highest = supported.get(metadataVersion)!;
     const feature =
-      switchable.find((name) => (finalized.get(name) ?? 0) > 0) ?? untestable('no feature is switched on');
+      switchable.find((name) => (finalized.get(name) ?? 0) > 0) ?? untestable('no feature is enabled');
     const level = finalized.get(feature)!;
     const refused = [
       ['FEA-001', 'an unknown feature', 'ktck.version', 1, upgrade],

@@ -62,7 +62,7 @@ async function loseBroker(context: CaseContext, other: number): Promise<() => Pr
 
 export default defineCase({
   id: 'metadata-snapshots/restored-state',
-  why: 'After a start from a snapshot, a field that the snapshot lacks is lost for good.',
+  why: 'After a start from a snapshot, a field that the snapshot lacks is lost permanently.',
   checks: ['SNP-010', 'SNP-009'],
   controllers: 1,
   apis: {
@@ -140,15 +140,13 @@ export default defineCase({
     const again = await FakeBroker.open(context, leader.id);
     again.epoch = leader.epoch;
     const { errorCode, isFenced } = await again.heartbeat();
-    expect(
-      'SNP-010',
-      [errorCode, isFenced],
-      'error code and is_fenced for the broker epoch from before',
-    ).equals([NONE, false]);
+    expect('SNP-010', [errorCode, isFenced], 'error code and is_fenced for the previous broker epoch').equals(
+      [NONE, false],
+    );
     expect(
       'SNP-010',
       (await again.register('first')).brokerEpoch,
-      'broker epoch for the incarnation id from before',
+      'broker epoch for the previous incarnation id',
     ).equals(leader.epoch);
     const codes = [
       await again.alterPartition(topicId, { leaderEpoch, partitionEpoch }),

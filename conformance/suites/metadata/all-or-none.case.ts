@@ -23,7 +23,7 @@ export default defineCase({
     expect(
       'META-005',
       (everything.brokers as readonly unknown[]).length,
-      'brokers beside all topics',
+      'brokers in the response for all topics',
     ).atLeast(1);
     if (version === 0) return;
     const nothing = await client.call('Metadata', version, { topics: [] });

@@ -28,10 +28,11 @@ export default defineCase({
     await client.createTopic(name);
     const cluster = version <= 10;
     const plain = await client.call('Metadata', version, byName(version, [name]));
-    expect('META-011', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not asked').equals(
+    expect('META-011', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not requested').equals(
       notAsked,
     );
-    if (cluster) expect('META-011', plain.clusterAuthorizedOperations, 'cluster, not asked').equals(notAsked);
+    if (cluster)
+      expect('META-011', plain.clusterAuthorizedOperations, 'cluster, not requested').equals(notAsked);
 
     const asked = { ...byName(version, [name]), includeTopicAuthorizedOperations: true };
     const body = cluster ? { ...asked, includeClusterAuthorizedOperations: true } : asked;

@@ -25,7 +25,7 @@ export default defineCase({
       return;
     }
     const [known] = await ask(topicId, null);
-    expect('META-007', [known?.errorCode, known?.name, known?.topicId], 'answer for the id').equals([
+    expect('META-007', [known?.errorCode, known?.name, known?.topicId], 'response for the id').equals([
       0,
       name,
       topicId,

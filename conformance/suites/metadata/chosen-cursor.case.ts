@@ -5,7 +5,7 @@ import { describeTopics, partitionNames } from './topic-partitions.ts';
 
 export default defineCase({
   id: 'metadata/chosen-cursor',
-  why: 'Topics are created and deleted between two pages, so a cursor can name any place.',
+  why: 'Topics are created and deleted between two pages, so a cursor can point anywhere.',
   checks: ['META-031', 'META-032'],
   apis: { DescribeTopicPartitions: 0 },
 

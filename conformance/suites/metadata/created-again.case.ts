@@ -7,7 +7,7 @@ import { topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/created-again',
-  why: 'A producer asks for all its topics in one request, and goes on writing to one that was deleted.',
+  why: 'A producer lists all its topics in one request, and continues writing to one that was deleted.',
   checks: ['META-015'],
   apis: { Metadata: 4, DeleteTopics: 0 },
   optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },

@@ -23,7 +23,7 @@ export default defineCase({
     const body = version >= 4 ? { topics, allowAutoTopicCreation: true } : { topics };
     const first = topicNamed(await client.call('Metadata', version, body), name);
     const atOnce = ['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'];
-    expect('META-015', first?.errorCode, 'error code of the first answer').isOneOfErrors(
+    expect('META-015', first?.errorCode, 'error code of the first response').isOneOfErrors(
       atOnce,
       'AMB-META-2',
     );
@@ -33,7 +33,7 @@ export default defineCase({
       return topic?.errorCode === NONE && topic.partitions.every((row) => row.errorCode === NONE);
     };
     const later = topicNamed(await metadataUntil(client, version, body, led), name);
-    expect('META-015', later?.errorCode, 'error code when asked again').equals(NONE);
+    expect('META-015', later?.errorCode, 'error code of a repeated request').equals(NONE);
     const indexes = (later?.partitions ?? []).map((row) => row.partitionIndex as number);
     const count = Number((await brokerSetting(context, 'num.partitions')) ?? Math.max(1, indexes.length));
     expect(

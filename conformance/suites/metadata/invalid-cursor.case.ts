@@ -4,7 +4,7 @@ import { describeTopics } from './topic-partitions.ts';
 
 export default defineCase({
   id: 'metadata/invalid-cursor',
-  why: 'A cursor that no response has given is a mistake of the client.',
+  why: 'A cursor that no response has returned is a client error.',
   checks: ['META-025'],
   apis: { DescribeTopicPartitions: 0 },
 

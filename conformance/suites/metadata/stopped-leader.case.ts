@@ -3,7 +3,7 @@ import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/stopped-leader',
-  why: 'Clients look up the leader and the controller in the list of brokers, also while a broker is down.',
+  why: 'Clients look up the leader and the controller in the list of brokers, even while a broker is down.',
   checks: ['META-013', 'META-017'],
   nodes: 3,
   needs: ['lifecycle'],

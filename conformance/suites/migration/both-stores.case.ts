@@ -49,7 +49,7 @@ interface Migrating {
 
 export default defineCase({
   id: 'migration/both-stores',
-  why: 'The cluster can go back, and its brokers can serve, only while ZooKeeper and the brokers have all that the metadata log has.',
+  why: 'The cluster can roll back, and its brokers can serve, only while ZooKeeper and the brokers are in sync with the metadata log.',
   checks: [
     'MIG-003',
     'MIG-005',
@@ -228,7 +228,7 @@ async function changePartitions({
   await stores.expectPartitions('MIG-010', 'without that broker', { 'missed/0': { leader: a, isr: [a] } });
   await second.serve();
   const isTold = 'missed/0' in second.knowledge([]).metadata;
-  context.expect('MIG-015', isTold, 'whether the fenced broker was told of a new topic').equals(false);
+  context.expect('MIG-015', isTold, 'whether the fenced broker was notified of a new topic').equals(false);
   await second.broker.heartbeat();
   stores.liveBrokers = [node, a, b];
   await stores.expectPartitions('MIG-010', 'after that broker was unfenced', { 'moving/0': { leader: b } });

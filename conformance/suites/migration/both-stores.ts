@@ -69,7 +69,7 @@ export class BothStores {
         (knowledge) => isDeepStrictEqual(knowledge, fake.knowledge(this.liveBrokers)),
       );
       this.#context
-        .expect('MIG-015', fake.knowledge(this.liveBrokers), `what broker ${fake.broker.id} was told ${when}`)
+        .expect('MIG-015', fake.knowledge(this.liveBrokers), `state sent to broker ${fake.broker.id} ${when}`)
         .equals(stored)
         .orStop();
     }

@@ -32,7 +32,7 @@ async function retentionOf({ client }: Pick<CaseContext, 'client'>, topic: strin
 
 export default defineCase({
   id: 'migration/kraft-mode',
-  why: 'What the metadata log did not get in the copy is lost when ZooKeeper is gone.',
+  why: 'Metadata that was not copied to the metadata log is lost when ZooKeeper is removed.',
   checks: ['MIG-007', 'MIG-009', 'MIG-018', 'MIG-023', 'MIG-024'],
   apis: { DescribeConfigs: 1, InitProducerId: 0 },
   since: '3.7',
@@ -96,6 +96,6 @@ export default defineCase({
       stored.includes(late),
       'ZooKeeper has a topic that was created after the migration',
     ).equals(false);
-    expect('MIG-018', stored.includes(topic), 'ZooKeeper has the topic from before').equals(true);
+    expect('MIG-018', stored.includes(topic), 'ZooKeeper has the earlier topic').equals(true);
   },
 });

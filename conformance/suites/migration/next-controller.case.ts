@@ -13,7 +13,7 @@ const settledAfterMs = 3_000;
 
 export default defineCase({
   id: 'migration/next-controller',
-  why: 'The quorum may elect another leader while its metadata and those of ZooKeeper differ.',
+  why: 'The quorum may elect another leader while its metadata differs from that in ZooKeeper.',
   checks: ['MIG-002', 'MIG-005', 'MIG-013', 'MIG-023'],
   since: '3.7',
   until: '4.0',
@@ -48,11 +48,11 @@ export default defineCase({
     await zookeeper.change({ set: statePath(topic), data: JSON.stringify(outdated) });
     await cluster.stop(active!.brokerId, 'kill');
     const next = await expectCopied(context, zookeeper, copied.kraftEpoch);
-    expect('MIG-005', next.kraftEpoch > copied.kraftEpoch, 'kraftControllerEpoch has risen').equals(true);
+    expect('MIG-005', next.kraftEpoch > copied.kraftEpoch, 'kraftControllerEpoch has increased').equals(true);
     expect('MIG-005', next.controller?.epoch, 'controller epoch').equals(active!.epoch + 1);
     const isCurrent = ({ leaderEpoch }: StoredPartition): boolean => leaderEpoch >= before.leaderEpoch;
     const after = await eventualStored(both, topic, 0, isCurrent);
     const isRepaired = after !== undefined && isCurrent(after);
-    expect('MIG-013', isRepaired, 'ZooKeeper has the leader epoch from before again').equals(true);
+    expect('MIG-013', isRepaired, 'the earlier leader epoch is restored in ZooKeeper').equals(true);
   },
 });

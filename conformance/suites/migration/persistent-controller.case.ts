@@ -16,7 +16,7 @@ const kraftController = JSON.stringify({
 
 export default defineCase({
   id: 'migration/persistent-controller',
-  why: 'A broker that became controller while the quorum elects a leader would write to ZooKeeper beside it.',
+  why: 'A broker that became controller while the quorum elects a leader would be a second writer to ZooKeeper.',
   checks: ['MIG-020'],
   since: '3.4',
   until: '4.0',

@@ -17,7 +17,7 @@ const settledAfterMs = 3_000;
 
 export default defineCase({
   id: 'migration/take-over',
-  why: 'The cluster must have one controller at every moment, and be able to go back.',
+  why: 'The cluster must have one controller at all times, and be able to roll back.',
   checks: ['MIG-003', 'MIG-004', 'MIG-005', 'MIG-010', 'MIG-012', 'MIG-014', 'MIG-015', 'MIG-023'],
   since: '3.7',
   until: '4.0',

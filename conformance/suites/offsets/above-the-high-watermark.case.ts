@@ -13,7 +13,7 @@ const notAvailable = [OFFSET_NOT_AVAILABLE, -1n];
 
 export default defineCase({
   id: 'offsets/above-the-high-watermark',
-  why: 'A consumer is told only committed offsets. A follower needs the end of the whole log.',
+  why: 'A consumer receives only committed offsets. A follower needs the end of the whole log.',
   checks: ['LOF-004', 'LOF-016', 'LOF-018'],
   since: '3.9',
   controllers: 1,

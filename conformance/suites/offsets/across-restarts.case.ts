@@ -44,10 +44,11 @@ export default defineCase({
       const latest = await client.listOffset(topic, 0, special.latest);
       expect('LOF-009', latest.leaderEpoch, `leader epoch of latest after restart ${round}`).equals(epoch);
       const largest = await client.listOffset(topic, 0, special.largest);
-      expect('LOF-005', [largest.offset, largest.timestamp], `largest after restart ${round}`).equals([
-        1n,
-        now - 50n,
-      ]);
+      expect(
+        'LOF-005',
+        [largest.offset, largest.timestamp],
+        `offset and max timestamp after restart ${round}`,
+      ).equals([1n, now - 50n]);
     }
     // Nothing was appended between the restarts, so the epoch that began with the first has no records.
     await client.store(topic, 0, timed([now - 100n, now - 99n]));
@@ -80,14 +81,14 @@ export default defineCase({
 async function expectFenced({ client, expect, evidence }: CaseContext, topic: string, current: number) {
   const before = { currentLeaderEpoch: current - 1 };
   const listed = await client.listOffset(topic, 0, special.latest, before);
-  expect('LOF-011', listed.errorCode, 'ListOffsets under the epoch before').isError('FENCED_LEADER_EPOCH');
+  expect('LOF-011', listed.errorCode, 'ListOffsets with the previous epoch').isError('FENCED_LEADER_EPOCH');
   const version = client.version('OffsetForLeaderEpoch', 4);
   const asked = await endOfEpoch(client, version, { topic, leaderEpoch: current, ...before });
-  expect('OLE-006', asked.errorCode, 'OffsetForLeaderEpoch under the epoch before').isError(
+  expect('OLE-006', asked.errorCode, 'OffsetForLeaderEpoch with the previous epoch').isError(
     'FENCED_LEADER_EPOCH',
   );
   const fetched = await client.fetch(topic, 0, 0n, { ...before, maxWaitMs: 0 });
-  expect('FET-010', fetched.errorCode, 'Fetch under the epoch before').isError('FENCED_LEADER_EPOCH');
-  expect('FET-010', fetched.records.length, 'bytes of records under the epoch before').equals(0);
+  expect('FET-010', fetched.errorCode, 'Fetch with the previous epoch').isError('FENCED_LEADER_EPOCH');
+  expect('FET-010', fetched.records.length, 'bytes of records with the previous epoch').equals(0);
   evidence('fenced');
 }

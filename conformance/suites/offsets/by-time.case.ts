@@ -15,7 +15,7 @@ const agesS = [
 
 export default defineCase({
   id: 'offsets/by-time',
-  why: 'A lookup by time returns the first matching record, also inside a compressed batch.',
+  why: 'A lookup by time returns the first matching record, even inside a compressed batch.',
   checks: ['LOF-003', 'LOF-004', 'LOF-008'],
   axes: { codec: codecs, version: ['lowest', 'highest'] },
   minEvidence: { lookups: 30 },
@@ -43,7 +43,7 @@ export default defineCase({
         NONE,
         expected.offset,
       ]);
-      expect('LOF-008', found.timestamp, `timestamp answered for ${what}`).equals(expected.timestamp);
+      expect('LOF-008', found.timestamp, `timestamp returned for ${what}`).equals(expected.timestamp);
       evidence('lookups');
     }
   },

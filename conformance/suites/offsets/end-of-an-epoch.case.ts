@@ -27,7 +27,7 @@ export default defineCase({
       expect(
         'OLE-004',
         await endOfEpoch(client, version, { topic, leaderEpoch: unknown }),
-        `the end of epoch ${unknown}, the leader being at ${epoch}`,
+        `the end of epoch ${unknown} at leader epoch ${epoch}`,
       ).equals({ errorCode: NONE, epoch: -1, endOffset: -1n });
     }
     await client.expectAlive();

@@ -7,7 +7,7 @@ import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/epoch-of-the-same-leader',
-  why: 'Consumers check their position after every new leader epoch, also after one that a reassignment begins under the same leader.',
+  why: 'Consumers check their position after every new leader epoch, even one that a reassignment starts without changing the leader.',
   checks: ['OLE-001', 'OLE-003', 'LOF-009'],
   nodes: 2,
   apis: { OffsetForLeaderEpoch: 2, ListOffsets: 4, Metadata: 7, AlterPartitionReassignments: 0 },
@@ -27,7 +27,7 @@ export default defineCase({
       async () => await partitionState(client, topic),
       (state) => state.replicas.length === 1 && state.leaderEpoch > before.leaderEpoch,
     );
-    if (current <= before.leaderEpoch) untestable('the removal of a replica begins no leader epoch');
+    if (current <= before.leaderEpoch) untestable('removing a replica does not bump the leader epoch');
     const version = client.version('OffsetForLeaderEpoch', 4);
     const endOf = async (leaderEpoch: number) =>
       await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch: current });

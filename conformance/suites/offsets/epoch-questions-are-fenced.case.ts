@@ -20,7 +20,7 @@ export default defineCase({
       expect(
         'OLE-006',
         await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch }),
-        `the answer under epoch ${currentLeaderEpoch}`,
+        `the response with epoch ${currentLeaderEpoch}`,
       ).equals({ errorCode: NONE, epoch: leaderEpoch, endOffset: 2n });
     }
     const wrong: [number, string][] = [

@@ -9,7 +9,7 @@ const version = 3;
 
 export default defineCase({
   id: 'offsets/epoch-without-records',
-  why: 'Followers ask a new leader where epochs ended before it has any record of its own.',
+  why: 'Followers request epoch end offsets from a new leader before it has appended any record.',
   checks: ['OLE-001', 'OLE-002', 'OLE-003'],
   controllers: 1,
   apis: { OffsetForLeaderEpoch: version },

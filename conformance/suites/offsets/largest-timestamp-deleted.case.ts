@@ -6,7 +6,7 @@ import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/largest-timestamp-deleted',
-  why: 'A partition that still has records has a newest one, also after DeleteRecords removed a newer one.',
+  why: 'A partition that still has records has a newest one, even after DeleteRecords removed a newer one.',
   checks: ['LOF-005'],
   apis: { ListOffsets: 7, DeleteRecords: 0 },
   axes: { version: ['lowest', 'highest'] },

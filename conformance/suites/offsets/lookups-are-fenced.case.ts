@@ -24,7 +24,7 @@ export default defineCase({
         expect('LOF-011', latest.errorCode, `error code with epoch ${accepted}, ${records} records`).equals(
           NONE,
         );
-        expect('LOF-009', latest.leaderEpoch, `leader epoch answered with ${records} records`).equals(epoch);
+        expect('LOF-009', latest.leaderEpoch, `leader epoch returned with ${records} records`).equals(epoch);
       }
     }
     const refused: [number, string][] = [
@@ -38,7 +38,7 @@ export default defineCase({
         expect(
           'LOF-011',
           answer.errorCode,
-          `error code of ${timestamp} with epoch ${wrong}, the leader being at ${epoch}`,
+          `error code of ${timestamp} with epoch ${wrong} at leader epoch ${epoch}`,
         ).isError(error);
         expect('LOF-011', answer.offset, `offset of ${timestamp} with epoch ${wrong}`).equals(-1n);
       }

@@ -33,7 +33,7 @@ export default defineCase({
       const [good, named] = await listMany(client, version, wanted);
       if (version < first) {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('UNSUPPORTED_VERSION');
-        expect('LOF-006', named?.offset, `offset beside the error of ${timestamp}`).equals(-1n);
+        expect('LOF-006', named?.offset, `offset returned with the error for ${timestamp}`).equals(-1n);
         evidence('refused');
       } else {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).equals(NONE);

@@ -3,7 +3,7 @@ import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'offsets/negative-count',
-  why: 'An empty list without an error would say that the partition has no offsets.',
+  why: 'An empty list without an error would mean that the partition has no offsets.',
   checks: ['LOF-015'],
   until: '4.0',
   axes: { version: { api: 'ListOffsets', to: 0 }, count: [-1, -5] },

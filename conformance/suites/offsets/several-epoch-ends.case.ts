@@ -13,7 +13,7 @@ const layout: Layout = { topic: 'topic', list: 'partitions', number: 'partition'
 
 export default defineCase({
   id: 'offsets/several-epoch-ends',
-  why: 'With the end offset of another partition a consumer believes that its log was truncated.',
+  why: 'With the end offset of another partition a consumer wrongly detects log truncation.',
   checks: ['OLE-007'],
   apis: { Metadata: 7 },
   axes: { version: { api: 'OffsetForLeaderEpoch', from: 3 } },

@@ -18,7 +18,9 @@ export default defineCase({
     const compare = async (when: string): Promise<void> => {
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const local = await client.listOffset(topic, 0, special.earliestLocal, { version });
-      expect('LOF-012', local.partition, `the answer to −4, ${when}, against −2`).equals(earliest.partition);
+      expect('LOF-012', local.partition, `the response to −4, ${when}, compared with −2`).equals(
+        earliest.partition,
+      );
       if (version < 9) return;
       const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
       expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([NONE, -1n]);

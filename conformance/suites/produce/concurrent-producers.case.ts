@@ -46,6 +46,6 @@ export default defineCase({
     const stored = contents(await client.fetchAll(topic, 0));
     expect('PRD-007', stored.length, 'records stored').equals(total);
     const wrong = stored.filter(({ offset, value }) => promised.get(offset) !== value);
-    expect('PRD-007', wrong, 'records at another offset than the response said').equals([]);
+    expect('PRD-007', wrong, 'records at an offset other than the returned one').equals([]);
   },
 });

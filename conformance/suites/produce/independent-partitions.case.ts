@@ -30,12 +30,14 @@ export default defineCase({
     });
 
     const topics = answer.responses;
-    expect('PRD-008', topics.length, 'topics in the answer').equals(1).orStop();
+    expect('PRD-008', topics.length, 'topics in the response').equals(1).orStop();
     const partitions = topics[0]?.partitionResponses ?? [];
     const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
-    expect('PRD-008', partitions.map(({ index }) => Number(index)).sort(), 'partitions in the answer').equals(
-      [0, 1, 2, 9],
-    );
+    expect(
+      'PRD-008',
+      partitions.map(({ index }) => Number(index)).sort(),
+      'partitions in the response',
+    ).equals([0, 1, 2, 9]);
     for (const index of [0, 2])
       expect('PRD-008', codes.get(index), `error code of good partition ${index}`).equals(NONE);
     const refused = [1, 9].filter((index) => codes.get(index) !== 0);

@@ -12,7 +12,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'produce/leader-hint',
-  why: 'A producer sends its records to the broker that the response names, without asking for Metadata.',
+  why: 'A producer sends its records to the broker that the response names, without requesting Metadata.',
   checks: ['PRD-033', 'PRD-034'],
   nodes: 3,
   apis: { Metadata: 7 },

@@ -24,7 +24,7 @@ export default defineCase({
       topicData: lists.map((partitionData) => ({ name: topic, partitionData })),
     });
     const entries = answer.responses.flatMap((one) => one.partitionResponses);
-    expect('PRD-028', entries.length, 'entries in the answer').equals(1);
+    expect('PRD-028', entries.length, 'entries in the response').equals(1);
     expect('PRD-028', entries[0]?.errorCode, 'error code').equals(NONE);
     const values = contents(await client.fetchAll(topic, 0)).map(({ value }) => value);
     expect('PRD-028', values, 'values in the log').equals(['second0']);

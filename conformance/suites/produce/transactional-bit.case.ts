@@ -4,7 +4,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'produce/transactional-bit',
-  why: 'Without a transactional id nobody could end the transaction.',
+  why: 'Without a transactional id the transaction could not be ended.',
   checks: ['PRD-022', 'PRD-024'],
   axes: { version: { api: 'Produce', from: 3 } },
   minEvidence: { refused: 1 },

@@ -38,7 +38,7 @@ function rows(now: bigint): Readonly<Record<string, Row>> {
 
 export default defineCase({
   id: 'produce/whole-request',
-  why: 'A producer repeats the batch of a partition that got an error, so none of them may be in the log.',
+  why: 'A producer retries the batch of a partition that got an error, so no such batch may be in the log.',
   checks: ['PRD-035'],
   since: '3.9',
 
@@ -62,7 +62,7 @@ export default defineCase({
       const results = answer.responses.flatMap((one) => one.partitionResponses);
       const [one, other] = [0, 1].map((index) => results.find((result) => result.index === index)?.errorCode);
       expect('PRD-035', other, `error code for ${what}`).notEquals(NONE);
-      expect('PRD-035', one, `error code of the partition beside ${what}`).equals(failsAll ? other : NONE);
+      expect('PRD-035', one, `error code of the other partition for ${what}`).equals(failsAll ? other : NONE);
       if (transactionalId !== null)
         expect('PRD-035', one, `error code for ${what}`).isError('INVALID_PRODUCER_ID_MAPPING');
       if (!failsAll) appended++;

@@ -22,13 +22,13 @@ export default defineCase({
     const answered: number[] = [];
     for (let i = 0; i < asked.length; i++) {
       const reply = await connection.receiveFrame();
-      expect('WIRE-005', reply, `answer ${i + 1}`)
+      expect('WIRE-005', reply, `response ${i + 1}`)
         .isAnswer()
         .orStop();
       if (reply.kind !== 'frame') return;
       answered.push(new DataView(reply.frame.buffer, reply.frame.byteOffset).getInt32(0));
       evidence('answers');
     }
-    expect('WIRE-005', answered, 'correlation ids in the order of the answers').equals(asked);
+    expect('WIRE-005', answered, 'correlation ids in the order of the responses').equals(asked);
   },
 });

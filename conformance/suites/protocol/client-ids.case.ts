@@ -24,7 +24,7 @@ export default defineCase({
     const payload = bytesOf(usual.slice(0, 8), ids[String(axis.clientId)]!, usual.slice(10));
     const reply = await sendAlone(client, payload);
     if (axis.clientId === 'null' || axis.clientId === 'empty') {
-      expect('WIRE-010', reply, `answer to a client id that is ${axis.clientId}`).isAnswer();
+      expect('WIRE-010', reply, `response to a client id that is ${axis.clientId}`).isAnswer();
       if (reply.kind === 'frame')
         expect(
           'WIRE-010',

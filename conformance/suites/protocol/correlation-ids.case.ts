@@ -21,7 +21,7 @@ export default defineCase({
       expect('WIRE-004', reply, `${api} v${version}`).isAnswer();
       if (reply.kind !== 'frame') continue;
       const sent = new DataView(reply.frame.buffer, reply.frame.byteOffset).getInt32(0);
-      expect('WIRE-004', sent, `correlation id in the answer to ${api} v${version}`).equals(correlationId);
+      expect('WIRE-004', sent, `correlation id in the response to ${api} v${version}`).equals(correlationId);
       expect('WIRE-004', faultOf(api, version, reply.frame), `${api} v${version}`).equals('none');
       evidence('answers');
     }

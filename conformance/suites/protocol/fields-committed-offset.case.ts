@@ -15,7 +15,7 @@ const inBothForms = (expected: Expected): Expected =>
 
 export default defineCase({
   id: 'protocol/fields-committed-offset',
-  why: 'OffsetFetch has two forms, and a broker can fill in one and forget the other.',
+  why: 'OffsetFetch has two forms, and a broker can fill in one and omit the other.',
   checks: ['GOF-004', 'RSP-001', 'RSP-002'],
   apis: offsetApis,
 

@@ -7,7 +7,7 @@ const brokerId = 901;
 
 export default defineCase({
   id: 'protocol/fields-controlled-shutdown',
-  why: 'A stopping broker tells its operator which partitions it still leads.',
+  why: 'A stopping broker reports to its operator which partitions it still leads.',
   checks: ['RSP-010'],
   needs: ['zookeeper', 'listen'],
   destructive: true,

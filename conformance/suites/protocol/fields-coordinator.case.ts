@@ -4,7 +4,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'protocol/fields-coordinator',
-  why: 'Up to version 3 FindCoordinator has other fields for the address than later, and many clients still use them.',
+  why: 'Up to version 3 FindCoordinator has different address fields than later versions, and many clients still use them.',
   checks: ['TOP-026'],
   axes: { version: { api: 'FindCoordinator', to: 3 } },
 

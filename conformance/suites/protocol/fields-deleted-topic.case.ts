@@ -3,7 +3,7 @@ import { inVersion, only } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-deleted-topic',
-  why: 'An administrator waits for the result that has the name or the id by which it asked.',
+  why: 'An admin client waits for the result with the name or id that it used in the request.',
   checks: ['RSP-001'],
   axes: { version: { api: 'DeleteTopics' } },
 

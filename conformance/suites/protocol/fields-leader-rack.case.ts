@@ -5,7 +5,7 @@ import { expectFields, only } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-leader-rack',
-  why: 'A client replaces what it knows of a broker by the leader hint, including the rack by which it chooses replicas.',
+  why: 'A client replaces its metadata for a broker with the leader hint, including the rack that it uses to choose replicas.',
   checks: ['RSP-009'],
   nodes: 2,
   apis: { Produce: 10, Fetch: 16 },

@@ -3,7 +3,7 @@ import { inEachVersion } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-no-migration',
-  why: 'The flag says that a node is ready to migrate from ZooKeeper.',
+  why: 'The flag indicates that a node is ready to migrate from ZooKeeper.',
   checks: ['RSP-021'],
   apis: { ApiVersions: 3 },
 

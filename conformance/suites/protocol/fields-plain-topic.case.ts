@@ -13,7 +13,7 @@ const replicaLists = {
 
 export default defineCase({
   id: 'protocol/fields-plain-topic',
-  why: 'A flag that is set without a reason hides a topic from consumers, or sends an operator after a fault that does not exist.',
+  why: 'A wrongly set flag hides a topic from consumers, or makes an operator look for a fault that does not exist.',
   checks: ['RSP-004', 'RSP-005'],
   apis: { Metadata: 5 },
 

@@ -21,7 +21,7 @@ function staleRequests(sender: number, voterId: number): Readonly<Record<string,
 
 export default defineCase({
   id: 'protocol/fields-quorum-leader',
-  why: 'A controller that is behind learns from any refusal who leads the quorum, and where to reach it.',
+  why: 'A lagging controller learns the quorum leader and its endpoint from any error response.',
   checks: ['RSP-010', 'RSP-011'],
   since: '3.9',
   controllers: 3,

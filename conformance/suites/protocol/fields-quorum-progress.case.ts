@@ -28,7 +28,7 @@ const withObserver = (answer: Tree, id: number): Tree => ({
 
 export default defineCase({
   id: 'protocol/fields-quorum-progress',
-  why: 'An operator sees by DescribeQuorum whether a node has caught up, before adding it as a voter or stopping another.',
+  why: 'An operator uses DescribeQuorum to check that a node has caught up before adding it as a voter or stopping another.',
   checks: ['RSP-010', 'RSP-012'],
   since: '3.9',
   controllers: 3,

@@ -3,7 +3,7 @@ import { inEachVersion } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-repeated-options',
-  why: 'A client compares these fields with its request to see whether the broker has understood it.',
+  why: 'A client compares these fields with its request to check that the broker interpreted it correctly.',
   checks: ['RSP-020'],
   apis: { DescribeCluster: 1 },
 

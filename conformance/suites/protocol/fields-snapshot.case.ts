@@ -11,7 +11,7 @@ const topics = 10;
 
 export default defineCase({
   id: 'protocol/fields-snapshot',
-  why: 'A node appends a piece of a snapshot only if it has the id and the position that the node asked for.',
+  why: 'A node appends a snapshot chunk only if it has the id and the position that the node requested.',
   checks: ['RSP-010', 'RSP-011'],
   since: '3.9',
   controllers: 1,

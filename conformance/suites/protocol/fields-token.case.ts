@@ -12,7 +12,7 @@ import { expectFields, inEachVersion, near } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-token',
-  why: 'A service renews tokens in time, and only its own, by what the broker says about them.',
+  why: 'A service relies on the token details from the broker to renew only its own tokens, and in time.',
   checks: ['RSP-002', 'RSP-015'],
   needs: ['sasl', 'accounts'],
   apis: tokenApis,

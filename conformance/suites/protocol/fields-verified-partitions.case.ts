@@ -5,7 +5,7 @@ import { inEachVersion } from './response-fields.ts';
 
 export default defineCase({
   id: 'protocol/fields-verified-partitions',
-  why: 'A leader asks for many transactions in one request, and appends the records of each by its own result.',
+  why: 'A leader verifies many transactions in one request, and appends the records of each based on its own result.',
   checks: ['RSP-010'],
   apis: { ...transactionApis, AddPartitionsToTxn: 4 },
 

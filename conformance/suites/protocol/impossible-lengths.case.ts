@@ -15,7 +15,7 @@ export default defineCase({
     if (expect('WIRE-002', reply, `reply to the length 0x${axis.length}`).isClosed().passed)
       evidence('closed');
     const other = await healthy.tryRequest('ApiVersions', 0, {});
-    expect('WIRE-013', other, 'a connection opened before').isAnswer();
+    expect('WIRE-013', other, 'a previously opened connection').isAnswer();
     await client.expectAlive();
   },
 });

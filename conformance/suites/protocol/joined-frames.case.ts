@@ -22,7 +22,7 @@ export default defineCase({
 
     for (const reply of replies) expect('WIRE-001', reply, 'answer').isAnswer();
     const order = replies.map((reply) => (reply.kind === 'frame' ? reply.frame[3] : undefined));
-    expect('WIRE-005', order, 'correlation ids of the answers').equals([1, 2, 3, 4]);
+    expect('WIRE-005', order, 'correlation ids of the responses').equals([1, 2, 3, 4]);
     evidence('answers', replies.filter((reply) => reply.kind === 'frame').length);
   },
 });

@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'protocol/request-headers',
-  why: `The header version follows from the request version, and the client id never is a compact string.`,
+  why: `The header version follows from the request version, and the client id is never a compact string.`,
   checks: ['WIRE-003', 'WIRE-006'],
   axes: { version: { api: 'Metadata', from: 0 } },
 

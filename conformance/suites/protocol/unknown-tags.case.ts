@@ -27,7 +27,7 @@ export default defineCase({
       ['nested struct', nested, {}],
     ] as const) {
       const reply = await client.tryRequest('Metadata', version, asked, { unknownTags });
-      expect('WIRE-007', said(reply), `answer with tags in the ${where}`).equals(usual);
+      expect('WIRE-007', said(reply), `response with tags in the ${where}`).equals(usual);
     }
   },
 });

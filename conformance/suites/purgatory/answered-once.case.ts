@@ -24,9 +24,9 @@ export default defineCase({
       const fetchId = await sendFetch(client, connection, { topic, offset, maxWaitMs: waitMs });
       await client.sleep(waitMs - 6 + random(12));
       const produced = await client.produce(topic, 0, records);
-      const frame = expectFrame(expect, 'PURG-001', await connection.receiveFrame(), 'answer to the Fetch');
+      const frame = expectFrame(expect, 'PURG-001', await connection.receiveFrame(), 'response to the Fetch');
       const { header, body } = decodeResponse('Fetch', version, frame);
-      expect('PURG-001', header.correlationId, 'correlation id of the answer').equals(fetchId).orStop();
+      expect('PURG-001', header.correlationId, 'correlation id of the response').equals(fetchId).orStop();
       expect('PURG-001', readFetch(body).errorCode, 'error code').equals(NONE);
       expect('PURG-001', produced.baseOffset, 'offset of the append').equals(offset);
 
@@ -35,7 +35,7 @@ export default defineCase({
       const next = await connection.receiveFrame();
       const found =
         next.kind === 'frame' ? decodeResponse('ApiVersions', 0, next.frame).header.correlationId : next;
-      expect('PURG-001', found, 'correlation id of the next answer').equals(nextId).orStop();
+      expect('PURG-001', found, 'correlation id of the next response').equals(nextId).orStop();
       evidence('races');
     }
   },

@@ -27,7 +27,7 @@ export default defineCase({
     for (const partition of partitions) await client.store(topic, partition, bytes);
 
     const reply = await connection.receive(patienceMs);
-    const response = expectResponse<'Fetch'>(expect, 'FET-021', reply, 'reply at exactly min_bytes in all');
+    const response = expectResponse<'Fetch'>(expect, 'FET-021', reply, 'reply at exactly min_bytes in total');
     const total = [...partitionsOf(response).values()].reduce(
       (sum, { records }) => sum + (records?.length ?? 0),
       0,

@@ -31,6 +31,6 @@ export default defineCase({
       await connection.receive(patienceMs),
       'Fetch after the third batch',
     );
-    expect('PURG-007', readFetch(response).batches.length, 'batches in the answer').equals(3);
+    expect('PURG-007', readFetch(response).batches.length, 'batches in the response').equals(3);
   },
 });

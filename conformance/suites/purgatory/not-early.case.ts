@@ -23,7 +23,7 @@ export default defineCase({
       const elapsed = (await client.now()).monotonicMs - begin;
       const response = expectResponse(expect, 'PURG-002', reply, 'answer');
       // One millisecond for two clocks that each round down.
-      expect('PURG-002', elapsed, 'milliseconds until the answer').atLeast(waitMs - 1);
+      expect('PURG-002', elapsed, 'milliseconds until the response').atLeast(waitMs - 1);
       const { errorCode, records } = readFetch(response);
       expect('PURG-002', [errorCode, records.length], 'error code and bytes of records').equals([NONE, 0]);
       evidence('timeouts');

@@ -75,7 +75,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
   expect(
     'QUO-055',
     (await first.sender.vote(rival)).partition.voteGranted,
-    'vote of a candidate for another',
+    'vote of a candidate for another candidate',
   ).equals(false);
   await expectPreVotes(context, quorum, epoch, 'a candidate');
 
@@ -88,7 +88,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
     .atLeast(epoch + 1)
     .orStop();
   const hasLed = first.received.slice(from).some(({ api }) => api === 'BeginQuorumEpoch');
-  expect('QUO-072', hasLed, 'whether it has led with one refusal and one vote that has an error')
+  expect('QUO-072', hasLed, 'whether it became leader with one rejection and one vote with an error')
     .equals(false)
     .orStop();
 

@@ -13,7 +13,7 @@ const veryPatient = {
 
 export default defineCase({
   id: 'quorum/changed-voters',
-  why: 'Controllers are replaced one after the other while the cluster works.',
+  why: 'Controllers are replaced one at a time while the cluster is running.',
   checks: ['QUO-010', 'QUO-011', 'QUO-012', 'QUO-013', 'QUO-069'],
   since: '4.1',
   controllers: 3,

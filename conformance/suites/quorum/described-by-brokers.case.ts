@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quorum/described-by-brokers',
-  why: 'An administrator who asks any broker must see who leads the metadata quorum, and whether a voter lags behind.',
+  why: 'An administrator must be able to get the metadata quorum leader, and the lag of each voter, from any broker.',
   checks: ['QUO-070'],
   apis: { DescribeQuorum: 0 },
 

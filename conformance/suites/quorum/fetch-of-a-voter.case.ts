@@ -9,7 +9,7 @@ const observer = 99;
 
 export default defineCase({
   id: 'quorum/fetch-of-a-voter',
-  why: 'A voter that returns has records that nobody else has, and asks nodes that do not lead any more.',
+  why: 'A rejoining voter has records that no other node has, and fetches from nodes that are no longer the leader.',
   checks: ['QUO-057', 'QUO-058'],
   controllers: 3,
   config: patient,

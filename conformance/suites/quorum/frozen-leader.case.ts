@@ -44,7 +44,7 @@ export default defineCase({
     expect('QUO-063', quorum.epoch, 'epoch after the former leader resumed').atLeast(after.epoch);
     const state = await describeQuorum(former);
     if (quorum.leader !== before.leader)
-      expect('QUO-063', state, 'answer of the former leader to DescribeQuorum').isError(
+      expect('QUO-063', state, 'response of the former leader to DescribeQuorum').isError(
         'NOT_LEADER_OR_FOLLOWER',
       );
   },

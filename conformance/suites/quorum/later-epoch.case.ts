@@ -5,7 +5,7 @@ import { voterAt } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/later-epoch',
-  why: 'A leader that ignores later epochs would go on beside its successor.',
+  why: 'A leader that ignores later epochs would remain active alongside its successor.',
   checks: ['QUO-067'],
   controllers: 3,
   axes: { receiver: ['leader', 'follower'] },

@@ -71,9 +71,11 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
     expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').equals(NONE);
     return (await client.now()).monotonicMs - monotonicMs;
   };
-  expect('QUO-085', await waitedMs(endOffset, 1_000), 'milliseconds of a wait of 1,000 without news').atLeast(
-    900,
-  );
+  expect(
+    'QUO-085',
+    await waitedMs(endOffset, 1_000),
+    'milliseconds of a 1,000 ms wait without changes',
+  ).atLeast(900);
   const longMs = fetchTimeoutMs;
   expect('QUO-085', await waitedMs(endOffset - 1n, longMs), 'milliseconds with an old high watermark').atMost(
     0.9 * longMs,
@@ -153,7 +155,7 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
     [first.id, first.directoryId, committed],
     [second.id, second.directoryId, middle],
   ]);
-  expect('QUO-081', rows(observers), 'the same of played observers').equals([
+  expect('QUO-081', rows(observers), 'id, directory and log end offset of the played observers').equals([
     [first.id, replaced.replicaDirectoryId, end],
   ]);
   expect('QUO-081', await quorum.replyOn(connections[0]!), 'reply about the committed topic').isAnswer();
@@ -162,7 +164,11 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
   );
 
   await quorum.fetch(first, end);
-  expect('QUO-081', await quorum.replyOn(connections[1]!), 'reply when a majority has that one').isAnswer();
+  expect(
+    'QUO-081',
+    await quorum.replyOn(connections[1]!),
+    'reply when a majority has the other topic',
+  ).isAnswer();
 }
 
 export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Promise<void> {

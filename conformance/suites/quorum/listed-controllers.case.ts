@@ -30,7 +30,7 @@ export default defineCase({
         async () => await describe(controllers),
         (found) => idsIn(found).length === cluster.controllers.length && found.controllerId !== -1,
       );
-      expect('QUO-068', idsIn(answer), `controllers that controller ${node} names`).equals([
+      expect('QUO-068', idsIn(answer), `controllers listed by controller ${node}`).equals([
         ...cluster.controllers,
       ]);
       const { leader } = await untilLed(context);

@@ -29,7 +29,7 @@ export default defineCase({
       async () => await describeQuorum(leader),
       (found) => typeof found === 'number',
     );
-    expect('QUO-064', state, 'answer of the leader to DescribeQuorum').isError('NOT_LEADER_OR_FOLLOWER');
+    expect('QUO-064', state, 'response of the leader to DescribeQuorum').isError('NOT_LEADER_OR_FOLLOWER');
 
     for (const follower of followers) await cluster.resume(follower);
     const after = await untilLed(context);

@@ -39,7 +39,7 @@ export default defineCase({
     expect(
       'QUO-079',
       [first?.baseOffset, first?.partitionLeaderEpoch],
-      'offset and epoch of the batch behind the log that the Vote names',
+      'offset and epoch of the first batch after the log end given in the Vote',
     )
       .equals([end, epoch])
       .orStop();
@@ -59,8 +59,10 @@ export default defineCase({
     expect('QUO-006', next?.fetchOffset ?? committed, 'offset of the next Fetch, if there is one')
       .atLeast(committed)
       .orStop();
-    expect('QUO-006', await client.eventually(hasEnded, (ended) => ended), 'the controller has ended').equals(
-      true,
-    );
+    expect(
+      'QUO-006',
+      await client.eventually(hasEnded, (ended) => ended),
+      'whether the controller has exited',
+    ).equals(true);
   },
 });

@@ -73,7 +73,7 @@ export default defineCase({
     expect(
       'QUO-075',
       logEndOffset,
-      'log end offset when it has all that the leader had at its last Fetch',
+      'log end offset when it has reached the leader log end as of its last Fetch',
     ).equals(end);
     expect('QUO-075', lastCaughtUpTimestamp, 'time caught up').atLeast(behind.lastFetchTimestamp as bigint);
   },

@@ -6,7 +6,7 @@ import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/one-vote',
-  why: 'Two leaders of one epoch would write two logs, and both would believe that a majority follows.',
+  why: 'Two leaders in one epoch would write two logs, and each would assume that it has a majority.',
   checks: ['QUO-055', 'QUO-056'],
   controllers: 3,
   needs: ['pause', 'crash'],

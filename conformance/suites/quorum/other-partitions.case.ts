@@ -25,7 +25,7 @@ const requests = [
 
 export default defineCase({
   id: 'quorum/other-partitions',
-  why: 'A controller that looks only at the first partition of a request would answer for one that it does not have.',
+  why: 'A controller that checks only the first partition of a request would respond for one that it does not have.',
   checks: ['QUO-050', 'QUO-070', 'QUO-076'],
   since: '4.0',
   controllers: 1,

@@ -18,7 +18,7 @@ import { expectStored } from './stored-election.ts';
 
 export default defineCase({
   id: 'quorum/played-followers',
-  why: 'Real followers copy everything at once and grant every vote, so they never show what a leader does without them.',
+  why: 'Real followers replicate immediately and grant every vote, so they never show how a leader behaves without them.',
   checks: [
     'QUO-001',
     'QUO-007',

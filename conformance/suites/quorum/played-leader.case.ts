@@ -322,7 +322,7 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
   const grants = async (lastOffset: bigint): Promise<unknown> =>
     (await other.sender.vote({ ...ballot, lastOffset })).partition.voteGranted;
   const hasAsked = other.received.some(({ api }) => api === 'Vote');
-  expect('QUO-088', hasAsked, 'whether it has asked for a vote while its leaders answered').equals(false);
+  expect('QUO-088', hasAsked, 'whether it requested a vote while its leaders responded').equals(false);
 
   const answeredMs = await nowMs();
   await answerOnce(quorum, 'Fetch', (request) =>
@@ -400,7 +400,7 @@ async function leaveTransactionOpen(
   expect(
     'QUO-074',
     (await client.now()).monotonicMs - leftMs,
-    'milliseconds until the second candidate asks',
+    'milliseconds until the second candidate sends a Vote',
   ).atLeast(450);
   quorum.epoch = Number((await quorum.next(leader, 'BeginQuorumEpoch'))?.partition.leaderEpoch ?? 0);
   leader.endOffset = log.end.endOffset;

@@ -20,7 +20,7 @@ const pauseMs = 500;
 
 export default defineCase({
   id: 'quorum/refused-candidate',
-  why: 'A voter that lacks committed records asks for votes like any other, and must accept that it gets none.',
+  why: 'A voter that lacks committed records requests votes like any other, and must handle getting none.',
   checks: ['QUO-072', 'QUO-007'],
   controllers: 3,
   needs: ['crash', 'config'],
@@ -42,7 +42,7 @@ export default defineCase({
     const candidate = await ControllerConnection.open(context, behind);
     for (let sample = 0; sample < samples; sample++) {
       await client.sleep(pauseMs);
-      expect('QUO-072', await describeQuorum(candidate), 'answer of the candidate to DescribeQuorum')
+      expect('QUO-072', await describeQuorum(candidate), 'response of the candidate to DescribeQuorum')
         .isError('NOT_LEADER_OR_FOLLOWER')
         .orStop();
     }

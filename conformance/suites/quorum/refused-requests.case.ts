@@ -19,7 +19,7 @@ const requests: Readonly<Record<string, (voter: FakeVoter, epoch: number, leader
 
 export default defineCase({
   id: 'quorum/refused-requests',
-  why: 'Nodes with old addresses and old epochs must not disturb a quorum that works.',
+  why: 'Nodes with old addresses and old epochs must not disrupt a healthy quorum.',
   checks: ['QUO-050', 'QUO-051'],
   controllers: 3,
   config: patient,

@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quorum/refused-votes',
-  why: 'Each election interrupts the work of the controller, and one Vote can begin it.',
+  why: 'Each election interrupts the controller, and a single Vote can trigger one.',
   checks: ['QUO-052', 'QUO-053', 'QUO-054'],
   controllers: 3,
   config: patient,

@@ -5,7 +5,7 @@ import { followersOf, patient } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/second-leader',
-  why: 'One wrong request from anywhere in the network must not end a controller.',
+  why: 'One invalid request from anywhere in the network must not terminate a controller.',
   checks: ['QUO-065'],
   controllers: 3,
   config: patient,
@@ -22,7 +22,7 @@ export default defineCase({
     const { partition } = await (axis.api === 'BeginQuorumEpoch'
       ? voter.beginEpoch(claim)
       : voter.endEpoch(claim));
-    expect('QUO-065', partition.leaderId, 'leader that the response names').equals(before.leader);
+    expect('QUO-065', partition.leaderId, 'leader in the response').equals(before.leader);
     evidence('answered');
     const after = await untilLed(context);
     const found = [after.leader, after.epoch];

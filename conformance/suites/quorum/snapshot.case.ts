@@ -41,7 +41,7 @@ export default defineCase({
     expect(
       'QUO-060',
       (first.records as Uint8Array | null)?.length ?? 0,
-      'bytes of records beside snapshot_id',
+      'bytes of records returned with snapshot_id',
     ).equals(0);
 
     const wanted = { currentLeaderEpoch: epoch, snapshotId: first.snapshotId as Tree };
@@ -56,10 +56,14 @@ export default defineCase({
         { maxBytes: pieceBytes },
       );
       pieces.push(answer.partition.unalignedRecords as Uint8Array);
-      expect('QUO-059', pieces.at(-1)!.length, `bytes of the piece at ${position}`).atMost(pieceBytes);
+      expect('QUO-059', pieces.at(-1)!.length, `bytes of the chunk at ${position}`).atMost(pieceBytes);
       evidence('pieces');
     }
-    expect('QUO-059', Buffer.concat(pieces).equals(bytes), 'whether the pieces are the whole').equals(true);
+    expect(
+      'QUO-059',
+      Buffer.concat(pieces).equals(bytes),
+      'whether the chunks form the whole snapshot',
+    ).equals(true);
 
     const { endOffset } = first.snapshotId as { readonly endOffset: bigint };
     const refusals: readonly (readonly [string, string, Tree])[] = [

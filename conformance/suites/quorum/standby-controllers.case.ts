@@ -8,7 +8,7 @@ import { listedTopics } from './listed-topics.ts';
 
 export default defineCase({
   id: 'quorum/standby-controllers',
-  why: 'Only one controller may decide, and the others must not leave a request without an answer.',
+  why: 'Only one controller may make decisions, and the others must still respond to every request.',
   checks: ['QUO-061'],
   controllers: 3,
   config: patient,

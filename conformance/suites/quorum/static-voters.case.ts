@@ -5,7 +5,7 @@ import { patient } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/static-voters',
-  why: 'Voters that every node reads from its own settings cannot change at one of them.',
+  why: 'A voter set that each node reads from its own configuration cannot be changed on one node.',
   checks: ['QUO-013'],
   controllers: 3,
   config: patient,

@@ -16,7 +16,7 @@ const quick = { 'controller.quorum.fetch.timeout.ms': '3000' };
 
 export default defineCase({
   id: 'quorum/uncommitted-records',
-  why: 'A leader that is lost with records of its own returns to a quorum that has other records at these offsets.',
+  why: 'A leader that fails with unreplicated records rejoins a quorum that has different records at those offsets.',
   checks: ['QUO-073', 'QUO-003'],
   controllers: 3,
   needs: ['crash', 'config'],
@@ -35,7 +35,7 @@ export default defineCase({
     const endOf = async (): Promise<bigint> => {
       const quorum = await describeQuorum(atLeader);
       return typeof quorum === 'number'
-        ? untestable('the leader gave up before it had appended the topic')
+        ? untestable('the leader resigned before it had appended the topic')
         : (quorum.voters.get(leader) ?? -1n);
     };
     const partitions = 100;
@@ -52,7 +52,7 @@ export default defineCase({
 
     await cluster.restart(leader, 'kill');
     const alone = await describeQuorum(await ControllerConnection.open(context, leader));
-    expect('QUO-003', alone, 'answer of the restarted leader to DescribeQuorum').isError(
+    expect('QUO-003', alone, 'response of the restarted leader to DescribeQuorum').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );
     await cluster.stop(leader, 'kill');

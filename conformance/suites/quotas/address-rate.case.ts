@@ -5,7 +5,7 @@ import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/q
 
 export default defineCase({
   id: 'quotas/address-rate',
-  why: 'A client that connects in a loop must not use up the broker.',
+  why: 'A client that connects in a loop must not overload the broker.',
   checks: ['QTA-021'],
   since: '3.5',
   apis: quotaApis,

@@ -13,7 +13,7 @@ import { ofClient, set } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/defaults',
-  why: 'A default must limit each client by itself, and give way to the quota of a client id.',
+  why: 'A default must limit each client separately, and the quota of a client id must override it.',
   checks: ['QTA-012', 'QTA-014'],
   apis: trafficApis,
   // A default would slow down other clients.

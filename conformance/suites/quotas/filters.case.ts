@@ -18,7 +18,7 @@ import {
 
 export default defineCase({
   id: 'quotas/filters',
-  why: 'A tool must be able to ask for exactly the entities that it manages.',
+  why: 'A tool must be able to request exactly the entities that it manages.',
   checks: ['QTA-028', 'QTA-029'],
   apis: quotaApis,
 

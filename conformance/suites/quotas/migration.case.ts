@@ -8,7 +8,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/migration',
-  why: 'Quotas must hold during the migration, and after a way back.',
+  why: 'Quotas must apply during the migration and after a rollback.',
   checks: ['QTA-033', 'MIG-023'],
   apis: trafficApis,
   since: '3.7',

@@ -9,7 +9,7 @@ const roundingMs = 20;
 
 export default defineCase({
   id: 'quotas/mutations',
-  why: 'All changes of partitions must count, and clients of old versions must get no error that they do not know.',
+  why: 'All partition mutations must count, and older clients must not get an error code that they do not recognize.',
   checks: ['QTA-017', 'QTA-018', 'QTA-019'],
   since: '3.5',
   apis: mutationApis,

@@ -48,6 +48,6 @@ export default defineCase({
       clientId: unanswered,
     });
     const behind = await silent.tryRequest('ApiVersions', 0, {}, { timeoutMs: silenceMs });
-    expect('QTA-004', behind.kind, 'ApiVersions behind a Produce with acks=0').equals('timeout');
+    expect('QTA-004', behind.kind, 'ApiVersions after a Produce with acks=0').equals('timeout');
   },
 });

@@ -15,7 +15,7 @@ import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/q
 
 export default defineCase({
   id: 'quotas/produce',
-  why: 'A producer above its quota must lose no record, and must slow down nobody else.',
+  why: 'A producer above its quota must not lose records or slow down other clients.',
   checks: ['QTA-001', 'QTA-006', 'QTA-034'],
   apis: trafficApis,
 

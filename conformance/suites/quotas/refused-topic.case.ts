@@ -8,7 +8,7 @@ const roundingMs = 100;
 
 export default defineCase({
   id: 'quotas/refused-topic',
-  why: 'An admin client must get its topic by waiting for the throttle time.',
+  why: 'An admin client must be able to create its topic after waiting for the throttle time.',
   checks: ['QTA-017', 'QTA-020'],
   since: '3.5',
   apis: mutationApis,

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/request-time',
-  why: 'Requests without many bytes must be limited too, but never for long.',
+  why: 'Small requests must be throttled too, but never for long.',
   checks: ['QTA-015', 'QTA-016'],
   apis: { ...quotaApis, Metadata: 6 },
 

@@ -65,7 +65,7 @@ export default defineCase({
       expect(
         'QTA-013',
         throttleOf(await asAnn.overdraw(clientId)),
-        `throttle time while ${name} is the first`,
+        `throttle time while ${name} takes precedence`,
       )
         .atLeast(1)
         .orStop();

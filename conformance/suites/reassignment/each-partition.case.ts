@@ -5,7 +5,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'reassignment/each-partition',
-  why: 'A plan for many partitions must be carried out as far as it can be, and say where it cannot.',
+  why: 'A plan for many partitions must be carried out as far as possible, and report the failures.',
   checks: ['RAS-013'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0 },

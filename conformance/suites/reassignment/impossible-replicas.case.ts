@@ -4,7 +4,7 @@ import { partitionState } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/impossible-replicas',
-  why: 'A mistyped broker id must not leave a partition waiting for a replica that never comes.',
+  why: 'A mistyped broker id must not leave a partition waiting forever for a replica.',
   checks: ['RAS-001'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0 },

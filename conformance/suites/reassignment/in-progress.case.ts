@@ -10,7 +10,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'reassignment/in-progress',
-  why: 'Tools show which replicas come and go, and a reassignment must never give up the only complete copy.',
+  why: 'Tools show the adding and removing replicas, and a reassignment must never drop the only complete copy.',
   checks: ['RAS-014', 'RAS-015'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },

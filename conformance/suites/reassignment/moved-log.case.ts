@@ -27,7 +27,7 @@ async function answersOf({ client }: CaseContext, topic: string, time: bigint) {
 
 export default defineCase({
   id: 'reassignment/moved-log',
-  why: 'A new replica must derive from the batches that it copies all that the former leader knew.',
+  why: 'A new replica must rebuild all the state of the former leader from the batches that it copies.',
   checks: ['RAS-021'],
   nodes: 2,
   apis: { ...transactionApis, AlterPartitionReassignments: 0, DeleteRecords: 0, ListOffsets: 2 },

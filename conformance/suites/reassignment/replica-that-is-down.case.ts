@@ -5,7 +5,7 @@ import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.t
 
 export default defineCase({
   id: 'reassignment/replica-that-is-down',
-  why: 'Partitions must be able to leave a broker while another one is being repaired.',
+  why: 'It must be possible to move partitions off a broker while another one is being repaired.',
   checks: ['RAS-011'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0 },

@@ -19,7 +19,7 @@ export default defineCase({
     const sides = ['leader', 'follower'] as const;
     const rates = sides.map((side) => [`${side}.replication.throttled.rate`, SET, '1'] as const);
     const codes = await errorsOf(client, [[BROKER, '', rates]]);
-    expect('RAS-008', codes, 'error code of the rates').equals([NONE]).orStop();
+    expect('RAS-008', codes, 'error code of setting the rates').equals([NONE]).orStop();
     const topic = topicName();
     const configs = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.replicas`, '*']));
     const other = topicName('not-throttled');

@@ -14,7 +14,7 @@ const leastMs = (batches * valueBytes * 1_000) / bytesPerSecond - 2_500;
 
 export default defineCase({
   id: 'reassignment/throttled',
-  why: 'A copy of many partitions must leave room for producers and consumers.',
+  why: 'Copying many partitions must leave bandwidth for producers and consumers.',
   checks: ['RAS-007'],
   nodes: 3,
   needs: ['controllers'], // In ZooKeeper mode brokers learn of a throttle some time after the response.
@@ -27,7 +27,7 @@ export default defineCase({
     const { side } = axis;
     const rate = [`${side}.replication.throttled.rate`, SET, `${bytesPerSecond}`] as const;
     const codes = await errorsOf(client, [[BROKER, '', [rate]]]);
-    expect('RAS-007', codes, 'error code of the rate').equals([NONE]).orStop();
+    expect('RAS-007', codes, 'error code of setting the rate').equals([NONE]).orStop();
     const topic = topicName();
     const throttled = {
       [`${side}.replication.throttled.replicas`]: `0:${side === 'leader' ? first : second}`,

@@ -8,7 +8,7 @@ import { anyTime, extremes } from './extremes.ts';
 
 export default defineCase({
   id: 'records/extreme-values',
-  why: 'A broker that writes a batch anew has to encode every length and every timestamp as the producer did.',
+  why: 'A broker that rewrites a batch has to encode every length and every timestamp as the producer did.',
   checks: ['BAT-001', 'VAL-009', 'LOF-003'],
   since: '3.6',
   apis: { ListOffsets: 1 },

@@ -38,7 +38,7 @@ async function transactionAt(context: CaseContext, node: number, topic: string, 
 
 export default defineCase({
   id: 'replication/alternating-leaders',
-  why: 'Two replicas that led in turn without reaching each other have epochs that the other lacks, and must still end with one log.',
+  why: 'Two replicas that alternated as leader while disconnected each have epochs that the other lacks, and their logs must still converge.',
   checks: ['REP-001', 'REP-027'],
   nodes: 3,
   needs: ['links'],

@@ -6,7 +6,7 @@ import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 export default defineCase({
   id: 'replication/behind-the-log-start',
-  why: 'A broker that was away for long must be able to return, although the records that it missed are deleted.',
+  why: 'A broker that was offline for a long time must be able to rejoin, even if the records that it missed were deleted.',
   checks: ['REP-002'],
   nodes: 3,
   apis: { DeleteRecords: 0 },
@@ -31,9 +31,9 @@ export default defineCase({
     await producer.write(1, 'd');
     const connection = await client.connect(away);
     const { logStartOffset } = await client.fetch(topic, 0, 5n, { connection });
-    expect('REP-002', logStartOffset, 'log start offset of the returned broker').equals(5n);
+    expect('REP-002', logStartOffset, 'log start offset of the rejoined broker').equals(5n);
     const read = valuesOf(await readUpTo(client, topic, 8n, { connection, from: 5n }));
-    expect('REP-002', read, 'records of the returned broker').equals(producer.acknowledged.slice(5));
+    expect('REP-002', read, 'records of the rejoined broker').equals(producer.acknowledged.slice(5));
     evidence('returned');
   },
 });

@@ -52,10 +52,10 @@ export default defineCase({
     ] as const) {
       const wanted = { errorCode: NONE, batches: 1, diverging: [-1, -1n] };
       const answer = await fetchAfter(context, topic, epoch, offset);
-      expect('REP-010', answer, `answer at offset ${offset} after epoch ${epoch}`).equals(wanted);
+      expect('REP-010', answer, `response at offset ${offset} after epoch ${epoch}`).equals(wanted);
     }
     const wanted = { errorCode: NONE, batches: 0, diverging: [old, 3n] };
     const answer = await fetchAfter(context, topic, old, 4n);
-    expect('REP-010', answer, `answer at offset 4 after epoch ${old}, which ended at 3`).equals(wanted);
+    expect('REP-010', answer, `response at offset 4 after epoch ${old}, which ended at 3`).equals(wanted);
   },
 });

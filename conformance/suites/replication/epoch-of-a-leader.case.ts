@@ -5,7 +5,7 @@ import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.t
 
 export default defineCase({
   id: 'replication/epoch-of-a-leader',
-  why: 'Followers ask a new leader where earlier epochs ended, also before it has any record of its own.',
+  why: 'Followers query a new leader for the end offsets of earlier epochs, even before it has appended any record.',
   checks: ['LEC-001'],
   needs: ['disk', 'lifecycle'],
   apis: { Metadata: 7 },

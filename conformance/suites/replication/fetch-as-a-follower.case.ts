@@ -52,10 +52,10 @@ export default defineCase({
     expect(
       'REP-009',
       second.highWatermark,
-      'high watermark in the answer to the Fetch that confirms them',
+      'high watermark in the response to the Fetch that confirms them',
     ).equals(0n);
     const after = await client.fetch(topic, 0, 0n, { maxWaitMs: 0 });
-    expect('REP-009', after.highWatermark, 'high watermark after the follower asked for more').equals(2n);
+    expect('REP-009', after.highWatermark, 'high watermark after the follower requested more').equals(2n);
     await cluster.mend(leader, follower);
   },
 });

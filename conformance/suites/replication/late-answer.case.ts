@@ -5,7 +5,7 @@ import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/late-answer',
-  why: 'A slow answer of a former leader must not change the log of the follower in a later leader epoch.',
+  why: 'A late response from a former leader must not change the log of the follower in a later leader epoch.',
   checks: ['REP-013'],
   controllers: 1,
   needs: ['listen'],

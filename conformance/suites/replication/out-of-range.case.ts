@@ -13,7 +13,7 @@ const logs = [
 
 export default defineCase({
   id: 'replication/out-of-range',
-  why: 'A follower that removes more records than it must may be elected without them.',
+  why: 'A follower that truncates more records than necessary may be elected without them.',
   checks: ['REP-026'],
   controllers: 1,
   needs: ['listen'],

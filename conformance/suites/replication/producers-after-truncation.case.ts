@@ -9,7 +9,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/producers-after-truncation',
-  why: 'A replica that remembers batches that it has removed answers their retries as duplicates, and the records are lost.',
+  why: 'A replica that keeps the state of truncated batches treats their retries as duplicates, and the records are lost.',
   checks: ['REP-018'],
   nodes: 3,
   apis: { InitProducerId: 0, ElectLeaders: 1 },

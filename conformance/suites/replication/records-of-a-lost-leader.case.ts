@@ -7,7 +7,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/records-of-a-lost-leader',
-  why: 'All replicas must return the same record for an offset, also after a leader died with records of its own.',
+  why: 'All replicas must return the same record for an offset, even after a leader failed with unreplicated records.',
   checks: ['REP-001'],
   nodes: 3,
   needs: ['crash', 'links'],

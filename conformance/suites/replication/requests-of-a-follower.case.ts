@@ -4,7 +4,7 @@ import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/requests-of-a-follower',
-  why: 'The epochs in a Fetch tell the leader whether the follower has diverged, and whether it knows the current leader.',
+  why: 'The leader uses the epochs in a Fetch to detect whether the follower has diverged, and whether it knows the current leader.',
   checks: ['REP-011'],
   controllers: 1,
   needs: ['listen'],

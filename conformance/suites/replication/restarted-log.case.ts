@@ -4,7 +4,7 @@ import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/restarted-log',
-  why: 'A follower that was away for long begins at the log start offset of its leader, and may be elected at once.',
+  why: 'A follower that was offline for a long time starts at the log start offset of its leader, and may be elected at once.',
   checks: ['REP-002', 'REP-011', 'REP-015'],
   controllers: 1,
   needs: ['listen'],

@@ -15,7 +15,7 @@ const partition = { partitionIndex: 0, highWatermark: 0n, lastStableOffset: 0n, 
 
 export default defineCase({
   id: 'replication/session-of-a-follower',
-  why: 'A follower with thousands of idle partitions must not name all of them twice a second.',
+  why: 'A follower with thousands of idle partitions must not list all of them twice a second.',
   checks: ['REP-016', 'REP-017'],
   controllers: 1,
   needs: ['listen'],

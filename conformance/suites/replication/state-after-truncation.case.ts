@@ -49,7 +49,7 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
   const behind = [...segments.map(({ base }) => base), ...(await snapshotsOf(context, topic))].filter(
     (at) => at > end,
   );
-  expect('REP-020', behind, `segments and snapshots behind the end ${what}`).equals([]);
+  expect('REP-020', behind, `segments and snapshots beyond the end ${what}`).equals([]);
   /** `undefined` if the checkpoint is invalid. Only an empty log needs none. */
   const lateEpochs = async (): Promise<string[][] | undefined> => {
     const text = await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`);
@@ -57,7 +57,7 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
     return checkpointRows(text, 2)?.filter(([, start]) => Number(start) >= end);
   };
   const late = await client.eventually(lateEpochs, (rows) => rows?.length === 0);
-  expect('LEC-002', late, `leader epochs behind the end ${what}`).equals([]);
+  expect('LEC-002', late, `leader epochs beyond the end ${what}`).equals([]);
 }
 
 export default defineCase({

@@ -28,7 +28,7 @@ const retriableErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_LEADER_EPOCH', 'KAFK
 
 export default defineCase({
   id: 'replication/wrong-answers',
-  why: 'One wrong answer of a leader must neither reach the log of a follower nor end the replication.',
+  why: 'One invalid response from a leader must neither reach the log of a follower nor stop replication.',
   checks: ['REP-004', 'REP-012', 'REP-021'],
   since: '3.9',
   controllers: 1,

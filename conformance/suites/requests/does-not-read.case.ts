@@ -10,7 +10,7 @@ const valueBytes = 400_000;
 
 export default defineCase({
   id: 'requests/does-not-read',
-  why: 'A client that does not read its responses must not delay others, and finds all of them later.',
+  why: 'A client that does not read its responses must not delay others, and receives all of them later.',
   checks: ['PIPE-008'],
   minEvidence: { bytesFetched: fetches * valueBytes },
 
@@ -40,11 +40,11 @@ export default defineCase({
         `response ${i} when the client reads`,
       );
       const answer = decodeResponse('Fetch', version, frame);
-      expect('PIPE-008', answer.header.correlationId, 'correlation id of the answer').equals(i).orStop();
+      expect('PIPE-008', answer.header.correlationId, 'correlation id of the response').equals(i).orStop();
       if (Number(answer.body.throttleTimeMs) > 0)
         untestable('the account was throttled: the case reads 5 MB at once');
       const { records } = readFetch(answer.body);
-      expect('PIPE-008', records.length, `bytes in answer ${i}`).atLeast(valueBytes);
+      expect('PIPE-008', records.length, `bytes in response ${i}`).atLeast(valueBytes);
       evidence('bytesFetched', records.length);
     }
   },

@@ -28,10 +28,15 @@ export default defineCase({
         list,
         listOffsetsBody(list, { topic, partition: 0, timestamp: special.latest }),
       );
-      if (acks !== 0) expectResponse(expect, 'PIPE-001', await connection.receive(), 'answer to Produce');
-      const frame = expectFrame(expect, 'PIPE-001', await connection.receiveFrame(), 'answer to ListOffsets');
+      if (acks !== 0) expectResponse(expect, 'PIPE-001', await connection.receive(), 'response to Produce');
+      const frame = expectFrame(
+        expect,
+        'PIPE-001',
+        await connection.receiveFrame(),
+        'response to ListOffsets',
+      );
       const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(0);
-      if (correlationId === produceId) untestable('the broker answers a Produce with acks=0 (PRD-001)');
+      if (correlationId === produceId) untestable('the broker responds to a Produce with acks=0 (PRD-001)');
       const { offset } = readListOffset(decodeResponse('ListOffsets', list, frame).body, list);
       expect('PIPE-001', offset, `log end after ${round} batches`).equals(round);
       evidence('rounds');

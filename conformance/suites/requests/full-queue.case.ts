@@ -31,7 +31,7 @@ export default defineCase({
           expect,
           'PIPE-003',
           await connection.receive(),
-          'answer to a queued Produce',
+          'response to a queued Produce',
         );
         const { errorCode, baseOffset } = readProduce(response);
         expect('PIPE-003', errorCode, 'error code').equals(NONE);

@@ -18,15 +18,15 @@ export default defineCase({
     for (let offset = 0n; offset < 3n; offset++) {
       await sendFetch(client, connection, { topic, offset, maxWaitMs: 250 });
       await sendProduce(client, connection, { topic, records });
-      const fetched = expectResponse(expect, 'PIPE-001', await connection.receive(), 'answer to the Fetch');
+      const fetched = expectResponse(expect, 'PIPE-001', await connection.receive(), 'response to the Fetch');
       const produced = expectResponse(
         expect,
         'PIPE-001',
         await connection.receive(),
-        'answer to the Produce',
+        'response to the Produce',
       );
       // If the broker had handled the Produce already, it would have completed the Fetch.
-      expect('PIPE-001', readFetch(fetched).records.length, 'bytes that the Fetch found').equals(0);
+      expect('PIPE-001', readFetch(fetched).records.length, 'bytes that the Fetch returned').equals(0);
       expect('PIPE-001', readProduce(produced).baseOffset, 'offset of the Produce after it').equals(offset);
       evidence('rounds');
     }

@@ -29,7 +29,7 @@ export default defineCase({
     const offsets: bigint[] = [];
     for (let i = 0; i < count; i++) {
       const result = readProduce(
-        expectResponse(expect, 'PIPE-001', await connection.receive(), `answer ${i}`),
+        expectResponse(expect, 'PIPE-001', await connection.receive(), `response ${i}`),
       );
       expect('PIPE-001', result.errorCode, `error code of batch ${i}`).equals(NONE);
       offsets.push(result.baseOffset);

@@ -32,7 +32,7 @@ export default defineCase({
     for (const [i, connection] of consumers.entries()) {
       const reply = await connection.receive(patienceMs);
       if (reply.kind !== 'answer')
-        return untestable(`Fetch ${i} was not answered after the append (PURG-004)`);
+        return untestable(`Fetch ${i} got no response after the append (PURG-004)`);
       expect('PIPE-002', readFetch(reply.body).errorCode, 'error code').equals(NONE);
       evidence('parked');
     }

@@ -33,7 +33,7 @@ export default defineCase({
     await client.createTopic(both, { configs: { 'cleanup.policy': 'compact,delete' } });
     await client.store(both, 0, batch(records(3, await wallClock(client))));
     const allowed = await deleteRecords(client, both, 1n, { version });
-    expect('DRC-005', [allowed.errorCode, allowed.lowWatermark], 'answer for compact,delete').equals([
+    expect('DRC-005', [allowed.errorCode, allowed.lowWatermark], 'response for compact,delete').equals([
       NONE,
       1n,
     ]);

@@ -61,7 +61,7 @@ export default defineCase({
         const answer = [refused.errorCode, await earliest(context, topic)];
         expect('DRC-004', answer, `error and start after a deletion up to ${wrong}`).equals([1, 6n]);
         if (refused.errorCode !== NONE)
-          expect('WIRE-021', refused.lowWatermark, 'low watermark beside an error').equals(-1n);
+          expect('WIRE-021', refused.lowWatermark, 'low watermark returned with an error').equals(-1n);
         evidence('refused');
       }
     }

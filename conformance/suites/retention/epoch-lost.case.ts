@@ -6,7 +6,7 @@ import { endOfEpoch, leaderEpochOf, untilServed } from '../../testkit/records/li
 
 export default defineCase({
   id: 'retention/epoch-lost',
-  why: 'A follower may ask for a leader epoch whose records retention has deleted.',
+  why: 'A follower may request a leader epoch whose records were deleted by retention.',
   checks: ['OLE-005'],
   needs: ['lifecycle'],
   apis: { DeleteRecords: 0, OffsetForLeaderEpoch: 2 },

@@ -10,7 +10,7 @@ import {
 
 export default defineCase({
   id: 'retention/expired-stay-deleted',
-  why: 'Records that retention has deleted must not return after a restart or a kill.',
+  why: 'Records deleted by retention must not reappear after a restart or a kill.',
   checks: ['RET-007'],
   needs: ['lifecycle'],
   waitsFor: ['retention'],

@@ -42,7 +42,7 @@ export default defineCase({
         expect,
         'RET-008',
         reply,
-        `answer ${at} of a connection that was not read`,
+        `response ${at} on a connection that was not read`,
       );
       const answer = readFetch(response);
       evidence('answers');

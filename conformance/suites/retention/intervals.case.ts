@@ -23,7 +23,7 @@ async function expire(context: CaseContext, topic: string): Promise<{ beforeMs: 
 
 export default defineCase({
   id: 'retention/intervals',
-  why: 'Each retention check looks at all logs. The files of a deleted topic stay for a moment, and then free the disk.',
+  why: 'Each retention check covers all logs. The files of a deleted topic are removed after a short delay, freeing disk space.',
   checks: ['RET-013', 'LOG-019'],
   since: '3.9',
   needs: ['config', 'disk'],

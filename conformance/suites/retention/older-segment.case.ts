@@ -22,10 +22,11 @@ export default defineCase({
       });
       const waitedMs = (await client.now()).monotonicMs - monotonicMs;
       expect('FET-030', waitedMs, `milliseconds of a fetch at ${offset}`).atMost(patienceMs);
-      expect('FET-030', [batches[0]?.baseOffset, records.length >= batchBytes], 'first batch, whole').equals([
-        offset,
-        true,
-      ]);
+      expect(
+        'FET-030',
+        [batches[0]?.baseOffset, records.length >= batchBytes],
+        'offset and completeness of the first batch',
+      ).equals([offset, true]);
     }
   },
 });

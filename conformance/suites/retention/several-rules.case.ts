@@ -71,7 +71,7 @@ export default defineCase({
       if (deletedBelow === undefined) continue;
       const { errorCode } = await deleteRecords(client, topic, deletedBelow);
       if (errorCode !== NONE && (await earliest(context, topic)) < deletedBelow)
-        untestable(`DeleteRecords was answered with error ${errorCode}`);
+        untestable(`DeleteRecords returned error ${errorCode}`);
     }
     await afterRetention(context);
     for (const [name, { requirement, start }] of Object.entries(scenarios)) {

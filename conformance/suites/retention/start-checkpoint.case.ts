@@ -35,9 +35,11 @@ export default defineCase({
     await untilWritten(context, cut, 4n);
     await cluster.restart(cluster.nodes[0]!, 'kill');
     await untilServed(client, cut);
-    expect('DRC-002', await earliest(context, cut), 'start after a kill, with a written checkpoint').equals(
-      4n,
-    );
+    expect(
+      'DRC-002',
+      await earliest(context, cut),
+      'log start offset after a kill, with a checkpoint',
+    ).equals(4n);
     const left = contents(await client.fetchAll(cut, 0, 4n));
     expect(
       'DRC-002',

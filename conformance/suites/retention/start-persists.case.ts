@@ -20,13 +20,13 @@ export default defineCase({
     await client.createTopic(topic);
     await client.store(topic, 0, batch(records(6, await wallClock(client))));
     await deleteRecords(client, topic, 2n); // This offset is inside the only batch.
-    expect('DRC-002', await earliest(context, topic), 'start before the restart')
+    expect('DRC-002', await earliest(context, topic), 'log start offset before the restart')
       .equals(2n)
       .orStop();
 
     await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
-    expect('RET-007', await earliest(context, topic), 'start after a clean restart').equals(2n);
+    expect('RET-007', await earliest(context, topic), 'log start offset after a clean restart').equals(2n);
     const below = await client.fetch(topic, 0, 1n);
     expect('DRC-002', below.errorCode, 'error code of a Fetch below the start').isError(
       'OFFSET_OUT_OF_RANGE',

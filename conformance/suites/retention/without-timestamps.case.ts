@@ -12,7 +12,7 @@ const shortMs = 500;
 
 export default defineCase({
   id: 'retention/without-timestamps',
-  why: 'The timestamp −1 means that a record has none, and not that it is from 1969.',
+  why: 'The timestamp −1 means that a record has no timestamp, not that it is from 1969.',
   checks: ['RET-014'],
   waitsFor: ['retention'],
 

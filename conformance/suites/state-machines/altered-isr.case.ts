@@ -14,7 +14,7 @@ const leader = 901;
 
 export default defineCase({
   id: 'state-machines/altered-isr',
-  why: 'A leader changes its ISR often. Clients and followers must not start again each time.',
+  why: 'A leader changes its ISR often. Clients and followers must not have to start over each time.',
   checks: ['STM-006', 'FEN-002', 'FEN-003'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3 },
@@ -58,7 +58,7 @@ export default defineCase({
       expect(id, await storedPartition(zookeeper, topic), `state after ${what}`).equals(before);
     }
 
-    expect('STM-006', await alter({}), 'error code with all epochs as they are').isError('NONE');
+    expect('STM-006', await alter({}), 'error code with the current epochs').isError('NONE');
     const after = await eventualStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
     expect('STM-006', after, 'state after the change').equals({
       ...before,

@@ -9,7 +9,7 @@ const smallLimit = { 'max.message.bytes': '100' };
 
 export default defineCase({
   id: 'state-machines/configurations-of-a-deleted-topic',
-  why: 'Deleting a topic and creating it again is the usual way to start anew with other configurations.',
+  why: 'Deleting and recreating a topic is the usual way to start over with a different configuration.',
   checks: ['STM-016'],
   apis: { CreateTopics: 0, DeleteTopics: 0 },
 

@@ -36,7 +36,7 @@ function oldAnswer(request: NodeRequest): Tree {
 
 export default defineCase({
   id: 'state-machines/isr-in-the-znode',
-  why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller takes no AlterPartition.',
+  why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller rejects AlterPartition.',
   checks: ['STM-023', 'STM-012'],
   needs: ['zookeeper', 'listen'],
   apis: { Fetch: fetchVersion },
@@ -88,9 +88,11 @@ export default defineCase({
     const path = statePath(topic);
     const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
     if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {
-      expect('STM-023', await write(3 * lagMs), 'error code of Produce after the write of another').notEquals(
-        NONE,
-      );
+      expect(
+        'STM-023',
+        await write(3 * lagMs),
+        'error code of Produce after another node wrote the znode',
+      ).notEquals(NONE);
       expect('STM-023', (await zookeeper.get(path))?.data, 'state after it').equals(data);
     }
 

@@ -14,7 +14,7 @@ const [leader, follower, lost] = [901, 902, 903];
 
 export default defineCase({
   id: 'state-machines/proposals',
-  why: 'A leader acknowledges records with the ISR that the controller has confirmed, so that this must be the stored one.',
+  why: 'A leader acknowledges records based on the ISR that the controller confirmed, so that ISR must be the stored one.',
   checks: ['STM-035', 'STM-036', 'STM-037'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, ElectLeaders: 1 },

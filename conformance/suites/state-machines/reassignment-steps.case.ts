@@ -13,7 +13,7 @@ const orders = '/admin/reassign_partitions';
 
 export default defineCase({
   id: 'state-machines/reassignment-steps',
-  why: 'A replica that is deleted too early, or elected without the records, loses what was acknowledged.',
+  why: 'Deleting a replica too early, or electing one that lacks the records, loses acknowledged records.',
   checks: ['STM-027', 'STM-028', 'STM-029', 'STM-030'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, AlterPartitionReassignments: 0, ListPartitionReassignments: 0, DeleteTopics: 1 },

@@ -11,7 +11,7 @@ const added = 901;
 
 export default defineCase({
   id: 'state-machines/reassignment',
-  why: 'The next controller finds only in ZooKeeper which replicas are to be added and removed.',
+  why: 'Only ZooKeeper records for the next controller which replicas are to be added and removed.',
   checks: ['STM-013'],
   needs: ['zookeeper', 'listen'],
   apis: { Fetch: 15 },

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'state-machines/refused-topics',
-  why: 'The controller carries out whatever is in ZooKeeper, so that a request must be checked before it is written.',
+  why: 'The controller acts on any data in ZooKeeper, so a request must be validated before it is written.',
   checks: ['STM-039'],
   needs: ['zookeeper'],
   apis: { CreateTopics: 5, DeleteTopics: 6 },

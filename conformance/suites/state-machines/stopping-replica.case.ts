@@ -9,7 +9,7 @@ const [leader, stopping, behind] = [901, 902, 903];
 
 export default defineCase({
   id: 'state-machines/stopping-replica',
-  why: 'A broker that has handed over its partitions ends in a moment, and writes would wait for it.',
+  why: 'A broker that has handed over its partitions is about to stop, and writes would wait for it.',
   checks: ['STM-032', 'SHD-002'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, AlterPartitionReassignments: 0 },

@@ -5,7 +5,7 @@ import { storedController } from '../../testkit/cluster/zk-controller.ts';
 
 export default defineCase({
   id: 'state-machines/topic-znodes',
-  why: 'Old tools create topics by their znodes, and not every tool writes them well.',
+  why: 'Old tools create topics by writing znodes, and not every tool writes them correctly.',
   checks: ['STM-010', 'STM-011'],
   needs: ['zookeeper'],
   destructive: true,

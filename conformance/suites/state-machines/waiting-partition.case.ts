@@ -14,7 +14,7 @@ const absent = 901;
 
 export default defineCase({
   id: 'state-machines/waiting-partition',
-  why: 'A topic can be created while its brokers are away, and must work when they return.',
+  why: 'A topic can be created while its brokers are offline, and must work when they return.',
   checks: ['STM-004', 'STM-033'],
   apis: { CreatePartitions: 0 },
   needs: ['zookeeper', 'listen'],

@@ -8,7 +8,7 @@ const policy = 'log.cleanup.policy';
 
 export default defineCase({
   id: 'tiered/compact-default',
-  why: 'A default that an operator sets by mistake and removes again must not cost the remote records.',
+  why: 'A default that an operator sets by mistake and then removes must not cause the loss of remote records.',
   checks: ['TIR-058'],
   since: '3.9',
   needs: ['remote', 'config'],

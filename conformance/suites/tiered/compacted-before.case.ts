@@ -10,7 +10,7 @@ const keyOf = (index: number): string => (replaced.includes(index) || index === 
 
 export default defineCase({
   id: 'tiered/compacted-before',
-  why: 'A consumer whose position is in a gap at the end of a remote segment must get further.',
+  why: 'A consumer whose position is in a gap at the end of a remote segment must make progress.',
   checks: ['TIR-027', 'TIR-031'],
   since: '3.9',
   needs: ['remote'],

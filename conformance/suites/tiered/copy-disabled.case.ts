@@ -5,7 +5,7 @@ import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts
 
 export default defineCase({
   id: 'tiered/copy-disabled',
-  why: 'A topic can stop using the remote tier without losing what is there.',
+  why: 'A topic can stop using the remote tier without losing its remote records.',
   checks: ['TIR-017'],
   since: '3.9',
   needs: ['remote'],
@@ -26,7 +26,7 @@ export default defineCase({
     expect(
       'TIR-017',
       await topic.untilOffset(special.earliest, 5n),
-      'log start offset under a total of 28 batches',
+      'log start offset with a retention of 28 batches',
     ).equals(5n);
 
     // Under a total limit, Apache Kafka 4.3.1 has deleted one segment more while it copied. That is not the subject of this case.

@@ -4,7 +4,7 @@ import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts'
 
 export default defineCase({
   id: 'tiered/copying',
-  why: 'A segment that is not copied can never leave the disk.',
+  why: 'A segment that is not copied can never be deleted locally.',
   checks: ['TIR-006'],
   since: '3.9',
   needs: ['remote'],

@@ -23,7 +23,7 @@ const recordsIn = (partition: Tree | undefined): Uint8Array =>
 
 export default defineCase({
   id: 'tiered/fetch-limits',
-  why: 'A consumer must get no more than it has room for, and must get past a batch that is larger.',
+  why: 'A consumer must get no more than its fetch limits allow, and must get past a batch that is larger.',
   checks: ['TIR-023'],
   since: '4.1',
   needs: ['remote'],

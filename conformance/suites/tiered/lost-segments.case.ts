@@ -7,7 +7,7 @@ import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({
   id: 'tiered/lost-segments',
-  why: 'The remote segments that an unclean election has cut off must not count for retention, and must not stay for ever.',
+  why: 'Remote segments cut off by an unclean election must not count toward retention, and must not remain forever.',
   checks: ['TIR-012', 'TIR-055'],
   since: '3.9',
   needs: ['remote', 'objects', 'lifecycle'],

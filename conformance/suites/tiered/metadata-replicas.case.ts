@@ -6,7 +6,7 @@ import { metadataTopic } from './segment-metadata.ts';
 
 export default defineCase({
   id: 'tiered/metadata-replicas',
-  why: 'With fewer replicas of the metadata, one lost disk can cost the remote records of a replicated topic.',
+  why: 'With fewer replicas of the metadata, one disk failure can lose the remote records of a replicated topic.',
   checks: ['TIR-061'],
   since: '3.9',
   needs: ['remote', 'config'],

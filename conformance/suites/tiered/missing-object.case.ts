@@ -108,7 +108,7 @@ async function expectDamageNotSkipped(context: CaseContext): Promise<void> {
 
 export default defineCase({
   id: 'tiered/missing-object',
-  why: 'A consumer that is led past lost records never learns of the loss.',
+  why: 'A consumer never detects the loss if the broker skips lost records.',
   checks: ['TIR-034', 'TIR-036', 'TIR-057'],
   since: '3.9',
   needs: ['remote', 'objects'],

@@ -7,7 +7,7 @@ import { segmentObjects } from './objects.ts';
 
 export default defineCase({
   id: 'tiered/new-leader',
-  why: 'Only the leader copies, so its successor must find out where to go on.',
+  why: 'Only the leader copies segments, so the next leader must determine where to continue.',
   checks: ['TIR-046'],
   since: '3.9',
   needs: ['remote'],

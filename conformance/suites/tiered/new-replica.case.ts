@@ -8,7 +8,7 @@ import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
 
 export default defineCase({
   id: 'tiered/new-replica',
-  why: 'A new replica never has the remote records on its disk, and must serve them all the same.',
+  why: 'A new replica never has the remote records on its disk, but must still serve them.',
   checks: ['TIR-042', 'TIR-043'],
   since: '3.9',
   needs: ['remote'],

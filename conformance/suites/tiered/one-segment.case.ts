@@ -40,8 +40,6 @@ export default defineCase({
     const before = await client.now();
     await client.fetch(topic.name, 0, 0n, { maxWaitMs: longWaitMs, minBytes: 100 * topic.batchBytes });
     const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
-    expect('TIR-024', tookMs < longWaitMs, 'a Fetch below min_bytes is answered before max_wait_ms').equals(
-      true,
-    );
+    expect('TIR-024', tookMs < longWaitMs, 'a Fetch below min_bytes returns before max_wait_ms').equals(true);
   },
 });

@@ -5,7 +5,7 @@ import { namedObjects, untilRemovedBelow } from './objects.ts';
 
 export default defineCase({
   id: 'tiered/removed-objects',
-  why: 'Objects that no partition needs are paid for, and may hold data that had to be deleted.',
+  why: 'Objects that no partition needs incur storage costs, and may hold data that had to be deleted.',
   checks: ['TIR-015'],
   since: '3.9',
   needs: ['remote', 'objects'],

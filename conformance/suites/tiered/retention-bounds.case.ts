@@ -32,7 +32,7 @@ const limits: readonly Limit[] = [
 
 export default defineCase({
   id: 'tiered/retention-bounds',
-  why: 'Both limits apply at once, each may be 0, and timestamps need not rise.',
+  why: 'Both limits apply at once, each may be 0, and timestamps need not increase.',
   checks: ['TIR-012', 'TIR-013'],
   since: '3.9',
   needs: ['remote'],

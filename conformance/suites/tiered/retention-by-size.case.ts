@@ -10,7 +10,7 @@ const limits = [
 
 export default defineCase({
   id: 'tiered/retention-by-size',
-  why: 'Consumers can rely on retention.bytes of data, in whichever tiers it is.',
+  why: 'Consumers can rely on retention.bytes of data, whichever tiers store it.',
   checks: ['TIR-012'],
   since: '3.9',
   needs: ['remote'],

@@ -5,7 +5,7 @@ import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered
 
 export default defineCase({
   id: 'tiered/retention-by-time',
-  why: 'Expired records must go from the remote tier too, and younger ones must stay.',
+  why: 'Expired records must be deleted from the remote tier too, and newer ones must remain.',
   checks: ['TIR-013'],
   since: '3.9',
   needs: ['remote'],

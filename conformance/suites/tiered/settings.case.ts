@@ -42,7 +42,7 @@ const retentionsIn = (unit: string): Trial[] => [
 
 export default defineCase({
   id: 'tiered/settings',
-  why: 'A topic must not get settings that tiered storage cannot follow.',
+  why: 'A topic must not accept settings that tiered storage cannot support.',
   checks: ['TIR-001', 'TIR-002'],
   since: '3.9',
   needs: ['remote'],
@@ -61,7 +61,7 @@ export default defineCase({
       'INVALID_CONFIG',
     );
     const lowered = await errorsOf(client, [[TOPIC, name, [['retention.bytes', SET, '999']]]]);
-    expect('TIR-002', lowered[0], 'error code of a total below the stored local retention').isError(
+    expect('TIR-002', lowered[0], 'error code of retention.bytes below the stored local retention').isError(
       'INVALID_CONFIG',
     );
     await client.expectAlive();

@@ -16,13 +16,13 @@ export async function afterUncleanElection(context: CaseContext): Promise<Tiered
   await topic.untilRemote(5n);
   await cluster.stop(behind, 'clean');
   const { isr, leader } = await eventualIsr(client, topic.name, [last]);
-  if (isr.length !== 1 || leader !== last) untestable('the partition does not go on with one replica');
+  if (isr.length !== 1 || leader !== last) untestable('the partition does not continue with one replica');
   await topic.write(16);
   await topic.untilRemote(20n);
 
   await cluster.stop(last, 'clean');
   await cluster.start(behind);
   const elected = await eventualPartition(client, topic.name, (state) => state.leader === behind);
-  if (elected.leader !== behind) untestable('the subject makes no unclean election');
+  if (elected.leader !== behind) untestable('the subject performs no unclean election');
   return topic;
 }

@@ -5,7 +5,7 @@ import { expectTrials } from './settings-table.ts';
 
 export default defineCase({
   id: 'tiered/without-a-tier',
-  why: 'A topic that counts on a remote tier must not be created where there is none.',
+  why: 'A topic that requires a remote tier must not be created on a cluster without one.',
   checks: ['TIR-005'],
   since: '3.9',
   apis: { CreateTopics: 1, IncrementalAlterConfigs: 0 },

@@ -6,7 +6,7 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/abandoned',
-  why: 'An application that starts again must not wait until the transaction that it left open has timed out.',
+  why: 'An application that restarts must not have to wait until the transaction that it left open has timed out.',
   checks: ['TXN-004', 'TXN-002', 'TXN-003'],
   apis: transactionApis,
 
@@ -20,7 +20,7 @@ export default defineCase({
 
     const after = await newProducer(context);
     const next = await settled(client, async () => await after.tryInit());
-    expect('TXN-004', next.errorCode, 'error code of InitProducerId in the end').equals(0).orStop();
+    expect('TXN-004', next.errorCode, 'final error code of InitProducerId').equals(0).orStop();
     expect('TXN-002', next.producerId, 'producer id').equals(before.producerId).orStop();
     expect('TXN-002', next.producerEpoch, 'epoch').atLeast(before.producerEpoch + 1);
     const { highWatermark, lastStableOffset } = await endsOf(context, topic);

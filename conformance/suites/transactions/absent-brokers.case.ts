@@ -175,7 +175,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
 
 export default defineCase({
   id: 'transactions/absent-brokers',
-  why: 'In a rolling restart each broker is away once while transactions are open.',
+  why: 'In a rolling restart each broker is offline once while transactions are open.',
   checks: ['TXN-041', 'TXN-042'],
   apis: { ...transactionApis, ...groupOffsetApis },
   needs: ['lifecycle', 'crash'],

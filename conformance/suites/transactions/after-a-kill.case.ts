@@ -16,7 +16,7 @@ const timeoutMs = 600_000;
 
 export default defineCase({
   id: 'transactions/after-a-kill',
-  why: 'A transaction that was answered with success must not be half there when its coordinator has crashed.',
+  why: 'A transaction that was reported as successful must not be partly applied after its coordinator crashes.',
   checks: ['TXN-011'],
   apis: transactionApis,
   needs: ['lifecycle', 'crash'],

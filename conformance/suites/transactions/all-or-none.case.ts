@@ -3,7 +3,7 @@ import { newProducer, openProducer, transactionApis } from '../../testkit/produc
 
 export default defineCase({
   id: 'transactions/all-or-none',
-  why: 'A producer that takes a rejected request for accepted would write outside of its transaction.',
+  why: 'A producer that treats a rejected request as accepted would write outside its transaction.',
   checks: ['TXN-007', 'TXN-008'],
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
   axes: { version: { api: 'AddPartitionsToTxn', to: 3 } },

@@ -6,7 +6,7 @@ const partitions = [0, 1, 2] as const;
 
 export default defineCase({
   id: 'transactions/atomic',
-  why: 'A transfer between two accounts is two records. Nobody may see one without the other.',
+  why: 'A transfer between two accounts is two records. No consumer may see one without the other.',
   checks: ['TXN-005', 'TXN-006'],
   apis: transactionApis,
 

@@ -5,7 +5,7 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/deleted-topic',
-  why: 'A coordinator that waits for a deleted partition blocks the transactional id for ever.',
+  why: 'A coordinator that waits for a deleted partition blocks the transactional id forever.',
   checks: ['TXN-025'],
   apis: { ...transactionApis, DeleteTopics: 0 },
   axes: { committed: [true, false] },

@@ -3,7 +3,7 @@ import { openProducer, transactionApis } from '../../testkit/producers/transacti
 
 export default defineCase({
   id: 'transactions/early-batch',
-  why: 'A producer has several batches on their way, and the first may arrive before its partition is in the transaction.',
+  why: 'A producer has several batches in flight, and the first may arrive before its partition is in the transaction.',
   checks: ['TXN-022'],
   since: '3.6',
   apis: transactionApis,
@@ -14,7 +14,7 @@ export default defineCase({
     await client.createTopic(topic);
     const producer = await openProducer(context);
     const early = await producer.tryWrite(topic, 'first', { sequence: 0 });
-    if (early.errorCode === 0) untestable('a partition that was not added takes the batch (TXN-009)');
+    if (early.errorCode === 0) untestable('a partition that was not added accepts the batch (TXN-009)');
     // The lowest sequence counts, not the last one that was refused.
     await producer.tryWrite(topic, 'second', { sequence: 1 });
     await producer.add(topic);

@@ -7,7 +7,7 @@ const toleranceMs = 100;
 
 export default defineCase({
   id: 'transactions/expiry',
-  why: 'Applications that make up a new transactional id at each start would fill the memory of the coordinator.',
+  why: 'Applications that generate a new transactional id at each start would fill the memory of the coordinator.',
   checks: ['TXN-019', 'TXN-046'],
   needs: ['config'],
   since: '3.0',

@@ -29,7 +29,7 @@ async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch
   const version = client.version('Produce', 12);
   const body = produceBody(version, { topic: internal, id: '', partition, records });
   const answer = await client.call('Produce', version, body, { clientId: '__admin_client' });
-  if (readProduce(answer).errorCode !== 0) untestable(`the subject takes no record for ${internal}`);
+  if (readProduce(answer).errorCode !== 0) untestable(`the subject accepts no record for ${internal}`);
 }
 
 export default defineCase({
@@ -91,7 +91,7 @@ export default defineCase({
     const recovering = await reopen('recovering');
     const recovered = await init(recovering, recovering);
     expectNewId(recovering, recovered, 'InitProducerId with the last epoch');
-    expect('TXN-039', await init(recovering, recovering), 'response to its repetition').equals(recovered);
+    expect('TXN-039', await init(recovering, recovering), 'response to the retry').equals(recovered);
     // Only the former id together with the last epoch is a repetition.
     const wrongProducersOf = (producer: TransactionalProducer): Record<string, TransactionalProducer> => ({
       'the former producer id and an earlier epoch': producer.claiming({ producerEpoch: lastEpoch - 1 }),
@@ -133,7 +133,7 @@ export default defineCase({
     await ending.write(topic, 'last');
     const next = await end();
     expectNewId(ending, next, 'EndTxn');
-    expect('TXN-039', await end(), 'response to its repetition').equals(next);
+    expect('TXN-039', await end(), 'response to the retry').equals(next);
     for (const [what, wrong] of Object.entries(wrongProducersOf(ending))) {
       const { errorCode } = await wrong.tryEnd(true, 5);
       expect('TXN-008', errorCode, `error code of EndTxn with ${what}`).isError(

@@ -8,7 +8,7 @@ const hourMs = 3_600_000n;
 
 export default defineCase({
   id: 'transactions/list-filters',
-  why: 'An operator looks for the few transactions that have been open for long.',
+  why: 'An operator looks for the few transactions that have been open for a long time.',
   checks: ['TXN-031', 'TXN-017'],
   since: '3.8',
   apis: { ...transactionApis, ListTransactions: 1, DescribeTransactions: 0 },

@@ -82,9 +82,7 @@ export default defineCase({
       entry(3, 13n),
       entry(9, 19n),
     );
-    expect('TXN-029', codes, 'error codes beside long metadata and a missing partition').equals([
-      0, 12, 0, 3,
-    ]);
+    expect('TXN-029', codes, 'error codes with long metadata and a missing partition').equals([0, 12, 0, 3]);
     expect('TXN-012', await send(second, entry(1, 21n)), 'error codes of the second producer').equals([0]);
     const [, , refused] = await offsets();
     expect('TXN-029', refused, 'stable offset of the partition that was refused').equals(1n);
@@ -107,11 +105,7 @@ export default defineCase({
     await second.finish(false);
     const [zero, one, two, three] = await untilStable(1);
     expect('TXN-012', [zero, one], 'stable offsets after the abort of the second').equals([10n, 1n]);
-    expect('TXN-029', two, 'stable offset of the partition that was refused, in the end').equals(1n);
-    expect(
-      'TXN-012',
-      three,
-      'offset that OffsetCommit has sent after the transaction had sent its own',
-    ).equals(33n);
+    expect('TXN-029', two, 'final stable offset of the partition that was refused').equals(1n);
+    expect('TXN-012', three, 'offset sent by OffsetCommit after the transactional offset').equals(33n);
   },
 });

@@ -13,7 +13,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'transactions/offsets-without-a-transaction',
-  why: 'An offset that no marker follows would make the group wait for a stable offset for ever.',
+  why: 'An offset that no marker follows would make the group wait forever for a stable offset.',
   checks: ['TXN-030', 'TXN-013', 'GRP-012'],
   since: '3.7',
   apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5 },

@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'transactions/questions-of-brokers',
-  why: 'The leader of a partition asks the coordinator about the batches of many producers at once.',
+  why: 'The leader of a partition verifies the batches of many producers with the coordinator at once.',
   checks: ['TXN-037'],
   since: '3.6',
   apis: { ...transactionApis, AddPartitionsToTxn: 4, DescribeTransactions: 0 },

@@ -10,7 +10,7 @@ const produceVersion = 12;
 
 export default defineCase({
   id: 'transactions/raised-epochs',
-  why: 'A request of an ended transaction that was held up in the network must not reach into the next one.',
+  why: 'A request of a completed transaction that was delayed in the network must not affect the next one.',
   checks: ['TXN-015', 'TXN-016'],
   needs: ['config', 'lifecycle'],
   since: '4.0',

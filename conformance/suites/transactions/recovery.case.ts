@@ -3,7 +3,7 @@ import { newProducer, openProducer, settled, transactionApis } from '../../testk
 
 export default defineCase({
   id: 'transactions/recovery',
-  why: 'A producer that has lost a batch goes on with a new epoch, but not if another one has taken its place.',
+  why: 'A producer that has lost a batch continues with a new epoch, unless another producer has replaced it.',
   checks: ['TXN-014', 'TXN-045'],
   apis: { ...transactionApis, InitProducerId: 3 },
   axes: { version: { api: 'InitProducerId', from: 3, to: 5 } },

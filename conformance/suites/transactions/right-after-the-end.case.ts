@@ -27,7 +27,7 @@ const errorOf = (answer: Tree): unknown =>
 
 export default defineCase({
   id: 'transactions/right-after-the-end',
-  why: 'A producer begins its next transaction as soon as EndTxn is answered, which is before the markers are written.',
+  why: 'A producer begins its next transaction as soon as EndTxn returns, which is before the markers are written.',
   checks: ['TXN-023'],
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
   axes: { next: ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'InitProducerId'] },
@@ -41,7 +41,7 @@ export default defineCase({
     const { connection, transactionalId } = producer;
     const receive = async (): Promise<Tree> => {
       const reply = await connection.receive();
-      expect('TXN-023', reply, 'reply to a request').isAnswer().orStop();
+      expect('TXN-023', reply, 'response to a request').isAnswer().orStop();
       return reply.kind === 'answer' ? reply.body : {};
     };
 
@@ -57,7 +57,7 @@ export default defineCase({
       expect('TXN-023', (await receive()).errorCode, 'error code of EndTxn')
         .equals(0)
         .orStop();
-      expect('TXN-023', errorOf(await receive()), `error code of ${api} behind it`).isOneOfErrors([
+      expect('TXN-023', errorOf(await receive()), `error code of ${api} after it`).isOneOfErrors([
         'NONE',
         'CONCURRENT_TRANSACTIONS',
       ]);

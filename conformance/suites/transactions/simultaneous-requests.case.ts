@@ -34,7 +34,7 @@ async function together(
 
 export default defineCase({
   id: 'transactions/simultaneous-requests',
-  why: 'A coordinator that reads the state, waits for a write and then answers can promise two things that exclude each other.',
+  why: 'A coordinator that reads the state, waits for a write and then responds can confirm two mutually exclusive results.',
   checks: ['TXN-048'],
   apis: transactionApis,
 

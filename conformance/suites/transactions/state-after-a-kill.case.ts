@@ -68,7 +68,7 @@ export default defineCase({
     expect(
       'TXN-027',
       await endedWith(client, old, true),
-      'error code of EndTxn with the epoch before',
+      'error code of EndTxn with the previous epoch',
     ).isOneOfErrors(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']);
     for (const [producer, result] of [
       [committed, true],

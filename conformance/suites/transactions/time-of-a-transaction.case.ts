@@ -10,7 +10,7 @@ const mostSeconds = 24;
 
 export default defineCase({
   id: 'transactions/time-of-a-transaction',
-  why: 'A producer lives for months. Only the time of its open transaction counts.',
+  why: 'A producer can run for months. Only the duration of its open transaction counts.',
   checks: ['TXN-026', 'TXN-010'],
   apis: transactionApis,
   optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },

@@ -117,6 +117,6 @@ export default defineCase({
     const look = async (): Promise<unknown> =>
       (await describeTransaction(client, ending.transactionalId)).transactionState;
     const state = await client.eventually(look, (found) => found === 'CompleteCommit');
-    expect(id, state, 'state of the transaction that has got its marker meanwhile').equals('CompleteCommit');
+    expect(id, state, 'state of the transaction whose marker was written meanwhile').equals('CompleteCommit');
   },
 });

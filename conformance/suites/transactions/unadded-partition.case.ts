@@ -5,7 +5,7 @@ import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'transactions/unadded-partition',
-  why: 'A late batch of an ended transaction would begin one that nobody ends.',
+  why: 'A late batch of a completed transaction would begin a new one that never ends.',
   checks: ['TXN-009'],
   since: '3.6',
   apis: transactionApis,

@@ -111,6 +111,6 @@ export default defineCase({
       await endedWith(client, producer, true),
       'error code of EndTxn when the follower has the marker',
     ).equals(0);
-    expect('TXN-033', await ends(), 'high watermark and last stable offset in the end').equals([2n, 2n]);
+    expect('TXN-033', await ends(), 'final high watermark and last stable offset').equals([2n, 2n]);
   },
 });

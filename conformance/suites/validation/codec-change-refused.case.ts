@@ -6,7 +6,7 @@ import type { BatchSpec } from '../../wire/batch.ts';
 
 export default defineCase({
   id: 'validation/codec-change-refused',
-  why: 'A broker that stores a batch in another codec writes it anew, and cannot write every value that a client can.',
+  why: 'A broker that stores a batch in another codec re-encodes it, and cannot write every value that a client can.',
   checks: ['VAL-020'],
   apis: { InitProducerId: 0 },
   axes: { codec: ['none', 'lz4'], type: ['CreateTime', 'LogAppendTime'] },

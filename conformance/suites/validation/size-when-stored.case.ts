@@ -4,7 +4,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'validation/size-when-stored',
-  why: 'Consumers and followers size their requests by max.message.bytes, also where the broker unpacks batches.',
+  why: 'Consumers and followers size their requests by max.message.bytes, even if the broker decompresses batches.',
   checks: ['VAL-022'],
   since: '3.9',
 

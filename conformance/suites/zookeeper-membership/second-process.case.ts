@@ -4,7 +4,7 @@ import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
 export default defineCase({
   id: 'zookeeper-membership/second-process',
-  why: 'Two processes with one broker id would both believe that they lead the same partitions.',
+  why: 'Two processes with one broker id would both act as the leader of the same partitions.',
   checks: ['MEM-004', 'MEM-005'],
   needs: ['zookeeper', 'lifecycle'],
   destructive: true,
@@ -22,9 +22,9 @@ export default defineCase({
     const before = await zookeeper.get(path);
     const hasEnded = await refusesToStart(cluster, node);
     expect('MEM-004', await zookeeper.get(path), path).equals(before);
-    expect('MEM-004', hasEnded, 'the second process ends').equals(true).orStop();
+    expect('MEM-004', hasEnded, 'the second process exits').equals(true).orStop();
     await zookeeper.change({ delete: path });
-    expect('MEM-004', await refusesToStart(cluster, node), 'the process ends without the znode').equals(
+    expect('MEM-004', await refusesToStart(cluster, node), 'the process exits without the znode').equals(
       false,
     );
   },

@@ -176,7 +176,7 @@ export async function readUpTo(
     const options = { maxWaitMs: 100, ...(connection ? { connection } : {}) };
     const answer = await client.fetch(topic, 0, next, options);
     if (answer.errorCode !== NONE && !isRetriable(answer.errorCode))
-      unexpected('fetch-error', `Fetch at offset ${next} answered ${errorName(answer.errorCode)}`);
+      unexpected('fetch-error', `Fetch at offset ${next} returned ${errorName(answer.errorCode)}`);
     batches.push(...answer.batches);
     const last = answer.batches.at(-1);
     if (last) next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;

@@ -113,7 +113,7 @@ async function checkAlone(context: CaseContext, damagedLog: DamagedLog): Promise
   const awaited = wanted === 'served' ? undefined : damagedLog.log.topic;
   const found = (await startIsRefused(context, node, awaited)) ? 'refused' : 'served';
   const allowed = wanted === 'either' ? ['refused', 'served'] : [wanted];
-  expect(image.requirement, found, `[${image.id}] the start`).oneOf(allowed);
+  expect(image.requirement, found, `[${image.id}] startup result`).oneOf(allowed);
   if (wanted === 'refused' || found === 'refused') {
     if (found === 'served') await cluster.stop(node, 'clean');
     await files!.restore();

@@ -203,7 +203,7 @@ export class Member extends ClassicRequests {
     const reply = await this.#reply(responseTimeoutMs);
     if (reply.kind === 'answer') return reply.body as ResponseOf<Name>;
     if (reply.kind === 'closed')
-      unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
+      unexpected('closed', `the connection was closed without a response to ${api} v${version}`);
     return unexpected('no-answer', `a member of ${this.groupId} got no response to ${api} v${version}`);
   }
 }
@@ -237,7 +237,7 @@ export class Group {
     const refusal = members.find(({ joined }) => joined.errorCode !== NONE)?.joined.errorCode;
     if (refusal !== undefined) unexpected('no-leader', `JoinGroup returned ${errorName(refusal) ?? refusal}`);
     if (!members.some(({ id, joined }) => joined.leader === id))
-      unexpected('no-leader', 'the leader that JoinGroup names is none of the members');
+      unexpected('no-leader', 'the leader in the JoinGroup response is not a member');
     const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});

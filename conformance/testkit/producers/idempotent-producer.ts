@@ -87,7 +87,7 @@ export class IdempotentProducer implements ProducerId {
       ({ errorCode }) => !isRetriable(errorCode),
     );
     if (result.errorCode !== NONE)
-      unexpected('not-acknowledged', `Produce with acks=all ended with ${errorName(result.errorCode)}`);
+      unexpected('not-acknowledged', `Produce with acks=all failed with ${errorName(result.errorCode)}`);
     this.acknowledged.push(...content.map(({ value }) => String(value)));
     return result;
   }

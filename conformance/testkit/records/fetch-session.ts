@@ -159,7 +159,7 @@ export async function openSession(
   const version = request.version ?? defaultVersion(client);
   const opening = await fetchWith(client, { id: 0, epoch: 0 }, { ...request, version });
   if (opening.errorCode !== NONE)
-    untestable(`the first Fetch of a session answered error ${opening.errorCode}`);
+    untestable(`the first Fetch of a session returned error ${opening.errorCode}`);
   if (opening.sessionId === 0) untestable('the broker created no fetch session');
   return new ClientSession(client, version, opening);
 }

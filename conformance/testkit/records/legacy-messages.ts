@@ -124,7 +124,7 @@ export async function fetchOld(
     if (end < next && next > result.highWatermark)
       unexpected(
         'no-progress',
-        `Fetch at offset ${next}, behind the high watermark, returned earlier messages`,
+        `Fetch at offset ${next}, beyond the high watermark, returned earlier messages`,
       );
     next = end >= next ? end + 1n : next + 1n;
   }

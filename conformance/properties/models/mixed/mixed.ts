@@ -65,7 +65,7 @@ const optionalConfig = {
 export const mixed: Model<State> = {
   ...common,
   name: 'mixed',
-  why: 'Whichever replica leads, and after any fault, it answers as follows from all that clients have written, deleted and committed.',
+  why: 'With any leader and after any fault, responses are consistent with all that clients have written, deleted and committed.',
   checks: [...checks, ...added(afterMove, undisturbed), 'GUA-004', 'GUA-023'],
   nodes: 3,
   steps: {
@@ -99,7 +99,7 @@ export const mixed: Model<State> = {
 export const mixedOnOneBroker: Model<State> = {
   ...common,
   name: 'mixed-on-one-broker',
-  why: 'After any restart a broker answers as follows from all that clients have written, deleted and committed.',
+  why: 'After any restart, responses are consistent with all that clients have written, deleted and committed.',
   checks,
   steps: { ...workloadSteps, audit: stepKind(1, {}, async ({ replicas }: State) => await replicas.audit()) },
   faults: {
