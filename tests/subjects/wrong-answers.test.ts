@@ -116,7 +116,7 @@ test('groups/heartbeats fails if every member is told that it is the leader', as
     changes,
     suite.find(({ id }) => id === 'groups/heartbeats'),
   );
-  expect(lineOf(result)).toContain('fail: JoinGroup has told each of three members that it is the leader');
+  expect(lineOf(result)).toContain('fail: JoinGroup has reported each of three members as the leader');
 });
 
 describe('a broker that refuses to create or delete topics', () => {
