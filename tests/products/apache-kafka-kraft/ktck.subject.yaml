@@ -1,5 +1,5 @@
 schemaVersion: 1
-name: Apache Kafka, with controllers by a subject file
+name: Apache Kafka (subject file)
 version: 4.3.1
 language: Java
 source: https://github.com/apache/kafka

@@ -1,5 +1,5 @@
 schemaVersion: 1
-name: Apache Kafka, with ZooKeeper by a subject file
+name: Apache Kafka (subject file)
 version: 3.9.2
 language: Java
 source: https://github.com/apache/kafka
