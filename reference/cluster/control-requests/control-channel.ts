@@ -18,6 +18,6 @@ export interface ControlChannel {
 
 export interface ControlChannels {
   open(options: ChannelOptions): ControlChannel;
-  /** Closes the channel for good; no `replied` of it is called any more. */
+  /** Closes the channel permanently. Its pending callbacks are not called. */
   close(channel: ControlChannel): void;
 }

@@ -29,7 +29,7 @@ const OLDEST: RequestVersions = { leaderAndIsr: 0, updateMetadata: 0, stopReplic
 export const requestVersions = (protocolVersion: string): RequestVersions =>
   VERSIONS.find(([since]) => isAtLeast(protocolVersion, since))?.[1] ?? OLDEST;
 
-/** Of a broker in ZooKeeper mode, as it tells KRaft controllers; the first is 8. */
+/** The metadata versions that a broker in ZooKeeper mode reports to KRaft controllers, from level 8 on. */
 const METADATA_LEVELS = [
   '3.4-IV0',
   '3.5-IV0',

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions over strings.
  * Units   lengths count characters; every legal character is one byte.
- * Errors  a reason in words, or `undefined` for a legal name; the callers put the code 17 (INVALID_TOPIC_EXCEPTION) to it.
+ * Errors  a message, or `undefined` for a legal name; callers return it with INVALID_TOPIC_EXCEPTION.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/internals/Topic.java
  */
 

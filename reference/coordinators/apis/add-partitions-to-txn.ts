@@ -3,7 +3,8 @@
  * several transactions at a time, and may only ask whether the partitions are in it.
  *
  * Shape   each partition has a verdict; all of a transaction are added or none.
- * Errors  3 for partitions that do not exist, 29 for those of forbidden or internal topics, and 55 for the others beside them; those of the coordinator.
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION; TOPIC_AUTHORIZATION_FAILED for forbidden or internal topics; OPERATION_NOT_ATTEMPTED for the other
+ *         partitions of such a request; those of the coordinator.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleAddPartitionsToTxnRequest; KIP-890
  */
 

@@ -1,7 +1,7 @@
 /**
  * ConsumerGroupHeartbeat: a member joins a consumer group, is still there, or leaves.
  *
- * Errors  35 while the cluster has no `group.version`; those of `check-heartbeat.ts`, with a sentence; those of the group.
+ * Errors  UNSUPPORTED_VERSION while the cluster has no `group.version`; those of `check-heartbeat.ts` and of the group.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat; KIP-848
  */
 

@@ -1,7 +1,7 @@
 /**
  * DeleteGroups: deletes groups without members, and their offsets.
  *
- * Errors  per group: 69 unknown, 68 it has members, 14 and 16 as for every request about a group.
+ * Errors  per group: GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP, COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
  * Source  KIP-229; kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorShard.java#deleteGroups
  */
 

@@ -1,7 +1,7 @@
 /**
  * DescribeTransactions: the state of transactional ids.
  *
- * Errors  per id: 105 for an unknown one, 42 for an empty one, 14 and 16 as for every request about it.
+ * Errors  per id: TRANSACTIONAL_ID_NOT_FOUND, INVALID_REQUEST for an empty id, COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleDescribeTransactions; KIP-664
  */
 

@@ -2,7 +2,8 @@
  * FindCoordinator: the coordinator of a group, a transactional id or a share partition.
  *
  * Shape   one verdict a key. The first request for a group or a transactional id creates the topic that they are stored in.
- * Errors  15 while there is no coordinator, which a client tries again. OURS: always for share partitions. 42 for a kind of key that the version does not know, or a share key that is none.
+ * Errors  COORDINATOR_NOT_AVAILABLE while there is no coordinator; clients retry. OURS: always for share partitions. INVALID_REQUEST for a key
+ *         type that the version does not support, or a malformed share key.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#getCoordinator; KIP-699, KIP-932
  */
 

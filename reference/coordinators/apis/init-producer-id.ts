@@ -3,7 +3,7 @@
  *
  * Shape   without a transactional id the answer is from the broker's block of ids; with one the coordinator of transactions decides.
  * Units   timeouts are milliseconds.
- * Errors  42 for a request that contradicts itself, 50 for a bad transaction timeout, and those of the coordinator.
+ * Errors  INVALID_REQUEST for an inconsistent request, INVALID_TRANSACTION_TIMEOUT, and those of the coordinator.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleInitProducerId,
  *         server/KafkaApis.scala#handleInitProducerIdRequest; the order of checks as Apache Kafka 4.3.1 answers
  */

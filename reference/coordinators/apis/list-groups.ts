@@ -1,7 +1,7 @@
 /**
  * ListGroups: the groups that this node coordinates.
  *
- * Errors  14 while some of them are still to be loaded.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS while any partition is loading.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#listGroups; KIP-518
  */
 

@@ -3,7 +3,8 @@
  *
  * Shape   filters by state, producer id, the time that a transaction is open, and a regular expression for the id.
  * Units   milliseconds.
- * Errors  14 while some are still to come; 128 for an expression that is invalid or too costly. States that do not exist are named in the answer.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS while any partition is loading; INVALID_REGULAR_EXPRESSION for an expression that is invalid or too
+ *         costly. The response lists unknown states.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#listTransactionStates; KIP-664, KIP-994, KIP-1152
  */
 

@@ -1,7 +1,8 @@
 /**
  * OffsetDelete: an administrator deletes offsets of a group that reads the topic no longer.
  *
- * Errors  24 for an empty group id, 69 for an unknown group, 68 for members that are no consumers, 86 for a topic that is read, 3 for an unknown partition.
+ * Errors  INVALID_GROUP_ID for an empty id, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP if the members are not consumers, GROUP_SUBSCRIBED_TO_TOPIC,
+ *         UNKNOWN_TOPIC_OR_PARTITION.
  * Source  KIP-496; kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetDeleteRequest
  */
 

@@ -3,7 +3,7 @@
  *
  * Shape   each partition has a verdict, which is part of the answer; those that exist are entries that can still be stored.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  29 without Read on the topic, 3 or 100 for an unknown topic, 12 for metadata that is too long.
+ * Errors  TOPIC_AUTHORIZATION_FAILED without Read on the topic, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, OFFSET_METADATA_TOO_LARGE.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetCommitRequest, #handleTxnOffsetCommitRequest
  */
 

@@ -3,7 +3,8 @@
  *
  * Shape   one group in old versions, many since version 8. Partitions without an offset are answered as well.
  * Units   offsets count records; −1 is "none".
- * Errors  14 and 16 for the group; 88 for a partition with an open transaction, if the client asks for stable offsets; 100 for an unknown id.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR for the group; UNSTABLE_OFFSET_COMMIT for a partition with an open transaction, if
+ *         the client requires stable offsets; UNKNOWN_TOPIC_ID.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetFetchRequest; KIP-447, KIP-709, KIP-848
  */
 

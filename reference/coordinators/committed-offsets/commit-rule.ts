@@ -2,7 +2,7 @@
  * Who may commit offsets for a group.
  *
  * Shape   a pure function of the request and of what the group says; the group itself belongs to a later folder.
- * Errors  0 for yes; 22, 25, 27 and 82 for no.
+ * Errors  NONE if the commit is allowed; otherwise ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS or FENCED_INSTANCE_ID.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

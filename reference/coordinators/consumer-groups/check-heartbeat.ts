@@ -1,7 +1,7 @@
 /**
  * What is wrong with a ConsumerGroupHeartbeat by itself, whatever the group.
  *
- * Errors  42, 112 and 128, with a sentence for the user of the client.
+ * Errors  INVALID_REQUEST, UNSUPPORTED_ASSIGNOR and INVALID_REGULAR_EXPRESSION, each with an error message.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupCoordinatorService#throwIfConsumerGroupHeartbeatRequestIsInvalid
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -3,7 +3,7 @@
  *
  * Shape   `heartbeat` gives the answer and puts what it changes into `changes`; the coordinator writes that and answers then.
  * Units   milliseconds; member epochs −1 and −2 leave for good and for a moment.
- * Errors  25, 82, 110 and 111 for the member, 81 for a full group, as values.
+ * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, FENCED_MEMBER_EPOCH, UNRELEASED_INSTANCE_ID and GROUP_MAX_SIZE_REACHED.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat; KIP-848
  */
 

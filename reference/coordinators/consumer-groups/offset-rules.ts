@@ -3,7 +3,8 @@
  *
  * Shape   pure functions of the request and the group.
  * Units   epochs of the group; −1 is that of clients outside of it.
- * Errors  25, 35, 82 and 113; 22 instead of 113 for members with the classic protocol, and inside a transaction.
+ * Errors  UNKNOWN_MEMBER_ID, UNSUPPORTED_VERSION, FENCED_INSTANCE_ID and STALE_MEMBER_EPOCH. ILLEGAL_GENERATION replaces the last one for
+ *         members with the classic protocol, and inside a transaction.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#validateOffsetCommit, #validateOffsetFetch
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

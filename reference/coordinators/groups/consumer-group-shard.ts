@@ -3,7 +3,7 @@
  *
  * Shape   stands beside the classic groups of the partition, in the same map.
  * Units   milliseconds.
- * Errors  as `PartitionWriter` has them; 69 for a group that is none of consumers.
+ * Errors  those of `PartitionWriter`; GROUP_ID_NOT_FOUND for a group that is not a consumer group.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

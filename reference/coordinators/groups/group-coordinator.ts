@@ -4,7 +4,8 @@
  * Shape   an actor for timers, loading and expiry; the handlers in `coordinators/apis` call it in their own turns. An answer comes through
  *         `reply`, at once or in a later turn.
  * Units   milliseconds.
- * Errors  14, 15 and 16 where the group cannot be had, 24 for a group without a name; all others are those of the group.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the group is not available here; INVALID_GROUP_ID for an
+ *         empty id; those of the group.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -3,7 +3,8 @@
  *
  * Shape   `joinGroup` decides by what the request says about the member: a new one, one that has just got its id, or one that is known.
  * Units   milliseconds.
- * Errors  the first of 81, 23, −1, 25 and 82 that applies; 79 with an id for a new dynamic member.
+ * Errors  the first that applies of GROUP_MAX_SIZE_REACHED, INCONSISTENT_GROUP_PROTOCOL, UNKNOWN_SERVER_ERROR, UNKNOWN_MEMBER_ID and
+ *         FENCED_INSTANCE_ID; MEMBER_ID_REQUIRED, with an id, for a new dynamic member.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupJoin; KIP-345,
  *         KIP-394, KIP-814
  */

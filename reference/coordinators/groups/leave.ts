@@ -1,7 +1,7 @@
 /**
  * Heartbeat and LeaveGroup: a member is still there, or goes.
  *
- * Errors  25, 82, 22 and 27 as values.
+ * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION and REBALANCE_IN_PROGRESS.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupLeave,
  *         #classicGroupHeartbeat
  */

@@ -3,7 +3,7 @@
  *
  * Shape   functions on a group, with the tools of its partition. Requests that must wait stand in the members; a timer ends each phase.
  * Units   milliseconds.
- * Errors  a member that is too slow is removed; its waiting request answers 25, a waiting SyncGroup 27.
+ * Errors  a member that times out is removed, and its pending request gets UNKNOWN_MEMBER_ID. A pending SyncGroup gets REBALANCE_IN_PROGRESS.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#prepareRebalance;
  *         the timers as Apache Kafka 4.3.1 keeps them
  */

@@ -2,7 +2,7 @@
  * SyncGroup: the leader gives the assignment, everybody fetches theirs.
  *
  * Shape   one function; who comes before the leader waits.
- * Errors  25 and 82 for the member, 22 for another generation, 23 for another protocol, 27 while members join.
+ * Errors  UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION, INCONSISTENT_GROUP_PROTOCOL; REBALANCE_IN_PROGRESS while members join.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

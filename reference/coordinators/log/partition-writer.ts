@@ -5,7 +5,7 @@
  *
  * Shape   the records of one call are one batch, so that all of them are there after a crash or none.
  * Units   timeouts are milliseconds; offsets count records.
- * Errors  codes for the client, as `WRITE_ERRORS` has them; −1 for records that no batch of the topic can hold.
+ * Errors  those of `WRITE_ERRORS`; UNKNOWN_SERVER_ERROR for records that exceed the batch size limit of the topic.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorService.java#handleOperationException
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

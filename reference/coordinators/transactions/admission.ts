@@ -2,7 +2,7 @@
  * Asks the coordinator of a transaction, which may be another broker, whether partitions belong to it, or has them added.
  *
  * Shape   `TransactionGate` for the partitions of this node.
- * Errors  19 while the coordinator cannot be reached, which all clients try again; 47 for a producer that another one has replaced.
+ * Errors  NOT_ENOUGH_REPLICAS while the coordinator is unreachable, because all clients retry it; INVALID_PRODUCER_EPOCH for a fenced producer.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala; ReplicaManager.scala#handleProduceAppend; KIP-890
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -4,8 +4,9 @@
  * Shape   an actor for timers, loading, timeouts and expiry; the handlers in `coordinators/apis` call it in their own turns. An answer comes
  *         through `reply`, at once or in a later turn. Who may end a transaction is in `end-rule.ts`.
  * Units   milliseconds.
- * Errors  14, 15 and 16 where the id cannot be had, 49 for another producer id, 51 while the transaction before is being completed, 90 for an
- *         older epoch. Handlers of old versions translate 90.
+ * Errors  COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR if the id is not available here;
+ *         INVALID_PRODUCER_ID_MAPPING for another producer id; CONCURRENT_TRANSACTIONS while the previous transaction is being completed;
+ *         PRODUCER_FENCED for an older epoch, which the handlers translate for old versions.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

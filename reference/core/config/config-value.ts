@@ -4,7 +4,7 @@
  * Shape   `parseConfigValue(definition, text)` is a pure function; definitions are data of the specification.
  * Units   as the name of the configuration says. A `long` beyond 2^53 means "without limit" and becomes
  *         `Infinity`.
- * Errors  `ConfigError`, error 40 (INVALID_CONFIG), in the words clients of Kafka know.
+ * Errors  `ConfigError` with INVALID_CONFIG and the message that Kafka's clients know.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType
  */
 import {

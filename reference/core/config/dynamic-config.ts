@@ -4,7 +4,7 @@
  * Shape   `dynamicFault` says whether settings may be made in one of the two layers; `layered` is the
  *         configuration with both of them, as they are stored.
  * Units   as the names say.
- * Errors  a fault is a sentence; Kafka answers it with INVALID_REQUEST (42), not INVALID_CONFIG (KAFKA-13609).
+ * Errors  a fault is a message; Kafka returns it with INVALID_REQUEST, not INVALID_CONFIG (KAFKA-13609).
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#validateConfigs, updateCurrentConfig; KIP-226
  */
 import { assert } from '../base/assert.ts';

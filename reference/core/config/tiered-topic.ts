@@ -3,7 +3,7 @@
  *
  * Shape   pure functions of the values in force.
  * Units   milliseconds and bytes. A retention of −1 has no limit; a local retention of −2 is the total one.
- * Errors  a fault is a sentence; the controller answers it with INVALID_CONFIG (40).
+ * Errors  a fault is a message; the controller returns it with INVALID_CONFIG.
  * Source  kafka 4.3.1, 3.9.2: storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java#validateTopicLogConfigValues;
  *         KIP-405, KIP-950
  */

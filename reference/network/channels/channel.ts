@@ -1,5 +1,5 @@
 /**
- * Requests to one other node over one connection: they leave in order, each after the answer to the one before.
+ * Sends requests to another node over one connection, in order and with one request in flight.
  *
  *     const channel = channels.open({ clientId: 'broker-1-fetcher-2', address: () => addressOf(2), …});
  *     channel.send('Fetch', 18, body, (reply, now) => {
@@ -32,30 +32,30 @@ import { Disconnected, type DisconnectReason } from './disconnected.ts';
 
 export type PeerApi = ApiName & RequestNames;
 
-/** The answer, or what happened instead. Byte fields are views that are valid only until the callback returns. */
+/** The response, or the reason why there is none. Byte fields are views that are valid only until the callback returns. */
 export type Replied<Name extends PeerApi> = (
   reply: Messages[`${Name}Response`] | Disconnected,
   now: Now,
 ) => void;
 
-/** What those who ask need of a channel. */
+/** The part of a channel that senders use. */
 export type Sender = Pick<Channel, 'send' | 'reconnect'>;
 
 export interface ChannelOptions {
   readonly clientId: string;
-  /** The address of the node at this moment; asked before each connection. */
+  /** The current address of the node; called before each connection attempt. */
   readonly address: () => NodeAddress | undefined;
-  /** The address is that of a controller's listener, and not that between brokers. */
+  /** The address belongs to a controller listener instead of the inter-broker listener. */
   readonly isToController?: boolean | (() => boolean);
-  /** Within this time after it was sent a request is answered, or the connection is closed. */
+  /** The connection is closed if a request gets no response within this time. */
   readonly requestTimeoutMs: number;
-  /** The wait before the next connection: after the first failure, and the most after many. */
+  /** The reconnect backoff: its initial and its maximum value. */
   readonly backoffMs: { readonly first: number; readonly most: number };
 }
 
 /**
- * `idle`: no connection. `opening`: the host connects. `open`: the next request can leave. `asking`: a request waits
- * for its answer.
+ * `idle`: no connection. `opening`: the host connects. `open`: the next request can be sent. `asking`: a request waits
+ * for its response.
  */
 export type ChannelState = 'idle' | 'opening' | 'open' | 'asking';
 
@@ -66,10 +66,10 @@ interface Question {
   readonly replied: Replied<never>;
 }
 
-/** An answer is limited only by what the size of a frame can say. */
+/** A response is limited only by the size field of its frame. */
 const MAX_FRAME_BYTES = 2 ** 31 - 1;
 
-/** This part of the lifetime of a session is used; then the channel logs in on a new connection. */
+/** After this fraction of the session lifetime, the channel logs in on a new connection. */
 const USED_LIFETIME = 0.8;
 
 export interface ChannelSecurity {
@@ -82,12 +82,12 @@ export interface ChannelParts {
   readonly network: PeerNetwork;
   readonly security: ChannelSecurity | undefined;
   readonly pool: FramePool;
-  /** Asks for a turn of the channel. */
+  /** Schedules a turn of the channel. */
   readonly touch: (channel: Channel) => void;
 }
 
 export class Channel implements PeerListener {
-  /** It has asked for a turn. */
+  /** A turn is scheduled. */
   isTouched = false;
   readonly #parts: ChannelParts;
   readonly #options: ChannelOptions;
@@ -100,9 +100,9 @@ export class Channel implements PeerListener {
   #lost: DisconnectReason | undefined;
   #lastCorrelationId = 0;
   #failures = 0;
-  /** The end of the back-off, or of the wait for an answer. */
+  /** The end of the backoff or of the request timeout. */
   #deadline: MonotonicMs | undefined;
-  /** The login that is in progress. Its request leaves before those of the queue. */
+  /** The login in progress. Its request is sent before the queued ones. */
   #login: { readonly steps: LoginSteps; readonly request: LoginRequest; readonly of: PeerLogin } | undefined;
   #sessionEndsAt: MonotonicMs | undefined;
 
@@ -120,7 +120,7 @@ export class Channel implements PeerListener {
     return this.#deadline;
   }
 
-  /** Requests without an answer yet. */
+  /** Requests that have no response yet. */
   get waiting(): number {
     return this.#queue.length;
   }
@@ -136,14 +136,14 @@ export class Channel implements PeerListener {
     this.#parts.touch(this);
   }
 
-  /** Closes the connection and forgets all requests without an answer. */
+  /** Closes the connection and drops all pending requests. */
   close(): void {
     this.#queue.length = 0;
     this.#disconnect();
     this.#deadline = undefined;
   }
 
-  /** Closes the connection. The requests that wait leave on a new one, after the shortest wait. */
+  /** Closes the connection. Pending requests are sent on a new one, after the initial backoff. */
   reconnect(now: Now): void {
     this.#disconnect();
     this.#deadline = later(now.monotonicMs, this.#options.backoffMs.first);
@@ -160,7 +160,7 @@ export class Channel implements PeerListener {
     return reads ? this.#reader.wants() : undefined;
   }
 
-  /** Only one answer can be on its way, so nothing may follow it. */
+  /** Only one response can be in flight, so no bytes may follow it. */
   received(connection: ConnectionId, bytes: Uint8Array): void {
     if (connection !== this.#connection) return;
     const taken = this.#frame === undefined ? this.#reader.take(bytes, 0) : 'refused';
@@ -177,7 +177,7 @@ export class Channel implements PeerListener {
   }
 
   sent(): void {
-    // The next request waits for the answer, not for this.
+    // The next request waits for the response instead.
   }
 
   closed(connection: ConnectionId): void {
@@ -267,7 +267,7 @@ export class Channel implements PeerListener {
     }
   }
 
-  /** Ends the connection; the first request learns why, and the channel waits before it connects again. */
+  /** Closes the connection, fails the first request with the reason, and starts the reconnect backoff. */
   #fail(reason: DisconnectReason, now: Now): void {
     this.#disconnect();
     if (this.#queue.length === 0) return; // The other node closes connections that are idle.

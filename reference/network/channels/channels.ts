@@ -4,8 +4,8 @@
  *     const channels = new Channels(ports.network);
  *     const toController = channels.open({ clientId, address, requestTimeoutMs, backoffMs });
  *
- * Shape   an actor that gives each channel its turn. Whoever asks opens a channel of its own: a Fetch that waits
- *         must not hold up a heartbeat.
+ * Shape   an actor that gives each channel its turn. Each sender opens its own channel, because a delayed Fetch
+ *         must not block a heartbeat.
  * Errors  none of its own; see `channel.ts`.
  * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java. OURS: one actor in
  *         place of a thread for each channel.
@@ -37,7 +37,7 @@ export class Channels implements Actor {
     return channel;
   }
 
-  /** Closes the channel for good. */
+  /** Closes the channel permanently. */
   close(channel: Channel): void {
     channel.close();
     this.#channels = this.#channels.filter((one) => one !== channel);

@@ -1,19 +1,19 @@
 /**
- * The outcome of a request that got no answer. The other node may have carried it out all the same.
+ * The outcome of a request that got no response. The other node may still have processed it.
  *
- * Shape   a value, so that whoever asked has to look at it.
+ * Shape   a value, so that the sender has to handle it.
  * Errors  this is the error.
  */
 export type DisconnectReason =
   /** No address is known for the node. */
   | 'no address'
-  /** Nobody accepted the connection, or the login. */
+  /** The connection or the login was refused. */
   | 'refused'
-  /** The connection ended before the answer was complete. */
+  /** The connection closed before the response was complete. */
   | 'closed'
-  /** No answer came in time; the connection was closed. */
+  /** The request timed out; the connection was closed. */
   | 'timeout'
-  /** The bytes are no answer to the request; the connection was closed. */
+  /** The bytes are not a valid response to the request; the connection was closed. */
   | 'malformed';
 
 export class Disconnected {

@@ -58,7 +58,7 @@ export class LocalChannel implements Actor, Sender {
     });
   }
 
-  /** A sender that repeats a refused request waits, as it would for a new connection. */
+  /** A sender that retries a rejected request backs off, as it would for a new connection. */
   reconnect(now: Now): void {
     this.#backoffUntil = later(now.monotonicMs, BACKOFF_MS);
   }

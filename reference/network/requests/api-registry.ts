@@ -27,8 +27,8 @@ export interface Api {
   readonly served: VersionRange;
   readonly handler: Handler;
   /**
-   * Answers versions outside `served` instead of a close. Its request has an undecoded body (`undefined`),
-   * and its answer is encoded as version 0. ApiVersions alone has one.
+   * Handles versions outside `served` instead of closing the connection. Its request has an undecoded body (`undefined`),
+   * and its response is encoded as version 0. Only ApiVersions has one.
    */
   readonly unsupported?: Handler;
 }

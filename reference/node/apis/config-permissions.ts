@@ -1,7 +1,7 @@
 /**
  * The permission for the settings of a resource: on the topic, on the group, or else on the cluster.
  *
- * Errors  29, 30 or 31 for the resource.
+ * Errors  per resource: TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED or CLUSTER_AUTHORIZATION_FAILED.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala#handleDescribeConfigsRequest, ControllerApis.scala#authorizeAlterResource
  */
 import type { AlteredResource, BrokerToController } from '../../cluster/metadata/admin.ts';

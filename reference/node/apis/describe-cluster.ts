@@ -1,7 +1,7 @@
 /**
  * DescribeCluster: the brokers of the cluster or, on the listener of a controller, its controllers.
  *
- * Errors  114 for the other kind of node, 115 for an unknown kind; 42 for both in version 0.
+ * Errors  MISMATCHED_ENDPOINT_TYPE and UNSUPPORTED_ENDPOINT_TYPE; INVALID_REQUEST for both in version 0.
  * Source  KIP-700, KIP-919, KIP-1073; kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
  */
 

@@ -2,8 +2,8 @@
  * DescribeConfigs: all or selected configuration values of topics, of groups and of this node.
  *
  * Shape   a translation of `config/describe-config.ts`; what a version does not have is dropped by its codec.
- * Errors  per resource: 3 for an unknown topic, 17 for an invalid name, 42 for another broker or an unknown
- *         resource type. One unknown type fails all resources of the request.
+ * Errors  per resource: UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, and INVALID_REQUEST for another broker or an unknown resource type.
+ *         One unknown type fails all resources of the request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigHelper.scala#describeConfigs
  */
 

@@ -3,8 +3,8 @@
  *
  * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the controller.
  * Units   ids of topics are 32 hex digits; −1 is "none".
- * Errors  per topic: 29 forbidden, 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader, 72 if it lacks the listener;
- *         42 for the whole request.
+ * Errors  per topic: TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_ID; per partition:
+ *         LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND; INVALID_REQUEST for the whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTopicMetadataRequest,
  *         server/metadata/KRaftMetadataCache.scala; answers compared with Apache Kafka 4.3.1
  */

@@ -1,7 +1,8 @@
 /**
  * Sets aside the topics of CreateTopics, CreatePartitions and DeleteTopics that the client may not change. The controller sees the others only.
  *
- * Errors  29; 42 for a topic that is named twice, as the controller would answer. A refusal does not tell whether a name exists.
+ * Errors  TOPIC_AUTHORIZATION_FAILED; INVALID_REQUEST for a duplicate topic, as from the controller. The error does not reveal whether a topic
+ *         exists.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#createTopics, #createPartitions, #deleteTopics
  */
 

@@ -1,7 +1,7 @@
 /**
  * UnregisterBroker: an administrator removes a broker from the cluster. ZooKeeper mode has none.
  *
- * Errors  102 for an id that is not registered.
+ * Errors  BROKER_ID_NOT_REGISTERED.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleUnregisterBroker
  */
 

@@ -1,9 +1,9 @@
 /**
- * Returns NOT_CONTROLLER (41) to requests that only the active controller decides, while another node is active.
+ * Returns NOT_CONTROLLER for requests that only the active controller handles, while another node is active.
  *
- * Shape   wraps the handlers of the controller's listener. A request that still waits when the leadership ends gets 41 as well; the
- *         next controller may commit its records all the same.
- * Errors  41 in every place of the response where an error can stand.
+ * Shape   wraps the handlers of the controller listener. A request that is pending when leadership is lost gets the same error; the
+ *         next controller may still commit its records.
+ * Errors  NOT_CONTROLLER in every error field of the response.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/QuorumController.java#cancelAppendedEvents,
  *         metadata/src/main/java/org/apache/kafka/controller/errors/ControllerExceptions.java
  */
@@ -18,7 +18,7 @@ type Refusal = (body: never, fault: Fault, version: number) => object;
 
 const atTop: Refusal = (_body, { errorCode }) => ({ errorCode });
 
-/** The leader of the quorum answers them, or every controller. */
+/** These are handled by the quorum leader, or by every controller. */
 const notOfController: ReadonlySet<ApiName> = new Set([
   'ListPartitionReassignments',
   'DescribeQuorum',
@@ -36,11 +36,11 @@ const refusalOf: Partial<Record<ApiName, Refusal>> = {
 
 export class ActiveOnly {
   readonly #isActive: (api: ApiName) => boolean;
-  /** Ends the requests that wait for the controller. */
+  /** Fails the requests that wait for the controller. */
   readonly #waiting = new Set<() => void>();
   readonly #refused = new WeakSet<object>();
 
-  /** Whether this controller decides requests of the API at the moment. */
+  /** Whether this controller currently handles requests of the API. */
   constructor(isActive: (api: ApiName) => boolean) {
     this.#isActive = isActive;
   }
@@ -51,10 +51,10 @@ export class ActiveOnly {
     return { ...definition, handler: this.#guarded(definition, refusal) };
   };
 
-  /** The response says that this controller is not active: a broker then asks another one. */
+  /** Whether the response says that this controller is not active. A broker then retries with another one. */
   readonly isRefusal = (response: object): boolean => this.#refused.has(response);
 
-  /** The leadership has ended: nothing that waits is decided any more. @requirement QUO-063 */
+  /** Fails all pending requests, because leadership was lost. @requirement QUO-063 */
   deposed(): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();

@@ -1,5 +1,5 @@
 /**
- * The APIs of the controller's listener. Brokers and administrators use them; clients ask brokers.
+ * The APIs of the controller listener. Brokers and administrators use them; clients connect to brokers.
  *
  * Shape   one handler for each API, and the registry of them all.
  * Errors  those of the decisions.
@@ -38,9 +38,9 @@ export interface ControllerContext extends Omit<BrokerContext, 'apis'> {
   readonly membership: Membership;
   readonly active: ActiveOnly;
   readonly fetches: MetadataFetches;
-  /** The listener opens before, since the quorum needs it. */
+  /** The listener opens earlier, because the quorum needs it. */
   readonly areAclsLoaded: () => boolean;
-  /** Those of the quorum but Fetch. */
+  /** The handlers of the quorum, except Fetch. */
   readonly quorumApis: readonly ApiDefinition[];
 }
 
@@ -119,7 +119,7 @@ const producerIdsHandler =
       (answer) => respond.answer(answer),
     );
 
-/** A broker has checked its own settings; the controller takes them as they are. */
+/** A broker has validated its own settings, so the controller does not validate them again. */
 const alterConfigsHandler =
   ({ controller }: ControllerContext): ApiHandler<'AlterConfigs'> =>
   (request, respond) => {

@@ -1,7 +1,7 @@
 /**
  * The connections of a node to the active controller, whichever node that is.
  *
- * Shape   an actor that opens all of them anew when the quorum has another leader. Requests without a response then go to the new one.
+ * Shape   an actor that reconnects all of them when the quorum leader changes. Pending requests are then sent to the new leader.
  * Units   monotonic milliseconds.
  * Errors  a request without a response is `Disconnected`; while no leader is known it has no address.
  * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/NodeToControllerChannelManagerImpl.java. OURS: Kafka leaves a request
@@ -17,25 +17,25 @@ import { LocalChannel } from '../../network/channels/local-channel.ts';
 import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 import type { ControllerAddress } from '../broker/node.ts';
 
-/** Within this time the controller answers a request that can be repeated without harm, or the connection is closed. */
+/** The timeout of requests that are safe to retry. The connection is closed when it expires. */
 const REQUEST_TIMEOUT_MS = 5_000;
 const BACKOFF_MS = { first: 20, most: 500 };
 
 export interface ControllerLinkOptions {
   readonly channels: Channels;
-  /** Begins the client id of each connection. */
+  /** The prefix of the client id of each connection. */
   readonly clientId: string;
   readonly quorum: () => Quorum;
   readonly controllers: readonly ControllerAddress[];
 }
 
-/** The way of a broker's requests to the active controller. */
+/** Routes a broker's requests to the active controller. */
 export interface ControllerChannels {
   readonly actor: Actor;
   open(purpose: string, requestTimeoutMs?: number): Sender;
 }
 
-/** Of a node that is the whole cluster. */
+/** The link of a single-node cluster. */
 export function ownController(apis: ApiRegistry): ControllerChannels {
   const channel = new LocalChannel(() => apis);
   return { actor: channel, open: () => channel };
@@ -67,7 +67,7 @@ export class ControllerLink implements Actor, ControllerChannels {
     return channel;
   }
 
-  /** A quorum knows no address of its own node. */
+  /** The quorum has no address for the local node. */
   get address(): NodeAddress | undefined {
     const { leaderId, leaderAddress } = this.#options.quorum();
     return leaderAddress ?? this.#options.controllers.find(({ id }) => id === leaderId);

@@ -1,7 +1,7 @@
 /**
- * Registers the controller of this process at the active one.
+ * Registers the controller of this process with the active controller.
  *
- * Shape   an actor that asks as long as the metadata do not have this process. Another process with the same id replaces the registration,
+ * Shape   an actor that retries until the metadata has this process. Another process with the same id replaces the registration,
  *         and is replaced in turn.
  * Units   monotonic milliseconds.
  * Errors  whatever the answer is, the controller asks again after a while.
@@ -25,7 +25,7 @@ export interface ControllerRegistrationOptions {
   readonly image: () => MetadataImage;
 }
 
-/** After an answer the record may still be on its way. */
+/** The record may still be in flight after the response. */
 const ASK_AGAIN_MS = 500;
 
 /** @requirement REG-038 */

@@ -1,5 +1,5 @@
 /**
- * A controller as a node of its own: it takes part in the metadata quorum, decides who leads while it is active, and serves no client.
+ * A dedicated controller node. It takes part in the metadata quorum, elects partition leaders while it is active, and serves no clients.
  *
  *     const node = ControllerServer.start({ nodeId: 4, controllers: [{ id: 4, host, port }], ports, config, … }, now);
  *     … turns …   node.stop(now); … turns, until node.state is 'stopped' …   node.close();
@@ -54,7 +54,7 @@ export class ControllerServer implements Lifecycle {
     return this.#parts.controller.image;
   }
 
-  /** This node decides at the moment. */
+  /** Whether this node is the active controller. */
   get isActive(): boolean {
     return this.#parts.controller.isActive;
   }
@@ -68,7 +68,7 @@ export class ControllerServer implements Lifecycle {
     return this.#parts.raft.node.hasLeft ? 'stopped' : 'stopping';
   }
 
-  /** The others ask for votes until it has stopped. */
+  /** The other voters can request its vote until it has stopped. */
   readonly accepts = true;
 
   static start(options: KRaftNodeOptions, now: Now): ControllerServer | Refused {
@@ -96,7 +96,7 @@ export class ControllerServer implements Lifecycle {
     return new ControllerServer({ ...parts, actors, clusterId, raft, channels, locks });
   }
 
-  /** A leader asks the others to elect another one. */
+  /** A leader resigns, so that the other voters elect a new one. */
   stop(now: Now): void {
     if (this.#isStopping) return;
     this.#isStopping = true;

@@ -2,8 +2,8 @@
  * Envelope: a broker forwards the request of a client to the controller.
  *
  * Shape   the request inside goes to the handler of its API; the response comes back as bytes, with its header.
- * Errors  97 for the principal, 42 for the address or an API that is not forwarded, 35 for a request that cannot be read, 41 while
- *         another controller is active.
+ * Errors  PRINCIPAL_DESERIALIZATION_FAILURE; INVALID_REQUEST for an invalid address or an API that is not forwarded; UNSUPPORTED_VERSION for a
+ *         request that cannot be parsed; NOT_CONTROLLER while another controller is active.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/EnvelopeUtils.scala#handleEnvelopeRequest,
  *         core/src/main/scala/kafka/network/RequestChannel.scala#buildResponseSend; KIP-590
  */

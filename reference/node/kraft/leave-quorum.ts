@@ -1,5 +1,5 @@
 /**
- * When a broker that stops leaves the metadata quorum. Its node may be a voter that other stopping brokers still need.
+ * Decides when a stopping broker leaves the metadata quorum. Its node may be a voter that other stopping brokers still need.
  *
  * Units   monotonic milliseconds.
  * Source  OURS
@@ -14,7 +14,7 @@ import type { BrokerLifecycle } from './broker-lifecycle.ts';
 /** How long the controller keeps running after its broker has stopped. */
 const NEEDED_FOR_MS = 3_000;
 
-/** The node takes part in the quorum until its broker has stopped, and those that stop at the same time. */
+/** The node stays in the quorum until its own broker and all other stopping brokers have stopped. */
 export function leavesAfter(
   lifecycle: BrokerLifecycle,
   node: RaftNode,

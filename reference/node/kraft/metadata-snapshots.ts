@@ -1,10 +1,10 @@
 /**
- * The snapshots of a node: written from the metadata that it has, and deleted by its settings.
+ * Writes snapshots of a node's metadata, and deletes them according to its settings.
  *
  *     const upkeep = snapshotUpkeep({ log, snapshots, config, loader: () => metadata }, now);
  *     quorum.start(upkeep.listener(controller), now);       // and give `upkeep.actors` turns
  *
- * Shape   the listener of the quorum is told first, so that its metadata has a batch before the snapshots hear of it.
+ * Shape   the quorum's listener is notified first, so that a batch is applied to the metadata before it can trigger a snapshot.
  * Errors  `DiskFault` from the disk.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/SharedServer.scala#ensureRaftManagerStarted
  */

@@ -52,7 +52,7 @@ export interface OpenRaft {
   readonly self: ReplicaKey;
   readonly node: RaftNode;
   readonly snapshots: Snapshots;
-  /** What the directory brings along for an empty log. */
+  /** The bootstrap data in the directory, for an empty log. */
   readonly bootstrap: readonly MetadataRecord[];
   close(): void;
 }

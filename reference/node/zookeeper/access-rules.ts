@@ -1,5 +1,5 @@
 /**
- * ACLs in ZooKeeper, with which a broker that has no authorizer does not start.
+ * Detects ACLs in ZooKeeper. A broker without an authorizer does not start if there are any.
  *
  * Shape   steps that only read.
  * Errors  a refusal to start is a value.

@@ -1,7 +1,7 @@
 /**
- * During a migration a broker asks the controller that directs it: a broker in ZooKeeper mode, or a KRaft controller.
+ * During a migration a broker sends requests to its current controller: a broker in ZooKeeper mode, or a KRaft controller.
  *
- * Shape   each function chooses at the moment of a request.
+ * Shape   each function selects the controller per request.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/NodeToControllerChannelManager.scala#MetadataCacheControllerNodeProvider,
  *         KafkaApis.scala#maybeForwardToController
  */
@@ -17,7 +17,7 @@ import type { KRaftLink } from './kraft-link.ts';
 export interface KRaftSide {
   readonly link: KRaftLink;
   readonly remote: RemoteController;
-  /** The KRaft controllers direct this broker now. */
+  /** Whether the current controller of this broker is a KRaft controller. */
   readonly isInCharge: () => boolean;
 }
 
@@ -50,7 +50,7 @@ export function eitherController(
 
 export type ShutdownRequest = Pick<ControlledShutdown, 'begin'>;
 
-/** Both controllers know the broker, and let it go. */
+/** The broker is registered with both controllers, and both have to allow its shutdown. */
 export const eitherShutdown = (own: ShutdownRequest, { link, isInCharge }: KRaftSide): ShutdownRequest => ({
   begin(now: Now, done: (then: Now) => void): void {
     const isKRaft = isInCharge();

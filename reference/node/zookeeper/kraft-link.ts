@@ -1,5 +1,5 @@
 /**
- * The side of a migrating broker that faces the KRaft controllers: it follows their log and registers with them, while the broker still runs
+ * Connects a migrating broker to the KRaft controllers: it follows their log and registers with them, while the broker still runs
  * in ZooKeeper mode.
  *
  * Shape   an observer of the quorum and the lifecycle of a registration. The broker serves clients whether or not it succeeds.
@@ -25,7 +25,7 @@ export interface KRaftLink {
   /** That of the active controller, as far as it is known. */
   readonly address: () => NodeAddress | undefined;
   readonly actors: readonly Actor[];
-  /** Others take over what this broker leads; then `done` is called. */
+  /** Moves leadership to other brokers, then calls `done`. */
   leave(now: Now, done: (then: Now) => void): void;
   close(): void;
 }
@@ -101,7 +101,7 @@ export function openKRaftLink(
   };
 }
 
-/** Tells when the controllers have let the broker go. */
+/** Reports when the controllers have allowed the shutdown. */
 class Departure implements Actor {
   readonly name = 'departure';
   readonly #lifecycle: BrokerLifecycle;

@@ -1,8 +1,8 @@
-/** Creates znodes that stay, with their parents. Steps that wait for ZooKeeper. */
+/** Creates persistent znodes and their parents, in steps that wait for ZooKeeper. */
 import { ask, type Steps } from '../../cluster/zk-controller/steps.ts';
 import { isZkFailure, type ZkData } from '../../zookeeper/api/zookeeper.ts';
 
-/** False if the znode is there already. */
+/** Returns false if the znode already exists. */
 export function* createPersistent(path: string, data: ZkData = null): Steps<boolean> {
   const create = { op: 'create', path, data, mode: 'persistent' } as const;
   const answer = yield* ask(create);

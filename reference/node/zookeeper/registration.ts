@@ -16,11 +16,11 @@ import type { Refused } from '../broker/node.ts';
 
 export interface OwnSessions {
   readonly current: () => bigint | undefined;
-  /** Of this process: its znode may still be there. */
+  /** The previous session of this process, whose znode may still exist. */
   readonly previous: () => bigint | undefined;
 }
 
-/** Refuses if another broker has one of the addresses. */
+/** Fails if another broker has registered one of the addresses. */
 export function* checkAddresses(
   brokerId: number,
   endPoints: readonly Endpoint[],
@@ -42,7 +42,7 @@ export function* checkAddresses(
 
 const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
-/** Gives the broker epoch. */
+/** Returns the broker epoch. */
 export function* register(
   brokerId: number,
   data: Uint8Array,

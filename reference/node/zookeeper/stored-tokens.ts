@@ -3,7 +3,7 @@
  *
  * Shape   an actor that reads all tokens at its start, and then those that notifications name. A change is written with the version that
  *         was read, and decided again if another broker was quicker.
- * Errors  a malformed token counts as none; −1 if ZooKeeper does not take a change.
+ * Errors  a malformed token is ignored; UNKNOWN_SERVER_ERROR if a write to ZooKeeper fails.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#startup
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

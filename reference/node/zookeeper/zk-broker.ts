@@ -1,10 +1,10 @@
 /**
- * A broker in ZooKeeper mode. Every broker has a controller; the one that is elected directs the others.
+ * A broker in ZooKeeper mode. Every broker has a controller, and only the elected one is active.
  *
  *     const node = ZkBroker.start({ nodeId: 2, zookeeper, … });
  *     … turns, until node.state is 'running' …   node.stop(now); … turns, until it is 'stopped' …   node.close(now);
  *
- * Shape   its actors change: the logs can be opened only when ZooKeeper has answered, so ask for `actors` again before each turn.
+ * Shape   its actors change, because the logs can be opened only after ZooKeeper has responded. Read `actors` again before each turn.
  * Errors  a refusal to start, and what makes it impossible to go on, is thrown in a turn and ends the node.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaServer.scala
  */

@@ -4,7 +4,7 @@
  *
  * Shape   an actor. A write succeeds only if the znode has the version that the leader knows.
  * Units   monotonic milliseconds.
- * Errors  95 if another broker has written; the next LeaderAndIsr brings the newer state.
+ * Errors  INVALID_UPDATE_VERSION if another broker has written; the next LeaderAndIsr has the newer state.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala, utils/ReplicationUtils.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -20,12 +20,12 @@ import { encodePartitionState } from '../../zookeeper/znodes/topic.ts';
 export interface ZnodeIsrOptions {
   readonly zookeeper: ZooKeeper;
   readonly brokerId: number;
-  /** Of the controller that this broker obeys. */
+  /** Of this broker's current controller. */
   readonly controllerEpoch: () => number;
   readonly answered: (proposal: IsrProposal, answer: IsrAnswer, now: Now) => void;
 }
 
-/** The controller is told when no ISR has changed for this time, or after a minute of changes. */
+/** The controller is notified when no ISR has changed for this time, or after a minute of changes. */
 const QUIET_MS = 5_000;
 const LONGEST_MS = 60_000;
 

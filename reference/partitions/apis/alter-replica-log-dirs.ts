@@ -1,11 +1,10 @@
 /**
- * AlterReplicaLogDirs: moves replicas of this broker into other log directories of it.
+ * AlterReplicaLogDirs: moves replicas between the log directories of this broker.
  *
- * Shape   a handler made for the replicas of one node; the answer says that a move has begun,
- *         DescribeLogDirs says how far it is.
- * Errors  57 for a path that is no log directory, 56 where one of the two is offline, 3 for a partition that
- *         does not exist (its directory is remembered until it is created), 17 for a topic name that is too
- *         long with the suffix.
+ * Shape   a handler for the replicas of one node. The response confirms that a move has begun, and
+ *         DescribeLogDirs reports its progress.
+ * Errors  LOG_DIR_NOT_FOUND; KAFKA_STORAGE_ERROR if either directory is offline; UNKNOWN_TOPIC_OR_PARTITION (the directory is remembered until
+ *         the partition is created); INVALID_TOPIC_EXCEPTION for a topic name that is too long with the suffix.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs; KIP-113
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -2,9 +2,8 @@
  * DescribeLogDirs: the log directories of this broker, their partitions and their free space.
  *
  * Shape   a handler made for the logs of one node; a null list of topics asks for all of them.
- * Units   sizes are bytes; the lag of a replica on its way is the number of offsets it still lacks.
- * Errors  56 for a directory that is offline, which then names no topics; a partition that is not here is
- *         left out.
+ * Units   sizes are bytes; the lag of a future replica is the number of offsets that it has yet to copy.
+ * Errors  KAFKA_STORAGE_ERROR for an offline directory, which then lists no topics. A partition without a local replica is omitted.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#describeLogDirs; KIP-113,
  *         KIP-827
  */
@@ -75,7 +74,7 @@ function describe(logs: LogManager, state: DirectoryState, asked: Asked): Result
   };
 }
 
-/** How many offsets a replica on its way still lacks. */
+/** The number of offsets that a future replica has yet to copy. */
 function lagOf(logs: LogManager, copy: PartitionLog): number {
   const current = logs.get(copy.topic, copy.partition);
   return current === undefined ? -1 : current.logEndOffset - copy.logEndOffset;

@@ -3,7 +3,7 @@
  *
  * Shape   a handler made for the replicas of one node.
  * Units   offsets count records; timestamps are wall milliseconds; −1 is "none".
- * Errors  17 for a name that no topic can have, 3 for an unknown partition, 6 for one without a replica here, per partition.
+ * Errors  per partition: INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, and NOT_LEADER_OR_FOLLOWER without a local replica.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeProducersRequest,
  *         kafka/cluster/Partition.scala#activeProducerState; KIP-664
  */

@@ -3,7 +3,7 @@
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `maxWaitMs` from the turn that read first.
- * Errors  those of fetch sessions; −1 for an isolation level that does not exist.
+ * Errors  those of fetch sessions; UNKNOWN_SERVER_ERROR for an unknown isolation level.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest; KIP-227
  */
 

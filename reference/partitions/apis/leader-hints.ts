@@ -1,5 +1,5 @@
 /**
- * Names the leader beside an error, so that a client can send its request again without asking for Metadata.
+ * Adds the current leader to an error, so that a client can retry without a Metadata request.
  *
  * Shape   one object for one response: `leaderOf` for each partition in error, then `nodeEndpoints`.
  * Units   −1 is "no leader" and "no epoch".

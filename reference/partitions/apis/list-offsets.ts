@@ -3,8 +3,7 @@
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `timeoutMs` limits the wait for the remote tier.
- * Errors  42 for a partition that is asked for twice; −1 everywhere for an isolation level that does not
- *         exist.
+ * Errors  INVALID_REQUEST for a duplicate partition; UNKNOWN_SERVER_ERROR for all partitions if the isolation level is unknown.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest
  */
 

@@ -55,7 +55,7 @@ export function produceHandler(context: PartitionContext): ApiHandler<'Produce'>
   };
 }
 
-/** An id that the client may not use counts as none, so that transactional batches get 53. */
+/** An unauthorized id is ignored, so that transactional batches get TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
 const ownTransactionalId = (
   { transactionalId: id }: Messages['ProduceRequest'],
   access: Access,

@@ -2,12 +2,12 @@
  * WriteTxnMarkers: a transaction coordinator writes commit and abort markers into the partitions of a
  * transaction.
  *
- * Shape   a handler made for the replicas of one node. Each partition of each marker has a verdict of its
- *         own; the answer leaves when all markers that were written are on the in-sync replicas.
+ * Shape   a handler for the replicas of one node. Each partition of each marker has its own
+ *         result. The response is sent when all written markers are on the in-sync replicas.
  * Units   milliseconds.
- * Errors  3 for a partition that is not here, 47 and 52 for epochs of the past; −1 for all when a marker
- *         names no producer. OURS: a partition that stands twice in one marker gets one marker (Apache Kafka
- *         never answers).
+ * Errors  UNKNOWN_TOPIC_OR_PARTITION without a local replica; INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED for stale epochs;
+ *         UNKNOWN_SERVER_ERROR for all partitions if a marker names no producer. OURS: a partition that a marker names twice gets one marker
+ *         (Apache Kafka never responds).
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleWriteTxnMarkersRequest;
  *         KIP-98, KIP-890
  */
@@ -28,13 +28,13 @@ import type { PartitionContext } from './partition-context.ts';
 type Body = Messages['WriteTxnMarkersRequest'];
 type Answer = Draft<Messages['WriteTxnMarkersResponse']>;
 
-/** What one partition answers; the code may still change while replication is waited for. */
+/** The result of one partition. Its code may still change while the request waits for replication. */
 interface Verdict {
   readonly partitionIndex: number;
   errorCode: number;
 }
 
-/** Verdicts by producer, topic and partition: what is named twice is answered once, by its last verdict. */
+/** Results by producer, topic and partition. A duplicate entry gets only its last result. */
 type Verdicts = Map<Int64, Map<string, Map<number, Verdict>>>;
 
 /** @requirement MARK-029 */

@@ -4,7 +4,7 @@
  *
  * Shape   `begin` gives the partitions that a request reads, and afterwards `answer` chooses the results that
  *         the response contains.
- * Errors  70, 71 and 106 are values: errors of the whole request.
+ * Errors  FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH and FETCH_SESSION_TOPIC_ID_ERROR, for the whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/FetchSession.scala#newContext
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

@@ -23,7 +23,7 @@ export interface RemoteTasksOptions {
 
 export interface RemoteJob<Result> {
   readonly work: RemoteWork<Result>;
-  /** Asked before each step. Work on a log that was replaced, or has another leader, ends with error 6. */
+  /** Checked before each step. Work on a log that was replaced, or has another leader, ends with NOT_LEADER_OR_FOLLOWER. */
   isCurrent(): boolean;
   done(outcome: Result | LogError, now: Now): void;
 }

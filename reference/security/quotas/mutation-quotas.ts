@@ -25,7 +25,7 @@ export interface MutationQuota {
 
 const UNLIMITED: MutationQuota = { admit: () => true, throttleTimeMs: 0 };
 
-/** Earlier versions do not know the error 89. */
+/** Earlier versions do not support THROTTLING_QUOTA_EXCEEDED. */
 export const FIRST_STRICT_VERSION = { CreateTopics: 6, CreatePartitions: 3, DeleteTopics: 5 } as const;
 
 export class MutationQuotas {

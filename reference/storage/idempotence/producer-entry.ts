@@ -4,7 +4,7 @@
  * Shape   `ProducerEntry` is the state; `checkSequence` is the pure decision over it.
  * Units   sequences run from 0 to 2,147,483,647 and go on with 0; offsets count records; timestamps are wall
  *         milliseconds.
- * Errors  a refusal is a value with Kafka's code: 45, 47, 48.
+ * Errors  OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH and INVALID_TXN_STATE, as values.
  * Source  kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateEntry.java,
  *         ProducerAppendInfo.java
  */

@@ -3,8 +3,8 @@
  *
  * Shape   `downConvert(batch, demand, compression)` gives bytes, none of them where nothing can be shown.
  * Units   offsets count records; sizes are bytes.
- * Errors  `Inconvertible` as a value: 76 for zstd, 2 for what cannot be read. OURS: Apache Kafka fails the whole
- *         request over an unreadable batch.
+ * Errors  `Inconvertible` as a value: UNSUPPORTED_COMPRESSION_TYPE for zstd, CORRUPT_MESSAGE for an unreadable batch. OURS: Apache Kafka fails
+ *         the whole request for such a batch.
  * Source  kafka@1eb7644:…/common/record/RecordsUtil.java#downConvert, #convertRecordBatch; KIP-283
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

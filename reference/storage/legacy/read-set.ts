@@ -3,8 +3,8 @@
  *
  * Shape   `readMessageSet(bytes, maxMessageBytes, compression)` gives its records in order, or the first fault.
  * Units   sizes are bytes; timestamps are wall milliseconds.
- * Errors  `SetFault` as a value: 10 MESSAGE_TOO_LARGE, 2 CORRUPT_MESSAGE, 87 INVALID_RECORD, −1 for a codec that
- *         does not exist; `DecompressionFailed` of the port.
+ * Errors  `SetFault` as a value: MESSAGE_TOO_LARGE, CORRUPT_MESSAGE, INVALID_RECORD, and UNKNOWN_SERVER_ERROR for an unknown codec;
+ *         `DecompressionFailed` of the port.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#analyzeAndValidateRecords,
  *         …/common/record/AbstractLegacyRecordBatch.java#DeepRecordsIterator
  */

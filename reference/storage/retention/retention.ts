@@ -1,14 +1,14 @@
 /**
- * Which segments of a log have outlived its retention: by log start, by size, by time, always from the oldest on.
+ * Selects the segments that retention deletes, oldest first: by log start offset, by size and by time.
  *
  * Shape   one pure decision over a view of the log; the log deletes the chosen segments. The three rules are
- *         asked one after another, each of what the one before left.
+ *         applied in order, each to the segments that remain.
  * Units   offsets count records, ends are exclusive; sizes are bytes; timestamps are wall milliseconds.
  * Errors  none: nothing to delete is 0.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#deleteOldSegments, #deletableSegments
  */
 
-/** A segment as far as retention looks at it. */
+/** The properties of a segment that retention uses. */
 export interface SegmentView {
   readonly baseOffset: number;
   readonly sizeBytes: number;
@@ -16,7 +16,7 @@ export interface SegmentView {
   readonly largestTimestampMs: number;
 }
 
-/** A log as far as retention looks at it; segments ascend and the last one is the active segment. */
+/** The properties of a log that retention uses. Segments ascend, and the last one is the active segment. */
 export interface RetentionView {
   readonly segments: readonly SegmentView[];
   readonly logStartOffset: number;
@@ -24,7 +24,7 @@ export interface RetentionView {
   readonly logEndOffset: number;
 }
 
-/** What the topic's configuration says. A negative limit is no limit. */
+/** The retention settings of the topic. A negative limit means no limit. */
 export interface RetentionLimits {
   /** cleanup.policy contains delete. */
   readonly byAge: boolean;
@@ -35,17 +35,17 @@ export interface RetentionLimits {
 type Rule = (segment: SegmentView, next: SegmentView | undefined) => boolean;
 
 /**
- * How many of the oldest segments go now. It may be all of them: the caller begins a new one first.
+ * The number of oldest segments to delete. If it is all of them, the caller rolls a new one first.
  */
 export function expiredSegments(view: RetentionView, limits: RetentionLimits, nowMs: number): number {
-  // RET-010: what lies below the log start goes under every policy.
+  // RET-010: segments below the log start offset are deleted under every policy.
   let gone = walk(view, 0, (_, next) => next !== undefined && next.baseOffset <= view.logStartOffset);
   if (!limits.byAge) return gone; // RET-011
   gone = walk(view, gone, sizeRule(view.segments.slice(gone), limits.retentionBytes));
   return walk(view, gone, ageRule(limits.retentionMs, nowMs));
 }
 
-/** Goes on from the oldest segment that is left to the first one that stays. */
+/** Advances from the oldest remaining segment to the first one that is retained. */
 function walk(view: RetentionView, from: number, rule: Rule): number {
   const { segments, highWatermark, logEndOffset } = view;
   let at = from;

@@ -3,7 +3,7 @@
  *
  * Shape   functions that change no record. The records are a region of their file, so their size costs no memory.
  * Units   ends are exclusive.
- * Errors  56 as a value when the log directory fails.
+ * Errors  KAFKA_STORAGE_ERROR as a value when the log directory fails.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#candidateLogSegments, #copyLogSegment
  */
 import { type Offset, offset } from '../../core/base/ids.ts';

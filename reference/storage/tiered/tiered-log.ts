@@ -4,8 +4,8 @@
  * Shape   `spanAt` finds the segment that agrees with the leader epochs of the log furthest beyond an offset. The epoch of the offset
  *         alone does not do: in a gap of a compacted log, replicas differ in it.
  * Units   ends are exclusive.
- * Errors  `RemoteFault` with the retriable error 9 for an offset without a segment: its metadata has not arrived yet,
- *         or the log start is about to pass it.
+ * Errors  `RemoteFault` with the retriable REPLICA_NOT_AVAILABLE for an offset without a segment: its metadata has not arrived yet, or the log
+ *         start offset is about to pass it.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#read, #findNextSegmentMetadata
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';

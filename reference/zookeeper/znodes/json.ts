@@ -9,7 +9,7 @@
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** Below `jute.maxbuffer` by what stands around the data in a request. */
+/** `jute.maxbuffer` minus the overhead of a request. */
 export const MAX_ZNODE_BYTES = 1_000_000;
 
 export type JsonObject = { readonly [name: string]: unknown };

@@ -10,7 +10,7 @@ import { uuidFromBase64, uuidToBase64 } from '../../core/protocol/uuid.ts';
 import { asDigits, asInt, asInts, asMap, asText, readJson, writeJson } from './json.ts';
 
 export interface ReplicaAssignment {
-  /** Those of a reassignment that come and go included. */
+  /** Includes the replicas that a reassignment is adding or removing. */
   readonly replicas: readonly number[];
   readonly addingReplicas: readonly number[];
   readonly removingReplicas: readonly number[];

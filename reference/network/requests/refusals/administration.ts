@@ -1,4 +1,4 @@
-/** The refusals of the administrative requests, which the controller decides. */
+/** Error responses to the administrative requests that the controller handles. */
 
 import type { Fault, Refusals } from './refusal.ts';
 import { type SecurityChange, securityChangeRefusals } from './security.ts';

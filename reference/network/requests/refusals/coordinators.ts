@@ -1,4 +1,4 @@
-/** The refusals of requests about groups, committed offsets and transactions. */
+/** Error responses to requests about groups, committed offsets and transactions. */
 import type { Refusals } from './refusal.ts';
 
 type CoordinatorApi =

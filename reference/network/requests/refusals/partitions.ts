@@ -1,4 +1,4 @@
-/** The refusals of requests that read, write or describe partitions. */
+/** Error responses to requests that read, write or describe partitions. */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Refusals } from './refusal.ts';
 

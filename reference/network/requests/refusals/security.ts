@@ -1,7 +1,7 @@
-/** The refusals of requests that change or list ACLs, quotas, SCRAM credentials and delegation tokens. */
+/** Error responses to requests that change or list ACLs, quotas, SCRAM credentials and delegation tokens. */
 import type { Refusals } from './refusal.ts';
 
-/** In KRaft mode the controller decides them. */
+/** In KRaft mode the controller handles these requests. */
 export type SecurityChange =
   | 'CreateAcls'
   | 'DeleteAcls'

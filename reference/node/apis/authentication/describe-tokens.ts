@@ -1,7 +1,7 @@
 /**
  * DescribeDelegationToken: the tokens that the client may see, with their secrets.
  *
- * Errors  64, then 61. A token that the client may not see is left out.
+ * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, then DELEGATION_TOKEN_AUTH_DISABLED. A token that the client may not see is omitted.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeTokensRequest,
  *         DelegationTokenManager.scala#filterToken; KIP-48, KIP-373
  */

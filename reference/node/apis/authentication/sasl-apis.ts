@@ -1,7 +1,7 @@
 /**
  * SaslHandshake and SaslAuthenticate outside a login. During one the pipeline answers them (`network/requests/authentication`).
  *
- * Errors  always 34; the connection stays usable.
+ * Errors  always ILLEGAL_SASL_STATE; the connection stays usable.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleSaslHandshakeRequest, #handleSaslAuthenticateRequest
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';

@@ -1,8 +1,8 @@
 /**
  * DescribeUserScramCredentials and AlterUserScramCredentials. No answer has a salt or a key.
  *
- * Errors  for each user: 91 and 92 when it is described; those of `scram-changes.ts` when it is changed, and 35 below the
- *         metadata.version 3.5-IV2.
+ * Errors  per user: RESOURCE_NOT_FOUND and DUPLICATE_RESOURCE when it is described; those of `scram-changes.ts` when it is changed, and
+ *         UNSUPPORTED_VERSION below metadata.version 3.5-IV2.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ScramImage.java#describe; KIP-554, KIP-900
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';

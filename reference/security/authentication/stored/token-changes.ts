@@ -5,7 +5,8 @@
  *         tokens every `delegation.token.expiry.check.interval.ms`. Here a token counts as removed that long after its expiry, and
  *         leaves the store later: each creation examines the next 100 tokens.
  * Units   milliseconds since 1970, exact in 64 bits.
- * Errors  64, 65, 67, 61, 62, 63 and 66.
+ * Errors  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED, INVALID_PRINCIPAL_TYPE, DELEGATION_TOKEN_AUTH_DISABLED,
+ *         DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_OWNER_MISMATCH and DELEGATION_TOKEN_EXPIRED.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/DelegationTokenControlManager.java,
  *         core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTokenRequest; KIP-48, KIP-373
  */
