@@ -99,7 +99,7 @@ const checkpoint = (topic: string, offset: TextRow): readonly TextRow[] => [
   offset,
 ];
 
-const whichNumber = (what: string): string => `any ${what} may stand there`;
+const whichNumber = (what: string): string => `any ${what} is valid`;
 
 const texts: Readonly<Record<string, readonly TextRow[]>> = {
   'meta.properties': [
@@ -107,13 +107,13 @@ const texts: Readonly<Record<string, readonly TextRow[]>> = {
     [
       'cluster.id',
       /^cluster\.id=(.*)$/,
-      'any uuid may stand there; only another directory of the node would know',
+      'any uuid is valid; only another directory of the node would reveal the change',
     ],
     ['node.id', /^node\.id=(.*)$/],
-    ['directory.id', /^directory\.id=(.*)$/, 'any uuid may stand there'],
+    ['directory.id', /^directory\.id=(.*)$/, 'any uuid is valid'],
   ],
   '.kafka_cleanshutdown': [
-    ['version', /"version":(\d+)/, 'it is not looked at: the marker counts by being there'],
+    ['version', /"version":(\d+)/, 'it is ignored: only the presence of the marker matters'],
     ['brokerEpoch', /"brokerEpoch":(\d+)/, whichNumber('epoch')],
   ],
   'recovery-point-offset-checkpoint': checkpoint('plain', ['offset', /^plain 0 (\d+)/]),
@@ -138,7 +138,7 @@ const texts: Readonly<Record<string, readonly TextRow[]>> = {
     ['clusterId', /"clusterId":(".*?")/, 'it is empty: only its quotes can be wrong'],
     ['leaderId', /"leaderId":(-?\d+)/],
     ['leaderEpoch', /"leaderEpoch":(-?\d+)/],
-    ['votedId', /"votedId":(-?\d+)/, 'the id of a voter may stand there: a flip can make the sign a blank'],
+    ['votedId', /"votedId":(-?\d+)/, 'a flip can turn the sign into a space, which gives the id of a voter'],
     ['appliedOffset', /"appliedOffset":(-?\d+)/],
     ['currentVoters', /"voterId":(-?\d+)/],
     ['data_version', /"data_version":(\d+)/],
@@ -202,7 +202,7 @@ const producerLayout: Layout = [
 /** Second entries of indexes and of a snapshot. */
 function derivedFields(): FlipField[] {
   const snapshot = 'txn-0/00000000000000000018.snapshot';
-  const timeWide = 'any offset between the batch of that time and the next later one bounds the same';
+  const timeWide = 'any offset between the batch of that time and the next later one gives the same lookups';
   return [
     ...laidOut('.index', `${plain(45)}.index`, 8, [
       ['relative offset', 4, spanWide],

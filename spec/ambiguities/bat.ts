@@ -5,22 +5,23 @@ export const batAmbiguities = [
   {
     id: 'AMB-BAT-1',
     question:
-      'Does a broker compare the length of a record inside a compressed batch with what its fields take?',
+      'Does a broker validate the length of a record inside a compressed batch against the size of its fields?',
     observed: [
       {
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
-        answer: 'no: the batch is stored; uncompressed, it answers 87',
+        answer: 'no: the batch is stored; without compression it gets INVALID_RECORD (87)',
       },
     ],
-    permitted: ['refuse it', 'store it'],
-    rationale: `The validator walks compressed records without their keys and values and does not use the length. It is a gap rather
-      than a choice, and a warning rather than a failure.`,
+    permitted: ['reject it', 'store it'],
+    rationale: `The validator skips the keys and values of compressed records and does not use the length. This is an
+      omission, and ktck reports it as a warning.`,
     requirements: ['BAT-011', 'BAT-005'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-BAT-2',
-    question: 'Does a broker compare what surrounds compressed records: checksums, sizes, further bytes?',
+    question:
+      'Does a broker validate the framing of compressed records: checksums, sizes and trailing bytes?',
     observed: [
       {
         product: 'Apache Kafka',
@@ -30,10 +31,10 @@ export const batAmbiguities = [
           'LZ4 frame (KAFKA-20528), nor for bytes after a gzip member or an LZ4 frame',
       },
     ],
-    permitted: ['store the batch', 'refuse it'],
-    rationale: `The records are whole, and the checksum of the batch covers every byte of them. Who refuses such a
-      batch turns away producers that Apache Kafka serves; a reader has to read it, for it may lie in any log. The
-      reference and \`ktck check\` do as Apache Kafka does.`,
+    permitted: ['store the batch', 'reject it'],
+    rationale: `The records are intact, and the checksum of the batch covers all their bytes. A broker that rejects such a
+      batch breaks producers that work with Apache Kafka. A reader has to accept it, because any log may contain
+      one. The reference and \`ktck check\` behave like Apache Kafka.`,
     requirements: ['BAT-014'] satisfies readonly RequirementId[],
   },
 ];

@@ -4,23 +4,23 @@ import type { RequirementId } from '../requirements/index.ts';
 export const cfgAmbiguities = [
   {
     id: 'AMB-CFG-1',
-    question: 'What does AlterConfigs answer when a resource stands twice in the request?',
+    question: 'What does AlterConfigs return if the request names a resource twice?',
     observed: [
       {
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
         answer:
-          'nothing, ever: making the answer and making the error both fail, and the connection stays muted; others go on',
+          'no response: building the response and the error response both fail, and the connection stays muted; other connections are not affected',
       },
     ],
     permitted: ['INVALID_REQUEST (42) for each of them'],
-    rationale: `IncrementalAlterConfigs answers 42, and the broker has that answer ready here as well; it fails on
-      counting the errors by resource. The silence is a bug rather than a choice, and no case asks for it.`,
+    rationale: `IncrementalAlterConfigs returns INVALID_REQUEST. The broker prepares the same error here, but fails when it
+      counts the errors by resource. The missing response is a bug, and no case requires it.`,
     requirements: ['CFG-012'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-CFG-2',
-    question: 'Which code has an operation that does not exist?',
+    question: 'Which error is returned for an unknown operation?',
     observed: [
       {
         product: 'Apache Kafka',
@@ -29,23 +29,24 @@ export const cfgAmbiguities = [
       },
     ],
     permitted: ['UNKNOWN_SERVER_ERROR (-1)', 'INVALID_REQUEST (42)'],
-    rationale: 'For a topic nobody looks before the controller stumbles. 42 says what is wrong.',
+    rationale:
+      'For a topic the operation is not validated before the controller fails on it. INVALID_REQUEST describes the problem.',
     requirements: ['CFG-027'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-CFG-3',
-    question: 'What is the source of retention.ms where only the file sets log.retention.hours?',
+    question: 'What is the source of retention.ms if only the properties file sets log.retention.hours?',
     observed: [
       {
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
-        answer: 'DescribeConfigs: the default (5), without synonyms, beside the value of the file',
+        answer: 'DescribeConfigs: DEFAULT_CONFIG (5), with the value from the file and without synonyms',
       },
-      { product: 'Apache Kafka', release: '4.3.1', answer: 'CreateTopics: the file (4)' },
+      { product: 'Apache Kafka', release: '4.3.1', answer: 'CreateTopics: STATIC_BROKER_CONFIG (4)' },
     ],
-    permitted: ['4', '5'],
-    rationale: `The list of synonyms begins with the finest name, which nobody set and which has no default, so what
-      stands before it is dropped. The value is right in both.`,
+    permitted: ['STATIC_BROKER_CONFIG (4)', 'DEFAULT_CONFIG (5)'],
+    rationale: `The list of synonyms is cut to begin at log.retention.ms. That setting has neither a value nor a default, so
+      all entries are dropped. Both responses have the correct value.`,
     requirements: ['CFG-017', 'CFG-018'] satisfies readonly RequirementId[],
   },
   {
@@ -59,16 +60,20 @@ export const cfgAmbiguities = [
           'no: the definition allows 0, and a later check divides the dedupe buffer by it ("/ by zero")',
       },
     ],
-    permitted: ['a refusal', 'a broker without a cleaner'],
-    rationale: `The definition allows 0, and the cleaner warns of it as deprecated, so it was meant as "no cleaner".
-      A change while the broker runs is refused (CFG-025).`,
+    permitted: ['the broker does not start', 'a broker without a cleaner'],
+    rationale: `The definition allows 0, and the cleaner logs a deprecation warning for it, so it was meant to disable the
+      cleaner. A dynamic change to 0 is rejected (CFG-025).`,
     requirements: ['CFG-025', 'CFG-029'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-CFG-5',
-    question: 'Which error has a change of a configuration to an invalid value?',
+    question: 'Which error is returned when a configuration is changed to an invalid value?',
     observed: [
-      { product: 'Apache Kafka', release: '2.8.2, to 3.2 from its source', answer: 'INVALID_REQUEST (42)' },
+      {
+        product: 'Apache Kafka',
+        release: '2.8.2; up to 3.2 according to the source',
+        answer: 'INVALID_REQUEST (42)',
+      },
       { product: 'Apache Kafka', release: '3.9.2, 4.3.1', answer: 'INVALID_CONFIG (40)' },
     ],
     permitted: ['INVALID_CONFIG (40)', 'INVALID_REQUEST (42)'],
@@ -77,14 +82,15 @@ export const cfgAmbiguities = [
   },
   {
     id: 'AMB-CFG-6',
-    question: 'Which configuration has a topic after a restart, if a deleted topic had the same name?',
+    question: 'Which configuration does a topic have after a restart, if a deleted topic had the same name?',
     observed: [
       { product: 'Apache Kafka', release: '4.3.1', answer: 'its own, and that of the deleted topic' },
     ],
     permitted: ['only its own'],
-    rationale: `In KRaft mode a broker that starts replays the metadata log since its last snapshot as one change. The deletion of a
-      topic removes only configurations from before that change, so that one which was set within it stays. AutoMQ has corrected the
-      same code (its issue 3556). It is a bug rather than a choice, and a warning rather than a failure as long as releases have it.`,
+    rationale: `In KRaft mode a starting broker replays the metadata log since its last snapshot as one delta. Deleting a
+      topic removes only configurations that are older than this delta, so one that was set within it remains.
+      AutoMQ has corrected the same code (its issue 3556). This is a bug, which ktck reports as a warning as long as
+      releases have it.`,
     requirements: ['CFG-038'] satisfies readonly RequirementId[],
   },
   {
@@ -94,7 +100,7 @@ export const cfgAmbiguities = [
     observed: [
       {
         product: 'Apache Kafka',
-        release: '2.8.2, to 3.0 from its source',
+        release: '2.8.2; up to 3.0 according to the source',
         answer: 'not always: CreateTopics succeeds, and the topic has the defaults',
       },
       {

@@ -10,16 +10,16 @@ export const cmpAmbiguities = [
       {
         product: 'Apache Kafka',
         release: '4.3.1',
-        answer: `no, until the producer's next marker: the map does not learn those keys, so that older records of them
-          stay; where the later record was a tombstone, the old value is there again once the tombstone has gone`,
+        answer: `no, until the producer's next marker: their keys are not added to the offset map, so older records with these
+          keys remain; if the later record was a tombstone, the old value reappears once the tombstone is removed`,
       },
       { product: 'the reference', release: '0.2.0', answer: 'yes' },
     ],
     permitted: ['yes'],
-    rationale: `CMP-006 forbids that a deleted key comes back: the answer of Apache Kafka is a bug rather than a choice. It
-      takes a map that was full in the middle of a segment whose transaction index still has the aborted transaction.
-      Kafka asks that index from the log start on instead of from the first dirty offset. No case asks for it, since a
-      broker's map has room for far more keys than a case writes.`,
+    rationale: `Under CMP-006 a deleted key must not reappear, so this is a bug of Apache Kafka. It occurs if the offset map
+      became full in the middle of a segment whose transaction index still has the aborted transaction. Kafka reads
+      that index from the log start offset instead of the first dirty offset. No case checks it, because a broker's
+      offset map holds far more keys than a case writes.`,
     requirements: ['CMP-006', 'CMP-013'] satisfies readonly RequirementId[],
   },
   {
@@ -36,12 +36,12 @@ export const cmpAmbiguities = [
       },
     ],
     permitted: [
-      'the message goes and the log is cleaned',
+      'the message is removed and the log is cleaned',
       'the cleaner skips the log, which keeps all its records',
     ],
-    rationale: `A message without a key that ends a segment is enough, in a topic that became compacted later.
-      To clean is what the operator asked for; to leave the log alone costs space and no record. The offsets of
-      the message are not lost with it, for a segment with a higher base follows.`,
+    rationale: `This occurs if a segment ends with a message without a key, and compaction is enabled later. The operator has
+      asked for cleaning, but skipping the log only costs space and loses no record. Removing the message does not
+      lose its offsets, because a segment with a higher base offset follows.`,
     requirements: ['CMP-030'] satisfies readonly RequirementId[],
   },
 ];

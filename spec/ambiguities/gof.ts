@@ -6,8 +6,12 @@ export const gofAmbiguities = [
     id: 'AMB-GOF-1',
     question: 'What does OffsetCommit return to a member of a group that the coordinator does not know?',
     observed: [
-      { product: 'Apache Kafka', release: '4.3.1', answer: '69 from version 9 on, 22 before' },
-      { product: 'Apache Kafka', release: '3.9.2', answer: '22 in every version' },
+      {
+        product: 'Apache Kafka',
+        release: '4.3.1',
+        answer: 'GROUP_ID_NOT_FOUND (69) from version 9 on, ILLEGAL_GENERATION (22) before',
+      },
+      { product: 'Apache Kafka', release: '3.9.2', answer: 'ILLEGAL_GENERATION (22) in every version' },
     ],
     permitted: ['ILLEGAL_GENERATION (22)', 'GROUP_ID_NOT_FOUND (69) from version 9 on'],
     rationale: `Clients join again after either of them. The newer coordinator uses the code that describes the cause, in the
@@ -29,8 +33,9 @@ export const gofAmbiguities = [
       'the last acknowledged offset',
       'an earlier one, until the high watermark of the new coordinator has caught up',
     ],
-    rationale: `The coordinator of Apache Kafka 4.x reads at its high watermark, which a new leader knows only as far as it has heard it.
-      With RequireStable it waits for the end of its log. The Java consumer always sets RequireStable.`,
+    rationale: `The coordinator of Apache Kafka 4.x reads at its high watermark, which can lag on a new leader. With
+      RequireStable it waits until the high watermark reaches the log end offset. The Java consumer always sets
+      RequireStable.`,
     requirements: ['GUA-030'] satisfies readonly RequirementId[],
   },
 ];

@@ -8,7 +8,7 @@ export const grpAmbiguities = [
     observed: [
       {
         product: 'Apache Kafka',
-        release: '2.8.2, to 3.1 from its source',
+        release: '2.8.2; up to 3.1 according to the source',
         answer: 'UNSUPPORTED_VERSION (35)',
       },
       {

@@ -9,12 +9,12 @@ export const idmAmbiguities = [
       product: 'Apache Kafka',
       release,
       answer:
-        'no: snapshots at or below the log start offset are removed at the start, and no batch is left to read',
+        'no: snapshots at or below the log start offset are removed at startup, and no batch is left to read',
     })),
     permitted: ['no', 'yes, until they expire'],
     rationale: `Without a restart Apache Kafka remembers them (DRC-006). A broker that still knows them recognises a
       retry that Apache Kafka appends again; a broker that has forgotten them accepts any sequence. A producer can
-      go on under both. Apache Kafka 4.3.1 forgets an open transaction too. When it then appends a batch of that
+      continue in either case. Apache Kafka 4.3.1 forgets an open transaction too. When it then appends a batch of that
       producer outside a transaction and is killed, it may not start again: recovery reads the deleted batches of
       the transaction first and refuses the later one (INVALID_TXN_STATE).`,
     requirements: ['IDM-020', 'IDM-007', 'DRC-006'] satisfies readonly RequirementId[],

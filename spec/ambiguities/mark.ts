@@ -10,11 +10,11 @@ export const markAmbiguities = [
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
         answer:
-          'none, ever: one marker is written, the answers of two are waited for; other connections go on',
+          'no response: the broker writes one marker and waits for two results; other connections are not affected',
       },
-      { product: 'the reference', release: '0.2.0', answer: 'one marker and one answer' },
+      { product: 'the reference', release: '0.2.0', answer: 'one marker and one result' },
     ],
-    permitted: ['one marker and one answer', 'no answer'],
+    permitted: ['one marker and one result', 'no response'],
     rationale: 'No coordinator names a partition twice. A response is better than none.',
     requirements: ['MARK-014'] satisfies readonly RequirementId[],
   },
@@ -26,8 +26,8 @@ export const markAmbiguities = [
       { product: 'the reference', release: '0.2.0', answer: 'written' },
     ],
     permitted: ['written', 'MESSAGE_TOO_LARGE (10)'],
-    rationale: `The limit is there for what clients send. Under Apache Kafka a transaction on such a topic, whose
-      data went in under a larger limit, stays open until the limit is raised.`,
+    rationale: `The limit is meant for the batches of clients. On Apache Kafka, a transaction whose records were written under
+      a higher limit stays open until the limit is raised again.`,
     requirements: ['MARK-001'] satisfies readonly RequirementId[],
   },
   {

@@ -7,7 +7,11 @@ export const metaAmbiguities = [
     question: 'Must a broker serve the oldest Produce versions it advertises?',
     observed: [
       { product: 'Apache Kafka', release: '3.9.2', answer: 'Produce 0 to 11 are advertised and served' },
-      { product: 'Apache Kafka', release: '4.3.1', answer: 'Produce 0 to 13 are advertised, 0 to 2 close' },
+      {
+        product: 'Apache Kafka',
+        release: '4.3.1',
+        answer: 'Produce 0 to 13 are advertised; 0 to 2 close the connection',
+      },
     ],
     permitted: ['Produce 0 to 2 are served', 'Produce 0 to 2 are advertised and close the connection'],
     rationale:
@@ -23,14 +27,14 @@ export const metaAmbiguities = [
       {
         product: 'Apache Kafka',
         release: '4.3.1',
-        answer: 'UNKNOWN_TOPIC_OR_PARTITION (3) until the topic is there',
+        answer: 'UNKNOWN_TOPIC_OR_PARTITION (3) until the topic exists',
       },
       { product: 'Apache Kafka', release: '3.9.2 (ZooKeeper)', answer: 'LEADER_NOT_AVAILABLE (5) at first' },
     ],
     permitted: [
       'UNKNOWN_TOPIC_OR_PARTITION (3)',
       'LEADER_NOT_AVAILABLE (5)',
-      'no error, if the topic is there',
+      'no error, if the topic exists',
     ],
     rationale: 'All clients retry both errors.',
     requirements: ['META-015'] satisfies readonly RequirementId[],
@@ -41,7 +45,7 @@ export const metaAmbiguities = [
     observed: [
       {
         product: 'Apache Kafka',
-        release: '2.8 to 3.9 (ZooKeeper), from its source',
+        release: '2.8 to 3.9 (ZooKeeper), according to the source',
         answer: 'yes, for a short time at the end of a reassignment (KAFKA-9672)',
       },
       { product: 'Apache Kafka', release: '3.9.2, 4.3.1 (KRaft)', answer: 'no' },

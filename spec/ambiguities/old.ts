@@ -10,14 +10,14 @@ export const oldAmbiguities = [
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
         answer:
-          'behind that batch: recovery takes it for format 2, whose checksum does not cover the format, and ' +
-          'consumers get bytes that they refuse',
+          'after that batch: recovery treats it as format 2, whose checksum does not cover the format, and ' +
+          'consumers get bytes that they reject',
       },
     ],
     permitted: ['the log ends before it', 'it stays in the log, at its offsets'],
-    rationale: `Clients and the produce path refuse the format; recovery does not look at it. To cut the log
-      there loses what a later release may have written, to keep it stops every consumer. What counts is that
-      nothing before it suffers.`,
+    rationale: `Clients and the produce path reject the format, but recovery does not validate it. Truncating the log there
+      loses what a later release may have written, and keeping the batch stalls every consumer. In both cases the
+      records before it must be kept.`,
     requirements: ['OLD-027'] satisfies readonly RequirementId[],
   },
 ];

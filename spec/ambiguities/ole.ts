@@ -9,15 +9,12 @@ export const oleAmbiguities = [
       {
         product: 'Apache Kafka',
         release: '4.3.1',
-        answer: 'error 0, the epoch that was asked for, and the start offset of the first epoch',
+        answer: 'no error, the requested epoch, and the start offset of the first epoch',
       },
     ],
-    permitted: [
-      'epoch −1 and offset −1',
-      'the epoch that was asked for, and the start offset of the first epoch',
-    ],
-    rationale: `No leader ever has such an epoch. Apache Kafka treats it as one that lies before the first;
-      the answer that it is unknown is as correct, and no client asks.`,
+    permitted: ['epoch −1 and offset −1', 'the requested epoch, and the start offset of the first epoch'],
+    rationale: `No leader has such an epoch, and no client requests one. Apache Kafka treats it as older than the first epoch;
+      reporting it as unknown is equally correct.`,
     requirements: ['OLE-004'] satisfies readonly RequirementId[],
   },
 ];

@@ -14,13 +14,13 @@ export const prdAmbiguities = [
       {
         product: 'Apache Kafka',
         release: '4.3.1',
-        answer: 'advertised by ApiVersions (0 to 13), yet the connection closes without an answer',
+        answer: 'advertised by ApiVersions (0 to 13), but the connection is closed without a response',
       },
     ],
     permitted: ['serve it', 'close the connection', 'do not advertise it'],
-    rationale: `librdkafka decides from the advertised range of Produce whether a broker knows compression
-      and sends everything plain when version 0 to 2 is missing. The range is therefore kept although
-      nothing stands behind it.`,
+    rationale: `librdkafka infers support for compression from the advertised range of Produce, and sends uncompressed batches
+      if versions 0 to 2 are missing. Apache Kafka therefore advertises these versions although it does not serve
+      them.`,
     requirements: ['PRD-030'] satisfies readonly RequirementId[],
   },
   {
@@ -30,7 +30,8 @@ export const prdAmbiguities = [
       {
         product: 'Apache Kafka',
         release: '3.9.2, 4.3.1',
-        answer: 'none, ever: the handler fails twice and the connection stays muted; other connections go on',
+        answer:
+          'no response: the handler fails twice and the connection stays muted; other connections are not affected',
       },
       {
         product: 'Apache Kafka',
@@ -39,8 +40,8 @@ export const prdAmbiguities = [
       },
     ],
     permitted: ['an error', 'close the connection'],
-    rationale: `The schema allows null. Silence is a bug of Apache Kafka rather than a choice: it is
-      reported as a warning only, because PRD-027 is a SHOULD.`,
+    rationale: `The schema allows null. The missing response is a bug of Apache Kafka. It is reported as a warning, because
+      PRD-027 is a SHOULD.`,
     requirements: ['PRD-027', 'PRD-013'] satisfies readonly RequirementId[],
   },
 ];

@@ -4,7 +4,7 @@ import type { RequirementId } from '../requirements/index.ts';
 export const qtaAmbiguities = [
   {
     id: 'AMB-QTA-1',
-    question: 'Does AlterClientQuotas store anything for an entity that the request has twice?',
+    question: 'Does AlterClientQuotas store anything for an entity that the request names twice?',
     observed: [
       {
         product: 'Apache Kafka',

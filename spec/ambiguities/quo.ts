@@ -4,16 +4,17 @@ import type { RequirementId } from '../requirements/index.ts';
 export const quorumAmbiguities = [
   {
     id: 'AMB-QUO-1',
-    question: 'With which error does a controller refuse FetchSnapshot?',
+    question: 'Which error does a controller return when it rejects FetchSnapshot?',
     observed: [
       {
         product: 'Apache Kafka',
         release: '4.3.1',
-        answer: 'UNKNOWN_SERVER_ERROR (−1) in most cases; its source names 3, 74, 75, 98, 99 and 104',
+        answer:
+          'UNKNOWN_SERVER_ERROR (−1) in most cases; its source names UNKNOWN_TOPIC_OR_PARTITION (3), FENCED_LEADER_EPOCH (74), UNKNOWN_LEADER_EPOCH (75), SNAPSHOT_NOT_FOUND (98), POSITION_OUT_OF_RANGE (99) and INCONSISTENT_CLUSTER_ID (104)',
       },
     ],
     permitted: ['any error'],
-    rationale: 'A node that gets an error asks for the snapshot again, whatever the error is.',
+    rationale: 'A node requests the snapshot again after any error.',
     requirements: ['QUO-059', 'QUO-066'] satisfies readonly RequirementId[],
   },
 ];

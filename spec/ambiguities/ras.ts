@@ -5,7 +5,7 @@ export const rasAmbiguities = [
   {
     id: 'AMB-RAS-1',
     question:
-      'Does a reassignment end that replaces another one and does not want the replica that the other was adding?',
+      'Does a reassignment complete if it replaces another one and omits the replica that the other was adding?',
     observed: [
       {
         product: 'Apache Kafka',
@@ -14,10 +14,7 @@ export const rasAmbiguities = [
           'not within three minutes, with all requested replicas in sync: the partition keeps the unwanted replica',
       },
     ],
-    permitted: [
-      'it ends at once',
-      'it does not end until somebody asks for another reassignment or cancels it',
-    ],
+    permitted: ['it completes at once', 'it does not complete until it is replaced or cancelled'],
     rationale: `No record is lost either way. An operator who corrects a plan is safe if the wrong reassignment is
       cancelled first.`,
     requirements: ['RAS-003'] satisfies readonly RequirementId[],

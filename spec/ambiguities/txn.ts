@@ -4,7 +4,7 @@ import type { RequirementId } from '../requirements/index.ts';
 export const transactionAmbiguities = [
   {
     id: 'AMB-TXN-1',
-    question: 'What becomes of the marker of a partition that has no leader when the transaction ends?',
+    question: 'What happens to the marker of a partition that has no leader when the transaction ends?',
     observed: [
       {
         product: 'Apache Kafka',
@@ -19,14 +19,14 @@ export const transactionAmbiguities = [
     ],
     permitted: ['write it when the partition has a leader again'],
     rationale:
-      'The partition is taken for deleted. Its records stay undecided, and the next marker of the producer decides about them: committed records are lost ' +
+      'The coordinator treats the partition as deleted. The transaction stays open there, and the next marker of the producer ends it: committed records are lost ' +
       'if the next transaction is aborted. It also happens when a broker is killed right after EndTxn and leads partitions of the transaction ' +
-      'itself. It is a bug rather than a choice, and a warning rather than a failure as long as releases have it.',
+      'itself. This is a bug, which ktck reports as a warning as long as releases have it.',
     requirements: ['TXN-020'] satisfies readonly RequirementId[],
   },
   {
     id: 'AMB-TXN-2',
-    question: 'With which error is a batch refused whose partition is not in the transaction?',
+    question: 'Which error does a batch get if its partition is not in the transaction?',
     observed: [
       {
         product: 'Apache Kafka',
@@ -38,7 +38,7 @@ export const transactionAmbiguities = [
     ],
     permitted: ['INVALID_TXN_STATE (48)', 'TRANSACTION_ABORTABLE (120)'],
     rationale:
-      'Clients learned the second error with version 11. Apache Kafka asks the coordinator about several batches at a time and remembers one ' +
+      'Clients support TRANSACTION_ABORTABLE from version 11 on. Apache Kafka verifies several batches with the coordinator at a time and keeps one ' +
       'version for all of them, so that an old client can get the new error.',
     requirements: ['TXN-009'] satisfies readonly RequirementId[],
   },

@@ -9,10 +9,10 @@ export const wireAmbiguities = [
       { product: 'Apache Kafka', release: '4.3.1', answer: 'the connection closes, no byte is sent' },
       { product: 'Apache Kafka', release: '3.9.2', answer: 'the connection closes, no byte is sent' },
     ],
-    permitted: ['the connection closes', 'an answer that carries an error code'],
+    permitted: ['the connection closes', 'a response with an error code'],
     rationale:
-      'No client relies on a close. Where a format is known (an unsupported version of a known API) an ' +
-      'answer with UNSUPPORTED_VERSION helps a person more.',
+      'No client relies on the connection being closed. If the format is known (an unsupported version of a known API), a ' +
+      'response with UNSUPPORTED_VERSION is easier to diagnose.',
     requirements: [
       'WIRE-003',
       'WIRE-008',

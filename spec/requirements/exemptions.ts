@@ -45,7 +45,7 @@ const overTls: Exemption = {
 const consumersOwn: Exemption = {
   missing: ['code', 'mutant'],
   reason: 'not-observable',
-  why: 'The consumer that leads the group assigns the partitions. Libraries are tested with the answers of Apache Kafka.',
+  why: 'The consumer that leads the group assigns the partitions. Libraries are tested against the results of Apache Kafka.',
 };
 
 export const exemptions: Partial<Record<RequirementId, Exemption>> = {
@@ -56,7 +56,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'PRD-032': {
     missing: ['code', 'mutant'],
     reason: 'not-observable',
-    why: 'The producer chooses the partition. Libraries are tested with the answers of Apache Kafka.',
+    why: 'The producer chooses the partition. Libraries are tested against the results of Apache Kafka.',
   },
   'WIRE-020': onlyVectors(
     'Each id that the broker writes is read with the same alphabet. The vectors test both codecs.',
@@ -66,7 +66,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     'Consumers skip an empty batch whatever its fields are. The golden batches test both codecs.',
   ),
   'BAT-009': onlyVectors('Only a reader can observe where it stops. The damaged streams test both codecs.'),
-  'BAT-010': onlyVectors('The requirements OLD cover the broker. The golden messages test both codecs.'),
+  'BAT-010': onlyVectors('The OLD requirements cover the broker. The golden messages test both codecs.'),
   'QUO-002': hidden(
     'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
   ),
@@ -110,7 +110,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     why: 'The simulated network accepts a response at once. A unit test reads from a deleted segment.',
   },
   'REG-012': notSetUp(
-    'It takes a start on the directory of a node with another role. A unit test covers it.',
+    'It requires starting a node on the directory of a node with another role. A unit test covers it.',
   ),
   'MEM-002': {
     missing: ['case', 'mutant'],
@@ -130,7 +130,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
   'MIG-011': notSetUp(
-    'It takes a write that is on its way while another controller takes over. A unit test covers it.',
+    'It requires a write that is in flight while another controller takes over. A unit test covers it.',
   ),
   'MIG-019': notSetUp(
     'No adapter operation changes the setting of a cluster in KRaft mode. A unit test covers it.',

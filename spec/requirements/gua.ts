@@ -244,7 +244,7 @@ export const gua = area('GUA', {
     seenBy: withFault,
     source: ['KIP-98'],
     observed: [
-      '4.3.1: a follower that was killed, started and elected answers 45 for the third batch from the end',
+      '4.3.1: a follower that was killed, started and elected returns OUT_OF_ORDER_SEQUENCE_NUMBER (45) for the third batch from the end',
     ],
   }),
   'GUA-021': must({

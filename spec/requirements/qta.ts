@@ -240,7 +240,9 @@ export const qta = area('QTA', {
     applies: since3,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/metrics/stats/TokenBucket.java'],
-    observed: ['4.3.1: at 0.5 a second three topics of 4 partitions get 0, 0 and 89, and about 5,000 ms.'],
+    observed: [
+      '4.3.1: at 0.5 a second the third of three topics with 4 partitions gets THROTTLING_QUOTA_EXCEEDED (89), with about 5,000 ms.',
+    ],
   }),
   'QTA-020': must({
     title: 'A topic that was refused for the quota is accepted after the throttle time',
