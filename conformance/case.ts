@@ -97,7 +97,7 @@ export interface CaseContext<Id = RequirementId> {
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
   /** `conclude` is called if the case reaches its time limit, to make the checks that the case has put off. */
   atTimeLimit(conclude: () => void): void;
-  /** Ends the case as `untestable` with a reason. */
+  /** Ends the case as `untestable` with a reason. The report shows `error 3` in it as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
   untestable(reason: string): never;
 }
 

@@ -6,6 +6,7 @@
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
 
+import { errorName } from '../../spec/protocol/errors.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../case.ts';
 import { chanceOf, digest } from '../driver/chance.ts';
@@ -102,7 +103,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     atTimeLimit: (action) => {
       conclude = action;
     },
-    untestable: (reason) => untestable('declined', reason),
+    untestable: (reason) => untestable('declined', withErrorNames(reason)),
   };
   const probed = { session: watched, caseSubject, restrictions: client.restrictions };
   const outcome = await bounded(started(definition, context), execution.limitMs, probed, () => conclude());
@@ -287,4 +288,12 @@ async function tidyUp(session: Session, client: KafkaClient, names: ReadonlySet<
   } catch {
     return left.filter((name) => client.hasCreated(name));
   }
+}
+
+/** Replaces `error 3` with `UNKNOWN_TOPIC_OR_PARTITION (3)`. An unknown code stays as it is. */
+function withErrorNames(reason: string): string {
+  return reason.replace(/\berror (-?\d+)\b/g, (whole, code: string) => {
+    const name = errorName(Number(code));
+    return name === undefined ? whole : `${name} (${code})`;
+  });
 }

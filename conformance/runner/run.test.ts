@@ -77,6 +77,16 @@ async function outcomeOf(
 const verdictsOf = ({ results }: RunOutcome): string[] =>
   results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();
 
+test('names the errors in the reason of an untestable case', async () => {
+  const declines = make('metadata/declines', async ({ untestable }) =>
+    untestable('partition 3 got error 3, error -1 and error 999'),
+  );
+  const { results } = await outcomeOf({ lifecycle: true }, [declines]);
+  expect(results[0].reason).toBe(
+    'partition 3 got UNKNOWN_TOPIC_OR_PARTITION (3), UNKNOWN_SERVER_ERROR (-1) and error 999',
+  );
+});
+
 test('reports a crash only for its case and continues the run', async () => {
   const outcome = await outcomeOf({ lifecycle: true });
   expect(verdictsOf(outcome)).toEqual([
