@@ -71,10 +71,10 @@ async function readCases(root: string): Promise<CaseEntry[]> {
   const cases: CaseEntry[] = [];
   for (const path of files(root, 'conformance/{suites/*/*.case.ts,properties/*.property.ts}')) {
     const module: { default: CaseDefinition } = await import(pathToFileURL(join(root, path)).href);
-    const { id, why, checks } = module.default;
+    const { id, why, checks, mayCrash } = module.default;
     const frozen = path.replace(/^conformance\/(suites\/)?/, '').replace(/\.(case|property)\.ts$/, '');
     if (id !== frozen) throw new Error(`${path} has the id ${id}: a case id must match its path`);
-    cases.push({ id, path, why, checks });
+    cases.push({ id, path, why, checks, mayCrash });
   }
   for (const path of files(root, 'conformance/client/{cases/*-cases.ts,fuzz/mixed-faults.ts}'))
     for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, path))

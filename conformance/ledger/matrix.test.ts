@@ -52,3 +52,16 @@ test('a product has its table of clients if its run played them', () => {
   expect(text.match(/<summary>.*?</g)).toEqual(['<summary>new 1<']);
   expect(text).toContain('| kcat | breaks (1) |\n\n1. no \\<broker>');
 });
+
+test.each([
+  ['not-selected', false, 'not run'],
+  ['untestable', false, 'not testable on these releases'],
+  ['untestable', true, 'its cases run only with `--allow-crash`'],
+  ['excluded', false, 'applies to none of these releases'],
+])('a requirement that is %s on Apache Kafka is listed with the reason', (state, mayCrash, reason) => {
+  const apache = product('apache-kafka-1', { 'PRD-001': 'known-fault', 'PRD-002': state });
+  const cases = [{ checks: ['PRD-001', 'PRD-002'], mayCrash }];
+  const page = matrixPage({ ...ledger, cases, products: [...ledger.products, apache] });
+  expect(page.text).toContain('Of the 2 requirements with a case for brokers, 1 have a verdict');
+  expect(page.text).toContain(`#PRD-002) has none: ${reason}.`);
+});

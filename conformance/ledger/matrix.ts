@@ -6,7 +6,7 @@
  */
 import { knownFaults } from '../runner/known-faults.ts';
 import { type Claims, isEnforced } from '../runner/verdicts.ts';
-import type { Chapter, Ledger, Product } from './model.ts';
+import type { CaseEntry, Chapter, Ledger, Product } from './model.ts';
 import { anchorOf, clientFeatureTable, knownFaultText, productName, productPath } from './product-page.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
 
@@ -56,9 +56,7 @@ function tally(ledger: Ledger, product: Product, chapters: readonly Chapter[]) {
 
 /** Has a version only if the matrix has several of this product. */
 function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Product): string {
-  const name = subject.name
-    .replace(/^(Apache|kafka-tck) |'s| broker$/g, '')
-    .replace(/, with \w+ by a subject file$/, ' by subject file');
+  const name = subject.name.replace(/^(Apache|kafka-tck) |'s| broker$/g, '');
   const hasSiblings = products.filter(({ verdicts }) => verdicts.subject.name === subject.name).length > 1;
   return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
 }
@@ -107,6 +105,27 @@ function runTable(ledger: Ledger): string {
   );
 }
 
+/** Lists the requirements whose cases have no verdict from any release of Apache Kafka, each with the reason. */
+function apacheCoverage(ledger: Ledger): string {
+  const releases = ledger.products.filter(({ file }) => file.startsWith('apache-kafka'));
+  const casesOf = (id: string): CaseEntry[] => ledger.cases.filter(({ checks }) => checks.includes(id));
+  const ids = brokerChapters(ledger)
+    .flatMap(({ splices }) => splices.map(({ id }) => id))
+    .filter((id) => casesOf(id).length > 0);
+  const reasonOf = (id: string, marks: readonly string[]): string => {
+    if (casesOf(id).every(({ mayCrash }) => mayCrash)) return 'its cases run only with `--allow-crash`';
+    if (marks.includes(NOT_RUN)) return NOT_RUN;
+    return marks.includes('○') ? 'not testable on these releases' : 'applies to none of these releases';
+  };
+  const exceptions = ids.flatMap((id) => {
+    const marks = releases.map((product) => markOf(ledger, product, id));
+    const hasVerdict = marks.some((mark) => verdictMarks.includes(mark));
+    return hasVerdict ? [] : [`- ${requirementLink(ledger, id)} has none: ${reasonOf(id, marks)}.`];
+  });
+  const lead = `Of the ${ids.length} requirements with a case for brokers, ${ids.length - exceptions.length} have a verdict from a release of Apache Kafka.`;
+  return [lead, ...exceptions].join('\n');
+}
+
 function clientTables({ products }: Ledger): string[] {
   const tables = products.flatMap(({ verdicts }) =>
     verdicts.clients
@@ -134,8 +153,9 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     legend,
     [...tableHead(ledger, 'chapter'), ...rows].join('\n'),
     '## Runs',
-    'Each column is one run, at the commit of this project that is given here. Compare two products only where both were checked.',
+    'The date and the commit of this project are those of the latest run. A run can keep the earlier verdicts of cases that have not changed. Compare two products only where both were checked.',
     runTable(ledger),
+    apacheCoverage(ledger),
     ...clientTables(ledger),
     '## Known faults of Apache Kafka',
     ...knownFaults.map((fault) => knownFaultText(ledger, fault)),

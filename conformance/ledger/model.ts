@@ -22,6 +22,7 @@ export interface CaseEntry {
   readonly path: string;
   readonly why: string;
   readonly checks: readonly string[];
+  readonly mayCrash?: boolean | undefined;
 }
 
 /** Vectors and fixtures: data that any language can run, evidence for the ids it names. */

@@ -85,7 +85,7 @@ ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The num
 function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
   const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
   const known = inForce.filter(([id]) => id in verdicts.requirements).length;
-  return `Measured at commit ${verdicts.commit}. That run covers ${known} of the ${inForce.length} current requirements for brokers.`;
+  return `Measured at commit ${verdicts.commit}; cases that had not changed can have [earlier verdicts](../matrix.md#runs). The results cover ${known} of the ${inForce.length} current requirements for brokers.`;
 }
 
 /** A row for each name that has a requirement with a verdict. */
