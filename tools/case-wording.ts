@@ -2,6 +2,7 @@
  * Removes from the code of a case the texts that only reports show, so that rewording them causes no run.
  *
  * Shape   these are the reason for the case and the descriptions of checks, waits and endings. Expressions in them stay.
+ *         No verdict depends on these texts, but reports rank and group failures by them (conformance/reports/quoted-texts.test.ts).
  */
 import ts from 'typescript';
 

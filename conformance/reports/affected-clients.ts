@@ -70,7 +70,7 @@ export function sendersIn(
         clients[name]!.ApiVersions!.some((each) => each > (offered('ApiVersions')?.max ?? -1)),
       );
     const [, named, number] =
-      /(?:reply to|answer to|answering|error code of) (\w+) v(\d+)/.exec(check.message) ?? [];
+      /(?:reply to|answer to|response to|answering|error code of) (\w+) v(\d+)/.exec(check.message) ?? [];
     if (named !== undefined) return sending([named], Number(number));
     const { api, version } = (check.diag === 'wrong-correlation' ? undefined : check.exchange) ?? {};
     const ofMechanism = requestsOf[mechanismOfRequirement(check.req)];

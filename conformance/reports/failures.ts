@@ -61,7 +61,9 @@ const refusal = (api: string, error: string): string => `${api} is answered with
 /** The same for all versions, and for all wordings of a request without a response. */
 function endingKey(message: string): string {
   const [, api] =
-    /(\w+) v\d+ (?:is|was) not answered/.exec(message) ?? /no response to (\w+)/.exec(message) ?? [];
+    /(\w+) v\d+ (?:(?:is|was) not answered|got no response)/.exec(message) ??
+    /no response to (\w+)/.exec(message) ??
+    [];
   if (api !== undefined) return `${api} is not answered`;
   return commonReason(message).replace(/(?<=cannot be read):.*|(?<=waited for correlation id) .*/s, '');
 }

@@ -151,6 +151,25 @@ test('requests that are not answered are one cause for all requirements and vers
   ]);
 });
 
+test('all wordings of a request without a response are one cause', () => {
+  const messages = [
+    'Fetch v4 was not answered',
+    'Fetch v5 got no response',
+    'a member got no response to Fetch v6',
+  ];
+  expect(findings(...messages.map((message, at) => ended(`FET-00${at + 1}`, message)))).toHaveLength(1);
+});
+
+test.each(['reply to', 'answer to', 'response to'])(
+  '"%s" a version affects only the clients that send it',
+  (words) => {
+    const [{ affects }] = findings(
+      failed('WIRE-004', `correlation id in the ${words} ListOffsets v1`, '2', '3'),
+    );
+    expect(affects).toBe('segmentio/kafka-go 0.4.51');
+  },
+);
+
 test('a cause that blocks many cases comes first, once, with the message of the broker', () => {
   const reason = 'the topic that the case needs could not be created: INVALID_TOPIC_EXCEPTION (17)';
   const seen = exchange('CreateTopics', 7, {

@@ -17,7 +17,7 @@ interface Rule {
 }
 
 /** The most basic come first. */
-const rules: readonly Rule[] = [
+export const followUpRules: readonly Rule[] = [
   { cause: 'META-028', requirements: ['META-034'] },
   {
     cause: 'PRD-007',
@@ -34,7 +34,7 @@ const rules: readonly Rule[] = [
   {
     cause: 'FET-007',
     shows: /less than min_bytes/,
-    checks: /^Fetch (batches in the answer|partitions with records|reply)/,
+    checks: /^Fetch (batches in the response|partitions with records|reply)/,
   },
   { cause: 'FET-021', shows: /no response/, requirements: ['PURG-004', 'PURG-007', 'PURG-008', 'MARK-023'] },
   { cause: 'PURG-004', requirements: ['PURG-007', 'MARK-023'] },
@@ -61,13 +61,17 @@ const rules: readonly Rule[] = [
   { cause: 'GOF-005', shows: /stored offset/, requirements: ['GOF-021'] },
   { cause: 'CMP-006', shows: /remaining offsets|read_committed/, requirements: ['CMP-001'] },
   { cause: 'GOF-004', shows: /^OffsetFetch answers/, checks: /^OffsetFetch .*offset/i },
-  { cause: 'GRP-004', checks: /the leader that JoinGroup names/, requirements: ['GRP-015'] },
+  {
+    cause: 'GRP-004',
+    checks: /the leader that JoinGroup names|the leader in the JoinGroup response/,
+    requirements: ['GRP-015'],
+  },
   { cause: 'GRP-007', requirements: ['GRP-010', 'GRP-011', 'GRP-024', 'GRP-037', 'GRP-040'] },
 ];
 
 /** Returns for each failure the requirement from whose failure it follows, if there is one. */
 export function followUpsIn(failures: readonly Failure[]): (failure: Failure) => string | undefined {
-  const applying = rules.filter(({ cause, shows }) =>
+  const applying = followUpRules.filter(({ cause, shows }) =>
     failures.some(
       ({ key, trigger, consequence, found }) =>
         key === cause && trigger !== 'invalid' && !isHarmless(consequence) && (shows?.test(found) ?? true),

@@ -42,7 +42,7 @@ export async function answersTo(sent: readonly Sent[]): Promise<Tree[]> {
     const reply = await connection.receive();
     const name = `${request[0]} v${request[1]}`;
     if (reply.kind === 'closed')
-      unexpected('closed', `the connection was closed without a response to ${name}`);
+      unexpected('closed', `the connection was closed instead of answering ${name}`);
     if (reply.kind === 'timeout') unexpected('no-answer', `${name} got no response`);
     answers.push(reply.body);
   }

@@ -38,11 +38,15 @@ export default defineCase({
     expect(
       'OLD-028',
       [...all].sort((a, b) => Number(b - a)),
-      'offsets in descending order',
+      'descending order of the offsets',
     ).equals(all);
     expect('OLD-028', await offsets(-1n, 2), 'latest with max_num_offsets=2').equals(all.slice(0, 2));
-    expect('OLD-028', await offsets(1n, 5), 'a timestamp before all records').equals([]);
-    expect('OLD-028', await offsets(now + 3_600_000n, 100), 'a timestamp after all records').equals(all);
+    expect('OLD-028', await offsets(1n, 5), 'result for a timestamp before all records').equals([]);
+    expect(
+      'OLD-028',
+      await offsets(now + 3_600_000n, 100),
+      'result for a timestamp after all records',
+    ).equals(all);
     const unknown = await ask(-1n, 1, `${topic}-not-there`);
     expect('OLD-028', unknown.errorCode, 'error code of an unknown topic').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',

@@ -56,7 +56,7 @@ export default defineCase({
     expect(
       'OLD-025',
       [nothing.errorCode, nothing.offset, nothing.timestamp],
-      'a log without timestamps',
+      'result for a log without timestamps',
     ).equals([NONE, -1n, -1n]);
   },
 });

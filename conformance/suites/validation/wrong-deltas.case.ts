@@ -26,7 +26,7 @@ export default defineCase({
     const read = contents(stored).map(({ offset, value }) => ({ offset, value }));
     const kept = [...before, ...(errorCode === NONE ? sent : []), ...records(1, now, 'after-')];
     const consecutive = kept.map(({ value }, i) => ({ offset: BigInt(i), value }));
-    expect('VAL-019', read, `offsets and values, where the batch got error code ${errorCode}`).equals(
+    expect('VAL-019', read, `offsets and values after a batch that got error code ${errorCode}`).equals(
       consecutive,
     );
     expect(

@@ -203,7 +203,7 @@ export class Member extends ClassicRequests {
     const reply = await this.#reply(responseTimeoutMs);
     if (reply.kind === 'answer') return reply.body as ResponseOf<Name>;
     if (reply.kind === 'closed')
-      unexpected('closed', `the connection was closed without a response to ${api} v${version}`);
+      unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
     return unexpected('no-answer', `a member of ${this.groupId} got no response to ${api} v${version}`);
   }
 }
