@@ -21,10 +21,11 @@ export default defineCase({
     const before = await untilInSync(client, topic, replicas);
     const next = replicas.find((id) => id !== before.leader)!;
     await errorOfReassignment(client, topic, [next]);
+    // In ZooKeeper mode the leader epoch is bumped again when the former leader leaves the ISR.
     const state = await eventualPartition(
       client,
       topic,
-      (one) => one.leader === next && one.replicas.length === 1,
+      (one) => one.leader === next && one.replicas.length === 1 && one.isr.length === 1,
     );
     if (state.leader !== next) untestable('the partition did not get another leader');
     const connection = await brokerThatKnows(client, next, topic, state);

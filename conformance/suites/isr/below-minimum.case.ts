@@ -1,4 +1,9 @@
-import { NONE, NOT_ENOUGH_REPLICAS } from '../../../spec/protocol/generated/error-codes.ts';
+import {
+  NONE,
+  NOT_ENOUGH_REPLICAS,
+  NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  REQUEST_TIMED_OUT,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { eventualIsr, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -38,19 +43,25 @@ export default defineCase({
 
     const alone = await eventualIsr(client, topic, [leader]);
     expect('ISR-021', alone.isr, 'ISR without followers').equals([leader]).orStop();
-    const refused = await send('c', -1, 15_000);
+    // Metadata can show the new ISR before the leader has the controller's response. Until then the leader still appends.
+    const first = await send('c', -1, 15_000);
+    const wasAppended =
+      first.errorCode === REQUEST_TIMED_OUT || first.errorCode === NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+    const refused = wasAppended ? await send('retry', -1, 15_000) : first;
+    const stored = ['a0', 'a1', 'b0', ...(wasAppended ? ['c0'] : [])];
+    const endOffset = BigInt(stored.length);
     expect('ISR-021', refused.errorCode, 'error code of acks=all with one in-sync replica').isError(
       'NOT_ENOUGH_REPLICAS',
     );
     const accepted = await send('d', 1, 15_000);
     expect('ISR-021', accepted.errorCode, 'error code of acks=1 with one in-sync replica').equals(NONE);
-    expect('ISR-021', accepted.baseOffset, 'base offset after the refused record').equals(3n);
+    expect('ISR-021', accepted.baseOffset, 'base offset after the refused record').equals(endOffset);
     expect('ISR-005', await highWatermark(), 'high watermark below min.insync.replicas').equals(2n);
     evidence('unreplicated');
 
     for (const follower of followers) await cluster.mend(leader, follower);
     await untilInSync(client, topic, cluster.nodes, 'ISR-003');
-    const read = valuesOf(await readUpTo(client, topic, 4n));
-    expect('PRD-031', read, 'records after the followers caught up').equals(['a0', 'a1', 'b0', 'd0']);
+    const read = valuesOf(await readUpTo(client, topic, endOffset + 1n));
+    expect('PRD-031', read, 'records after the followers caught up').equals([...stored, 'd0']);
   },
 });

@@ -22,10 +22,12 @@ export default defineCase({
     const before = await untilInSync(client, topic, replicas);
 
     await errorOfReassignment(client, topic, [before.leader]);
+    // In ZooKeeper mode the leader epoch is bumped again when the removed replica leaves the ISR.
     const { leaderEpoch: current } = await client.within(
       10_000,
       async () => await partitionState(client, topic),
-      (state) => state.replicas.length === 1 && state.leaderEpoch > before.leaderEpoch,
+      (state) =>
+        state.replicas.length === 1 && state.isr.length === 1 && state.leaderEpoch > before.leaderEpoch,
     );
     if (current <= before.leaderEpoch) untestable('removing a replica does not bump the leader epoch');
     const version = client.version('OffsetForLeaderEpoch', 4);
