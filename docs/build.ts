@@ -61,6 +61,7 @@ if (!Number.isInteger(port) || port < 0 || port > 65_535)
   refuse(help, '--port must be a number from 0 to 65535.');
 if (asked.port !== undefined && !asked.serve) refuse(help, '--port needs --serve.');
 
+const hasCode = !asked['without-code'];
 const root = join(import.meta.dirname, '..');
 const out = join(root, 'docs/site');
 const stage = join(root, 'node_modules/.cache/kafka-tck-docs');
@@ -154,7 +155,7 @@ const places = await documentCode({
   documents,
   readme: join(stage, landingPath),
   out,
-  hasCode: !asked['without-code'],
+  hasCode,
 });
 const listings = finishPages(ledger, pages, places);
 const declarations = [...places].flatMap(([path, own]) =>
@@ -162,7 +163,7 @@ const declarations = [...places].flatMap(([path, own]) =>
 );
 await writeScripts(out, ledger, [...searchNames(pages), ...declarations]);
 await writeSearchIndex(out, pages);
-for (const [url, html] of formerPages()) put(join(out, url), html);
+for (const [url, html] of formerPages(hasCode)) if (!existsSync(join(out, url))) put(join(out, url), html);
 const dead = crawlSite(out);
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
 say(`docs/site/index.html: ${pages.length} pages, ${listings} listings, ${dead.length} dead links.`);

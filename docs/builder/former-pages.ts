@@ -1,4 +1,6 @@
 /** Former addresses of the site. Each gets a page that redirects to the page that now covers its topic. */
+import { posix } from 'node:path';
+
 const movedTo: Readonly<Record<string, string>> = {
   'bench-embedded': 'bench.html#start-of-the-embedded-broker',
   'bench-groups': 'bench.html#consumer-groups',
@@ -12,13 +14,56 @@ const movedTo: Readonly<Record<string, string>> = {
   'kill-matrix': 'guides/write-a-mutant.html',
 };
 
+const movedModules: Readonly<Record<string, string>> = {
+  'conformance/runner/chance': 'conformance/driver/chance',
+  'reference/hosts/node/ports/accepted-socket': 'reference/hosts/node/ports/socket-io',
+};
+
+/** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
+const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
+  'conformance/driver/client': ['Answered', 'Reply', 'RequestOptions'],
+  'conformance/runner/chance': ['chanceOf', 'digest'],
+  'conformance/runner/suite': ['caseFiles'],
+  'reference/cluster/controller/partition-changes': ['electedAgain'],
+  'reference/cluster/election/change-partition': ['Wanted'],
+  'reference/cluster/election/elect-leader': ['IsFit'],
+  'reference/cluster/membership/registration': ['leavingRecords'],
+  'reference/cluster/migration/migrate-credentials': ['changesCredentials', 'writeAllCredentials'],
+  'reference/cluster/zk-controller/credential-znodes': ['removeToken'],
+  'reference/cluster/zk-controller/reassignment': ['forgetOrders'],
+  'reference/cluster/zk-controller/write-settings': ['notifyOfSettings', 'writeSettings'],
+  'reference/core/base/ids': ['ControllerEpoch', 'ControllerEpochZkVersion'],
+  'reference/hosts/node/ports/accepted-socket': ['Reads', 'adoptSocket', 'canReadInPlace', 'openSocket'],
+  'reference/hosts/node/ports/key-stores': ['OwnKey'],
+  'reference/hosts/node/remote/remote-settings': ['withCredentials'],
+  'reference/node/apis/authentication/token-apis': ['inMetadataLog', 'inZooKeeper'],
+  'reference/partitions/fetch/fetch': ['SortedTargets', 'sortTargets'],
+  'reference/partitions/fetch/read-partition': ['shownTo'],
+  'reference/partitions/produce/entries': ['lastWins'],
+  'reference/partitions/produce/whole-request': ['firstLook'],
+  'reference/storage/log/append': ['endBehind'],
+};
+
+type Redirect = readonly [slug: string, target: string];
+
+const codeRedirects: readonly Redirect[] = [
+  ...Object.entries(movedModules).flatMap(([from, to]): Redirect[] => [
+    [`code/${from}`, `code/${to}.html`],
+    [`source/${from}.ts`, `source/${to}.ts.html`],
+  ]),
+  ...Object.entries(formerDeclarations).flatMap(([module, names]) =>
+    names.map((name): Redirect => [`code/${module}/${name}`, `code/${movedModules[module] ?? module}.html`]),
+  ),
+];
+
+function redirectPage([slug, target]: Redirect): [url: string, html: string] {
+  const link = posix.relative(posix.dirname(slug), target);
+  const html = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Moved</title>
+<meta http-equiv="refresh" content="0; url=${link}">
+<p>This topic is now on <a href="${link}">another page</a>.</p></html>\n`;
+  return [`${slug}.html`, html];
+}
+
 /** HTML by address. */
-export const formerPages = (): Map<string, string> =>
-  new Map(
-    Object.entries(movedTo).map(([slug, target]) => [
-      `${slug}.html`,
-      `<!doctype html><html lang="en"><meta charset="utf-8"><title>Moved</title>
-<meta http-equiv="refresh" content="0; url=${target}">
-<p>This topic is now on <a href="${target}">another page</a>.</p></html>\n`,
-    ]),
-  );
+export const formerPages = (hasCode: boolean): Map<string, string> =>
+  new Map([...Object.entries(movedTo), ...(hasCode ? codeRedirects : [])].map(redirectPage));
