@@ -87,8 +87,13 @@ export class Member {
     const protocols = [{ name: 'range', metadata }];
     const body = { ...this.#identity, ...timeouts, protocolType: 'consumer', protocols };
     const version = this.#player.version('JoinGroup')!;
-    const handles = version >= 4 ? ['MEMBER_ID_REQUIRED'] : [];
+    const handles = version >= 4 ? ['MEMBER_ID_REQUIRED', 'UNKNOWN_MEMBER_ID'] : [];
     const response = await this.#player.ask('JoinGroup', body, { handles });
+    if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID) {
+      // A coordinator may delete the empty group between the two requests. Clients then request a new member id.
+      this.#identity = { ...this.#identity, memberId: '' };
+      return new Broken(`JoinGroup v${version} is answered with UNKNOWN_MEMBER_ID`);
+    }
     const { memberId, generationId } = response as { memberId: string; generationId: number };
     this.#identity = { ...this.#identity, memberId, generationId };
     if (response.errorCode !== errorCodes.MEMBER_ID_REQUIRED) return response;

@@ -47,6 +47,20 @@ test('a coordinator that is not ready within a short time breaks no client', lim
   expect(new Set(Object.values(await column('groups', starting)))).toEqual(new Set(['not tested']));
 });
 
+test.each([
+  ['once', 'works'],
+  ['always', 'breaks'],
+])('if the coordinator %s forgets a new member id, each client %s', limits, async (when, state) => {
+  const seen = new Set();
+  const forgets = {
+    api: 'JoinGroup',
+    request: ({ groupId, memberId }) =>
+      memberId && (when === 'always' || !seen.has(groupId)) && seen.add(groupId) && { memberId: 'forgotten' },
+  };
+  expect(await column('groups', forgets)).toMatchObject({ Java: state, sarama: state });
+  expect(seen.size).toBeGreaterThan(0);
+});
+
 test(
   'each summary opens with the table, which changes no exit code and survives a merge',
   limits,
