@@ -1,6 +1,6 @@
 /**
  * Goal    the shell lines of the CI snippets in run-in-ci.md work as they are printed.
- * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one case selected, on a free port.
+ * Method  each snippet is read as YAML, and its lines run in a project whose `ktck` is this clone with one case selected.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { freePorts } from '../../adapters/common/processes.ts';
 
 const ktck = join(import.meta.dirname, '../../cli/ktck.ts');
 const folder = mkdtempSync(join(tmpdir(), 'ktck-ci-'));
@@ -28,6 +27,9 @@ const linesOf = (page: string, name: string): string[] =>
 
 const put = (name: string, text: string): void => writeFileSync(join(folder, name), text, { mode: 0o755 });
 const broker = `exec "${process.execPath}" "${ktck}" reference --port "\${KTCK_LISTEN##*:}" --data "$KTCK_DATA_DIR"`;
+/** A `tcp:` address would turn parallel clusters off. */
+const addressIn = (report: string): string =>
+  JSON.parse(readFileSync(join(folder, report, 'report.json'), 'utf8')).header.subject.address;
 
 beforeAll(() => {
   mkdirSync(join(folder, 'tool'));
@@ -49,13 +51,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 test.each([
   ['run-in-ci.md', github, 'summary.md', /^## kafka-tck/],
   ['run-in-ci.md', gitlab, 'ktck.xml', /<testsuites .* failures="0"/],
-] as const)('%s: %s', { timeout: 180_000 }, async (page, name, file, content) => {
-  const [port] = await freePorts(1);
-  const env = {
-    ...process.env,
-    BROKER: `tcp:127.0.0.1:${port}`,
-    GITHUB_STEP_SUMMARY: join(folder, 'summary.md'),
-  };
+] as const)('%s: %s', { timeout: 180_000 }, (page, name, file, content) => {
+  const env = { ...process.env, GITHUB_STEP_SUMMARY: join(folder, 'summary.md') };
   rmSync(join(folder, file), { force: true });
   const script = linesOf(page, name);
   expect(script).toHaveLength(2);
@@ -64,13 +61,13 @@ test.each([
     expect(ran.status, `${line}\n${ran.stderr}`).toBe(0);
   }
   expect(readFileSync(join(folder, file), 'utf8')).toMatch(content);
+  expect(addressIn('ktck')).toBe('file:ktck.subject.yaml');
 });
 
-test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }, async () => {
+test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }, () => {
   const { shard, merge } = snippet('run-in-ci.md', '.github/workflows/kafka-shards.yml').jobs;
-  const [port] = await freePorts(1);
   const summary = join(folder, 'merged.md');
-  const env = { ...process.env, BROKER: `tcp:127.0.0.1:${port}`, GITHUB_STEP_SUMMARY: summary };
+  const env = { ...process.env, GITHUB_STEP_SUMMARY: summary };
   const perform = ({ steps }, more = {}): void => {
     const line = steps.findLast(({ run }) => run).run;
     const ran = spawnSync('bash', ['-e', '-c', line], {
@@ -83,5 +80,6 @@ test('run-in-ci.md: the matrix of shards, and their merge', { timeout: 180_000 }
   expect(spawnSync('npm', ['ci'], { cwd: folder }).status).toBe(0);
   for (const index of shard.strategy.matrix.shard) perform(shard, { SHARD: `${index}` });
   perform(merge);
+  expect(addressIn('ktck')).toBe('file:ktck.subject.yaml');
   expect(readFileSync(summary, 'utf8')).toMatch(/^## kafka-tck/);
 });
