@@ -1,5 +1,7 @@
 /** Tests that a link holds, delays and delivers the bytes of one direction, for the node that the first request names. */
+import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
+import { text as textOf } from 'node:stream/consumers';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Links } from './links.ts';
 
@@ -87,4 +89,48 @@ test('closes a connection to a node that does not listen', async () => {
   const sender = connect({ port: await links.before(2, closedPort), host: '127.0.0.1' });
   sender.resume().write(request('1'));
   await new Promise((resolve) => sender.once('close', resolve));
+});
+
+/** Both ends of a connection through a proxy, which stay writable after the other end has sent its FIN. */
+async function halfOpen(from?: number): Promise<{ sender: Socket; accepted: Promise<Socket> }> {
+  const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const links = new Links('any protocol');
+  closes.push(
+    () => links.close(),
+    () => server.close(),
+  );
+  const port = await links.before(2, (server.address() as { port: number }).port, from);
+  const accepted = once(server, 'connection').then(([socket]) => socket);
+  return { sender: connect({ port, host: '127.0.0.1', allowHalfOpen: true }), accepted };
+}
+
+test.each([
+  ['through the proxy of one sender', 1, 'ping'],
+  ['that names its sender', undefined, request('1')],
+  ['that is shorter than a header', undefined, 'ping'],
+])('delivers the reply to a half-closed request %s', async (_, from, bytes) => {
+  const { sender, accepted } = await halfOpen(from);
+  sender.end(bytes);
+  const node = await accepted;
+  await once(node.resume(), 'end');
+  node.end('reply');
+  expect(await textOf(sender)).toBe('reply');
+});
+
+test('delivers bytes to a node that has half-closed its side', async () => {
+  const { sender, accepted } = await halfOpen(1);
+  const node = (await accepted).end();
+  await once(sender.resume(), 'end');
+  sender.end('late');
+  expect(await textOf(node)).toBe('late');
+});
+
+test('fails the writes of a sender whose node is gone', async () => {
+  const { sender, accepted } = await halfOpen(1);
+  (await accepted).destroy();
+  const writing = setInterval(() => sender.write('more'), 1);
+  closes.push(() => clearInterval(writing));
+  const [error] = await once(sender, 'error');
+  expect(['EPIPE', 'ECONNRESET']).toContain(error.code);
 });

@@ -25,9 +25,9 @@ export function senderOf(clientId: string): number | undefined {
   return named ? Number(named[1] ?? named[2]) : undefined;
 }
 
-/** A piece of the stream; `undefined` is its end. */
+/** A piece of the stream. After `end` its source sends nothing more; after `close` it does not read either. */
 interface Piece {
-  readonly bytes: Buffer | undefined;
+  readonly content: Buffer | 'end' | 'close';
   readonly atMs: number;
 }
 
@@ -67,9 +67,9 @@ class Stream {
     });
   }
 
-  take(bytes: Buffer | undefined): void {
-    this.#pieces.push({ bytes, atMs: performance.now() });
-    this.#heldBytes += bytes?.byteLength ?? 0;
+  take(content: Piece['content']): void {
+    this.#pieces.push({ content, atMs: performance.now() });
+    if (Buffer.isBuffer(content)) this.#heldBytes += content.byteLength;
     this.deliver();
   }
 
@@ -77,18 +77,20 @@ class Stream {
   deliver(): void {
     clearTimeout(this.#timer);
     while (this.#pieces.length > 0 && !this.#link.isCut && !this.#target.writableNeedDrain) {
-      const { bytes, atMs } = this.#pieces[0]!;
+      const { content, atMs } = this.#pieces[0]!;
       const leftMs = atMs + this.#link.delayMs - performance.now();
       if (leftMs > 0) {
         this.#timer = setTimeout(() => this.deliver(), leftMs);
         break;
       }
       this.#pieces.shift();
-      this.#heldBytes -= bytes?.byteLength ?? 0;
-      if (bytes) {
-        this.#target.write(bytes);
-        this.#delivered(bytes);
-      } else this.#target.end();
+      if (content === 'end') this.#target.end();
+      else if (content === 'close') this.#target.destroySoon();
+      else {
+        this.#heldBytes -= content.byteLength;
+        this.#target.write(content);
+        this.#delivered(content);
+      }
     }
     if (this.#heldBytes > mostHeldBytes) this.#source.pause();
     else if (this.#source.isPaused()) this.#source.resume();
@@ -136,7 +138,7 @@ export class Links {
    * uses it.
    */
   async before(node: number, port: number, sender?: number): Promise<number> {
-    const server = createServer({ noDelay: true }, (socket) => {
+    const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
       if (sender === undefined) return this.#accept(node, port, socket);
       this.#keep(socket);
       this.#join(sender, node, port, socket);
@@ -187,11 +189,17 @@ export class Links {
     let first = Buffer.alloc(0);
     const join = (sender: number | undefined): void => {
       clearTimeout(timer);
-      socket.off('data', take);
+      socket.off('data', take).off('end', ended);
       if (socket.destroyed) return;
       if (sender === undefined) this.#withUnknownSender.add(node);
       // A sender that is no node of the cluster has links of its own, which nobody cuts.
-      this.#join(sender ?? 0, node, port, socket).forward(first);
+      const stream = this.#join(sender ?? 0, node, port, socket);
+      stream.take(first);
+      if (socket.readableEnded) stream.take('end');
+    };
+    const ended = (): void => {
+      if (this.#isKafka || first.byteLength === 0) socket.destroy();
+      else join(undefined);
     };
     const take = (chunk: Buffer): void => {
       first = Buffer.concat([first, chunk]);
@@ -199,27 +207,28 @@ export class Links {
       if (clientId !== undefined) join(senderOf(clientId));
     };
     const timer = this.#isKafka ? undefined : setTimeout(() => join(undefined), firstRequestMs).unref();
-    socket.on('data', take);
+    socket.on('data', take).on('end', ended);
   }
 
-  #join(sender: number, node: number, port: number, socket: Socket): { forward: (bytes: Buffer) => void } {
+  /** Returns the stream from the sender to the node. */
+  #join(sender: number, node: number, port: number, socket: Socket): Stream {
     const connection = ++this.#connections;
-    const behind = connect({ host, port, noDelay: true });
+    const behind = connect({ host, port, noDelay: true, allowHalfOpen: true });
     this.#keep(behind);
-    const pass = (from: number, to: number, source: Socket, target: Socket): ((bytes: Buffer) => void) => {
+    const pass = (from: number, to: number, source: Socket, target: Socket): Stream => {
       const frames = new FrameSplitter();
       const isRequest = source === socket;
       const stream = new Stream(this.#link(from, to), source, target, (bytes) => {
         if (!this.#isKafka) return;
         for (const frame of frames.take(bytes)) this.#record({ from, to, connection, isRequest }, frame);
       });
-      const forward = (bytes: Buffer): void => stream.take(bytes);
-      source.on('data', forward);
-      source.on('close', () => stream.take(undefined));
-      return forward;
+      source.on('data', (bytes: Buffer) => stream.take(bytes));
+      source.on('end', () => stream.take('end'));
+      source.on('close', () => stream.take('close'));
+      return stream;
     };
     pass(node, sender, behind, socket);
-    return { forward: pass(sender, node, socket, behind) };
+    return pass(sender, node, socket, behind);
   }
 }
 
