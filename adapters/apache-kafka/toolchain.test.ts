@@ -21,3 +21,17 @@ test('keeps the cause of any other failure, without the address of the repositor
     /Check the connection .* Maven reported: .*Cannot access central in offline mode$/,
   );
 });
+
+const artifact = 'org.apache.kafka:kafka_2.13:pom:4.3.1';
+const transfer = `Failed to collect dependencies at ${artifact}: Failed to read artifact descriptor for ${artifact}: Could not transfer artifact ${artifact} from/to central:`;
+
+test.each([
+  [transfer, 'Connection refused'],
+  [transfer, 'status: 401 Unauthorized'],
+  [transfer, 'No space left on device'],
+  [`Cannot access central in offline mode and the artifact ${artifact}`, 'has not been downloaded'],
+])('does not take a failed download for an unknown release: %#', (start, cause) => {
+  expect(whyUnresolved('4.3.1', `${failed}${start} ${cause}\n`)).toMatch(
+    new RegExp(`^Maven could not download .*${cause}$`),
+  );
+});

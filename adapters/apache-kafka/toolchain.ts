@@ -99,7 +99,9 @@ function resolveInto(root: string, release: string, progress: (line: string) => 
 
 /** What Maven's output amounts to, with the next step. */
 export function whyUnresolved(release: string, output: string): string {
-  if (/artifact org\.apache\.kafka:kafka_|org\.apache\.kafka:kafka_\S+ was not found/.test(output)) {
+  const missing =
+    /(Could not find artifact|Failure to find) org\.apache\.kafka:kafka_|org\.apache\.kafka:kafka_\S+ was not found/;
+  if (missing.test(output)) {
     return `Maven Central has no Apache Kafka ${release}: choose a release from 2.4.0 on that https://kafka.apache.org/downloads lists, such as 4.3.1 or 3.9.2.`;
   }
   const line = output.split('\n').find((each) => each.includes('ERROR')) ?? 'it gave no reason';
@@ -109,7 +111,7 @@ export function whyUnresolved(release: string, output: string): string {
     .replace(/ \(https?:[^)]*\)/g, '')
     .replace(/https?:\/\/\S+/g, 'the repository')
     .replace(/ -> \[Help \d+\]$/, '')
-    .slice(0, 300);
+    .slice(-300); // The cause comes last.
   return `Maven could not download Apache Kafka ${release}. Check the connection and the mirrors in ~/.m2/settings.xml, then try again. Maven reported: ${reason}`;
 }
 
