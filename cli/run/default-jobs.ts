@@ -34,19 +34,34 @@ export function jobsFor({ cores, idleShare, freeBytes }: Machine): number {
   return Math.max(1, Math.min(byProcessor, Math.floor(freeBytes / brokerBytes)));
 }
 
+/** `freemem()` ignores the limit of a container. Node.js has `availableMemory()` since 20.13. */
+const availableBytes = (): number => process.availableMemory?.() ?? freemem();
+
 export const idleJobs = (): number =>
-  jobsFor({ cores: availableParallelism(), idleShare: 1, freeBytes: freemem() });
+  jobsFor({ cores: availableParallelism(), idleShare: 1, freeBytes: availableBytes() });
 
 /** The number for this machine, as it is now, and for this subject. */
-export async function defaultJobs({ clock, openAnother }: Subject): Promise<number> {
+export async function defaultJobs(
+  { clock, openAnother }: Subject,
+  note: (line: string) => void,
+): Promise<number> {
   if (clock === 'virtual') return 1;
   const before = processorTimes();
   await sleep(sampleMs);
   const after = processorTimes();
   const all = after.all - before.all;
   const idleShare = all > 0 ? (after.idle - before.idle) / all : 1;
-  const jobs = jobsFor({ cores: availableParallelism(), idleShare, freeBytes: freemem() });
-  return openAnother ? jobs : Math.min(jobs, mostOnOneCluster);
+  const jobsWith = (freeBytes: number): number => {
+    const jobs = jobsFor({ cores: availableParallelism(), idleShare, freeBytes });
+    return openAnother ? jobs : Math.min(jobs, mostOnOneCluster);
+  };
+  const freeBytes = availableBytes();
+  const [jobs, wanted] = [jobsWith(freeBytes), jobsWith(Number.POSITIVE_INFINITY)];
+  if (jobs < wanted)
+    note(
+      `Only ${Math.round(freeBytes / 2 ** 20)} MiB of memory are available, so this run uses --jobs ${jobs}. If the subject needs little memory, pass --jobs ${wanted}.`,
+    );
+  return jobs;
 }
 
 /** Returns a function that says whether processors, memory and this process could do more, by the time since it last measured. */
@@ -65,7 +80,8 @@ export function watchRoom(): () => boolean {
     const busyCores = cpus().length * (1 - (now.idle - last.idle) / (now.all - last.all));
     const loopShare = performance.eventLoopUtilization(now.loop, last.loop).utilization;
     hasRoom =
-      Math.max(busyCores / availableParallelism(), loopShare) < mostBusyShare && freemem() > 4 * brokerBytes;
+      Math.max(busyCores / availableParallelism(), loopShare) < mostBusyShare &&
+      availableBytes() > 4 * brokerBytes;
     last = now;
     return hasRoom;
   };

@@ -124,7 +124,7 @@ async function runOnBroker(
     tally.plan(each.id, results, subject.clock === 'virtual' ? results : plannedMs(each, durations));
   }
   if (budget) tally.limit(budget);
-  const jobs = request.jobs ?? (await defaultJobs(subject));
+  const jobs = request.jobs ?? (await defaultJobs(subject, opening.progress));
   const options: RunOptions = {
     subject,
     cases,
