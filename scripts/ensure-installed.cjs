@@ -1,6 +1,6 @@
 /* Installs the locked dependencies when they are absent or older than the lock, and checks that some Node.js runs the sources. CommonJS, so that any Node can run it. */
-const { execFileSync } = require('node:child_process');
-const { existsSync, readFileSync } = require('node:fs');
+const { execFileSync, spawnSync } = require('node:child_process');
+const { existsSync, readFileSync, unlinkSync } = require('node:fs');
 const { join } = require('node:path');
 
 const root = join(__dirname, '..');
@@ -19,13 +19,13 @@ if (!installed || Object.keys(wanted).some(stale)) {
   });
 }
 
-// The pinned Node.js exists only for Linux. Elsewhere the sources run in this one.
-if (
-  !existsSync(join(root, 'node_modules', '.bin', 'node')) &&
-  Number.parseInt(process.versions.node, 10) < 24
-) {
+// The pinned Node.js exists only for Linux, and npm installs it also where it cannot start, as with musl.
+// Without its link the sources run in this Node.js.
+const pinned = join(root, 'node_modules', '.bin', 'node');
+if (existsSync(pinned) && spawnSync(pinned, ['--version']).status !== 0) unlinkSync(pinned);
+if (!existsSync(pinned) && Number.parseInt(process.versions.node, 10) < 24) {
   process.stderr.write(
-    `A clone needs Node.js 24 on ${process.platform}-${process.arch}; this is ${process.versions.node}. Install Node.js 24, or use the package, which runs on Node.js 20.\n`,
+    `A clone needs Node.js 24; this is ${process.versions.node} on ${process.platform}-${process.arch}. It brings its own only for Linux with glibc on x64 and arm64, not for musl as in Alpine. Install Node.js 24, or use the package, which runs on Node.js 20.\n`,
   );
   process.exit(69);
 }

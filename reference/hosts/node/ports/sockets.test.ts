@@ -3,6 +3,7 @@
  * connections that end. Method: the real pipeline behind real sockets with two toy APIs; the client is a
  * plain socket. Every wait is for a condition.
  */
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -258,9 +259,12 @@ test('releases the file when a client disconnects, and serves the others', async
   expect(state.released).toBe(1);
 });
 
-test('closes the second connection of an address with a limit of one', async () => {
+test('closes the second connection of an address with a limit of one', async ({ skip }) => {
   const { port } = await host(true);
   const first = new Client(port, '127.0.0.2');
+  await once(first.socket, 'connect').catch(({ code }) =>
+    skip(code === 'EADDRNOTAVAIL', 'this system has no loopback address 127.0.0.2'),
+  );
   first.socket.write(ask(1, 'first'));
   expect(((await first.frame()) as Buffer).readInt32BE(0)).toBe(1);
   expect(await new Client(port, '127.0.0.2').frame()).toBe('closed');
