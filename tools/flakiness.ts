@@ -22,7 +22,7 @@ const help = `Repeats a run, each time with another seed, and lists the cases wh
   npm run flakiness -- --runs 100                        a hundred
   npm run flakiness -- --subject apache-kafka@4.3.1      on any subject of npm run test:external
   npm run flakiness -- --select 'fetch/*'                only these cases
-  npm run flakiness -- --write                           also writes the result into docs/generated/verdicts
+  npm run flakiness -- --write                           also writes the result into docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run flakiness -- --continue --runs 10              continues the last series; cases that changed since run again
 `;
 

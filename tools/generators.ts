@@ -1,5 +1,5 @@
 /**
- * All generated files of the project. `npm run update` writes them; `npm run check` lists those that are out of date.
+ * The files that follow from the sources. `npm run update` writes them; `npm run check` lists those that are out of date.
  *
  * Shape   a generator returns its files as path → text.
  */
@@ -15,8 +15,6 @@ import {
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
-import { matrixPage } from '../conformance/ledger/matrix.ts';
-import { productPages } from '../conformance/ledger/product-page.ts';
 import { ambiguitiesPage } from '../conformance/ledger/render.ts';
 import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
@@ -42,8 +40,6 @@ const ledger: Generator = {
       ...chapterPages(collected),
       { path: 'spec/text/README.md', text: chapterIndex(collected.chapters) },
       ambiguitiesPage(collected),
-      matrixPage(collected),
-      ...productPages(collected),
       { path: 'docs/generated/clients.md', text: clientsPage(collected) },
     ];
     const files = new Map(pages.map((page) => [page.path, page.text]));

@@ -1,31 +1,37 @@
 /**
- * `npm run verdicts`: brings the committed verdicts of all products up to date, and runs only the cases that have changed.
+ * `npm run verdicts`: measures the products, and writes their verdicts, their pages and the matrix.
  *
  * Shape   a product is committed as soon as its run has ended. An interrupted run continues from its report in `.ktck/renewal`.
  * Errors  exit 1 if a case has to run again, 64 for invalid flags, 130 when interrupted. A product whose tools are missing is skipped.
  */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { readEvidence, readReport } from '../cli/io/read-report.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
-import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
+import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
-import { staleCases } from '../conformance/ledger/renewed-verdicts.ts';
+import { collectLedger } from '../conformance/ledger/collect.ts';
+import { matrixPage } from '../conformance/ledger/matrix.ts';
+import { currentCommit } from '../conformance/ledger/measured-commit.ts';
+import { productPages } from '../conformance/ledger/product-page.ts';
+import { isSameProduct, staleCases } from '../conformance/ledger/renewed-verdicts.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
-const help = `Updates docs/generated/verdicts. Runs only the cases whose files, requirements or product have changed. Then run npm run update.
+const help = `Measures products, and writes docs/generated/verdicts, the matrix and the pages of the products.
+Without --all it runs only the cases whose own file or requirements have changed.
 
-  npm run verdicts                                   every product; after Ctrl-C the same command continues
+  npm run verdicts                                   every product; after Ctrl-C the same command continues at the same commit
   npm run verdicts -- --list                         how many cases each product has to run
   npm run verdicts -- --only kfake --only tansu      these products
-  npm run verdicts -- --only kfake --all             every case, for example after a change of the runner
+  npm run verdicts -- --all                          every case: before a release, to cover test kit, runner and reference
+  npm run verdicts -- --pages                        writes the pages from the committed verdicts, and runs nothing
   npm run verdicts -- --only kfake --from REPORT     commits a report of ktck run that was made with today's cases, and runs nothing
 `;
 const { values: flags } = flagsOf(help, {
@@ -33,6 +39,7 @@ const { values: flags } = flagsOf(help, {
     list: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true, default: [] },
     all: { type: 'boolean', default: false },
+    pages: { type: 'boolean', default: false },
     from: { type: 'string' },
   },
 });
@@ -42,6 +49,11 @@ const screen = standardScreen();
 const say = (line: string): void => screen.write(`${line}\n`);
 
 function chosenSubjects(): readonly ExternalSubject[] {
+  if (flags.pages) {
+    if (flags.list || flags.all || flags.only.length > 0 || flags.from !== undefined)
+      refuse(help, '--pages writes the pages of all products, and takes no other flag.');
+    return [];
+  }
   const all = externalSubjects(root);
   const names = all.map(({ name }) => name);
   const unknown = flags.only.find((name) => !names.includes(name));
@@ -60,18 +72,22 @@ async function commitReport(subject: ExternalSubject, path: string): Promise<num
     refuse(help, `${path} is a report of ${tested.address}, not of ${subject.name}.`);
   if (!report.footer.complete || report.summary.notRun)
     refuse(help, `${path} is incomplete: finish it with ktck run --continue.`);
+  if (report.header.tool.commit === 'released')
+    refuse(help, `${path} names no commit: make the report in a clone.`);
   return await commitVerdicts(subject, { report, frames: readEvidence(path, report) }, say);
 }
 
 /** Returns the number of cases that have to run again. */
 async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<number> {
-  const digests = await caseDigests(subject);
-  const stale = staleCases(flags.all ? undefined : readVerdicts(verdictsFolder(root), subject.file), digests);
+  const connection = await subject.connect();
+  const committed = readVerdicts(verdictsFolder(root), subject.file);
+  const isSame = committed && isSameProduct(committed, { ...connection, claims: claimsOf(connection) });
+  const digests = await caseDigests();
+  const stale = staleCases(isSame && !flags.all ? committed : undefined, digests);
   say(`${subject.name}: ${stale.length} of ${digests.size} cases have to run.`);
   if (stale.length === 0 || flags.list) return 0;
-  const connection = await subject.connect();
-  // An interrupted run is of use only for the same work.
-  const work = digest(stale.map((id) => digests.get(id)).join()).slice(0, 8);
+  // An interrupted run is of use only for the same work, and its results must be of one commit.
+  const work = digest([currentCommit(), ...stale.map((id) => digests.get(id))].join()).slice(0, 8);
   const out = join('.ktck', 'renewal', `${subject.file}-${work}`);
   const request: RunRequest = {
     ...connection,
@@ -92,14 +108,20 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
   return open;
 }
 
+async function writePages(): Promise<void> {
+  const ledger = await collectLedger(root);
+  for (const { path, text } of [matrixPage(ledger), ...productPages(ledger)])
+    writeFileSync(join(root, path), text);
+  say(`Wrote docs/generated/matrix.md and the pages of ${ledger.products.length} products.`);
+}
+
 await whileInterruptible(async (signal) => {
   for (const subject of chosenSubjects()) {
     try {
       const open = await (flags.from === undefined
         ? renew(subject, signal)
         : commitReport(subject, flags.from));
-      // Cases that were running may wait for minutes.
-      if (signal.aborted) process.exit(exitCodes.interrupted);
+      if (signal.aborted) break;
       if (open === 0) continue;
       say(`${subject.name}: ${open} cases have no conclusive result, and will run again.`);
       process.exitCode = 1;
@@ -108,4 +130,7 @@ await whileInterruptible(async (signal) => {
       say(`${subject.name} is skipped: ${error.message}`);
     }
   }
+  if (!flags.list) await writePages();
+  // Cases that were running may wait for minutes.
+  if (signal.aborted) process.exit(exitCodes.interrupted);
 });

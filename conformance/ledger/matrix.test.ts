@@ -9,7 +9,7 @@ const product = (name, states, more = {}) => ({
   verdicts: {
     subject: { name, version: '1', address: name },
     claims: { profiles: ['protocol'], release: '4.3.1' },
-    commit: '0123abcd',
+    cases: { 'a/one': '- 2026-12-20 0123abcd pass=1;' },
     requirements: states,
     failures: [],
     ...more,
@@ -26,7 +26,11 @@ const ledger = {
       'new',
       { 'PRD-001': 'covered-pass', 'PRD-002': 'covered-fail' },
       {
-        date: '2026-12-26',
+        cases: {
+          'a/one': '- 2026-12-26 bbbbbbbb fail=1;',
+          'a/two': '- 2026-12-24 aaaaaaaa pass=1;',
+          'a/three': '- 2026-12-24 aaaaaaaa pass=1;',
+        },
         failures: [{ requirement: 'PRD-002', verdict: 'fail', cases: [] }],
         clients: [{ client: 'kcat', feature: 'connect', state: 'breaks', cause: 'no <broker>' }],
       },
@@ -39,7 +43,12 @@ test('a requirement that a run left out is shown as not run, and does not count 
   expect(text).toContain(
     '| [✓ 1/1 <small>1 not run</small>](#produce) | [not run](#produce) | [✗ 1/2](#produce) |',
   );
-  expect(text).toContain('| measured | `0123abcd` | `0123abcd` | 2026-12-26 |');
+});
+
+test('a run of one case does not make the other verdicts look newer', () => {
+  expect(text).toContain('| oldest verdict | 2026-12-20 | 2026-12-20 | 2026-12-24 |');
+  expect(text.replaceAll('&nbsp;', ' ')).toContain('2026-12-24 `aaaaaaaa` (2)<br>2026-12-26 `bbbbbbbb` (1)');
+  expect(productPages(ledger)[2].text).toContain('at commit aaaaaaaa (2 cases), bbbbbbbb (1 case)');
 });
 
 test('a violation links to its evidence, and a requirement without a case is not called not run', () => {

@@ -1,6 +1,6 @@
 /**
- * The matrix of committed verdicts: an overview of chapters against products, and a table of requirements for each chapter. `npm run update`
- * writes the page; it runs no cases.
+ * The matrix of committed verdicts: an overview of chapters against products, and a table of requirements for each chapter.
+ * `npm run verdicts` writes the page.
  *
  * Shape   pure functions that return Markdown for a page in `docs/generated`. A requirement that a run left out is never counted as checked.
  */
@@ -9,6 +9,7 @@ import { type Claims, isEnforced } from '../runner/verdicts.ts';
 import type { CaseEntry, Chapter, Ledger, Product } from './model.ts';
 import { anchorOf, clientFeatureTable, knownFaultText, productName, productPath } from './product-page.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
+import { runsOf } from './renewed-verdicts.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
@@ -61,7 +62,11 @@ function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Prod
   return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
 }
 
-const ageOf = ({ verdicts: { date, commit = 'unknown' } }: Product): string => date ?? `\`${commit}\``;
+/** The day of the oldest verdict. */
+const ageOf = ({ verdicts }: Product): string =>
+  runsOf(verdicts)
+    .map(({ date }) => date)
+    .sort()[0] ?? 'unknown';
 const row = (cells: readonly (string | number)[]): string => `| ${cells.join(' | ')} |`;
 
 function tableHead(ledger: Ledger, first: string): string[] {
@@ -69,7 +74,7 @@ function tableHead(ledger: Ledger, first: string): string[] {
   return [
     row([first, ...products.map((product) => `[${shortName(ledger, product)}](${productPath(product)})`)]),
     `|---|${':-:|'.repeat(products.length)}`,
-    row(['measured', ...products.map(ageOf)]),
+    row(['oldest verdict', ...products.map(ageOf)]),
   ];
 }
 
@@ -87,10 +92,12 @@ function overviewCell(ledger: Ledger, product: Product, chapter: Chapter, addres
 function runTable(ledger: Ledger): string {
   const rows = ledger.products.map((product) => {
     const { count, checked } = tally(ledger, product, brokerChapters(ledger));
-    const { date = '', commit = 'unknown' } = product.verdicts;
+    const runs = runsOf(product.verdicts).map(
+      ({ date, commit, cases }) => `${date}&nbsp;\`${commit}\`&nbsp;(${cases})`,
+    );
     const name = `[${productName(product.verdicts)}](${productPath(product)})`;
     const others = ['✗', 'K', '!', '○', NOT_RUN].map((mark) => count(mark) || '');
-    return row([name, `${date} \`${commit}\``.trim(), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
+    return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
   });
   const heads = [
     'met of checked',
@@ -100,9 +107,11 @@ function runTable(ledger: Ledger): string {
     'not testable',
     NOT_RUN,
   ];
-  return [row(['product', 'measured', ...heads]), `|---|---|${'--:|'.repeat(heads.length)}`, ...rows].join(
-    '\n',
-  );
+  return [
+    row(['product', 'measured (cases)', ...heads]),
+    `|---|---|${'--:|'.repeat(heads.length)}`,
+    ...rows,
+  ].join('\n');
 }
 
 /** Lists the requirements whose cases have no verdict from any release of Apache Kafka, each with the reason. */
@@ -153,7 +162,7 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     legend,
     [...tableHead(ledger, 'chapter'), ...rows].join('\n'),
     '## Runs',
-    'The date and the commit of this project are those of the latest run. A run can keep the earlier verdicts of cases that have not changed. Compare two products only where both were checked.',
+    'Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
     runTable(ledger),
     apacheCoverage(ledger),
     ...clientTables(ledger),

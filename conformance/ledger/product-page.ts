@@ -10,6 +10,7 @@ import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { ClientCell, KnownFault } from '../runner/result.ts';
 import type { Ledger, Product } from './model.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
+import { runsOf } from './renewed-verdicts.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
 
 /** As Markdown names a heading. */
@@ -81,11 +82,14 @@ ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The num
 \`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
 }
 
-/** The commit of the run, and how many of today's requirements it knows nothing of. */
+/** The commits of the runs, and how many of today's requirements they cover. */
 function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
   const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
   const known = inForce.filter(([id]) => id in verdicts.requirements).length;
-  return `Measured at commit ${verdicts.commit}; cases that had not changed can have [earlier verdicts](../matrix.md#runs). The results cover ${known} of the ${inForce.length} current requirements for brokers.`;
+  const runs = runsOf(verdicts).map(
+    ({ commit, cases }) => `${commit} (${cases} ${cases === 1 ? 'case' : 'cases'})`,
+  );
+  return `Measured at commit ${runs.join(', ')}; see the [runs](../matrix.md#runs). The results cover ${known} of the ${inForce.length} requirements for brokers.`;
 }
 
 /** A row for each name that has a requirement with a verdict. */

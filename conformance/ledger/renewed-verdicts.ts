@@ -1,4 +1,5 @@
 /** Renews committed verdicts in part: says which cases have to run, and joins their results with those of the others. Pure functions. */
+import { grouped } from '../runner/grouped.ts';
 import { parseCaseLine } from './case-line.ts';
 import type { CommittedFailure, CommittedVerdicts } from './verdict-file.ts';
 
@@ -7,7 +8,31 @@ const states = ['covered-fail', 'known-fault', 'covered-warn', 'covered-pass', '
 
 const exampleOf = ({ example }: CommittedFailure): string => example?.case.split('[')[0] ?? '';
 
-/** The cases that have to run: those with another digest, and for a failure that loses its example one more that shows it. */
+/** Verdicts of another version or other claims cannot be kept. Before a run, the version may be unknown. */
+export const isSameProduct = (
+  committed: CommittedVerdicts,
+  { version, claims }: { version?: string | undefined; claims: CommittedVerdicts['claims'] },
+): boolean =>
+  (version === undefined || committed.subject.version === version) &&
+  committed.claims.release === claims.release &&
+  `${committed.claims.profiles.toSorted()}` === `${claims.profiles.toSorted()}`;
+
+export interface MeasuredRun {
+  readonly date: string;
+  readonly commit: string;
+  /** How many cases have their verdicts from it. */
+  readonly cases: number;
+}
+
+/** The runs that the verdicts come from, the largest first. */
+export function runsOf({ cases = {} }: CommittedVerdicts): MeasuredRun[] {
+  const runs = grouped(Object.values(cases).map(parseCaseLine), ({ date, commit }) => `${date} ${commit}`);
+  return [...runs.values()]
+    .map((own) => ({ date: own[0]!.date, commit: own[0]!.commit, cases: own.length }))
+    .sort((a, b) => b.cases - a.cases);
+}
+
+/** The cases to run first: those with another digest, and for a failure that loses its example one more that shows it. */
 export function staleCases(
   committed: CommittedVerdicts | undefined,
   digests: ReadonlyMap<string, string>,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { CaseResult, Report } from '../runner/result.ts';
-import { renewedVerdicts, staleCases } from './renewed-verdicts.ts';
+import { isSameProduct, renewedVerdicts, runsOf, staleCases } from './renewed-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';
 
 const request = new Uint8Array([0, 11, 0, 6, 0, 0, 0, 1, 0, 0]);
@@ -143,7 +143,7 @@ describe('a run of the changed cases', () => {
       report,
       () => request,
       {},
-      (id) => `of-${id}`,
+      (id) => ({ digest: `of-${id}`, date: '2026-12-26', commit: '0123abcd' }),
     );
   }
   const before = withDigests(closed, failing('a/one'), failing('a/two'), passing('a/three'));
@@ -168,6 +168,27 @@ describe('a run of the changed cases', () => {
     expect(renewedVerdicts(withDigests(...changed), before, new Set(ids))).toEqual(
       withDigests(closed, ...all),
     );
+  });
+
+  test('leaves the other cases with the commit of their own run', () => {
+    const later = { date: '2026-12-27', commit: '4567cdef' };
+    const found = committedVerdicts(
+      reportOf(passing('a/two')),
+      () => request,
+      {},
+      () => ({ digest: 'new', ...later }),
+    );
+    expect(runsOf(renewedVerdicts(found, before, new Set(ids)))).toEqual([
+      { date: '2026-12-26', commit: '0123abcd', cases: 3 },
+      { ...later, cases: 1 },
+    ]);
+  });
+
+  test('needs the same version and claims', () => {
+    const { claims } = before;
+    expect(isSameProduct(before, { version: '1', claims })).toBe(true);
+    expect(isSameProduct(before, { version: '2', claims })).toBe(false);
+    expect(isSameProduct(before, { claims: { ...claims, profiles: ['protocol', 'isr'] } })).toBe(false);
   });
 
   test('keeps the failures of two APIs apart', () => {

@@ -15,7 +15,7 @@ import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
 import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
 import { range } from '../wire/schema.ts';
-import { caseLine } from './case-line.ts';
+import { type CaseOrigin, caseLine } from './case-line.ts';
 
 export interface FailureExample {
   /** The case with its axis values. */
@@ -58,9 +58,9 @@ export interface CommittedVerdicts {
     readonly release: string;
     readonly mode?: string | undefined;
   };
-  /** Of this project, when the cases ran. */
+  /** Of this project, in the latest run. Each of `cases` names its own run. */
   readonly commit?: string;
-  /** The day of the run, for example `2026-12-26`. */
+  /** The day of the latest run, for example `2026-12-26`. */
   readonly date?: string;
   readonly counts: Readonly<Record<string, number>>;
   /** What the run left out, in a sentence. */
@@ -82,12 +82,12 @@ const mostBytes = 96;
 
 type Apis = Readonly<Record<string, ApiFacts>>;
 
-/** Takes from a report what does not change from run to run; `read` returns the bytes of a piece of evidence. With `digestOf` the verdicts can be renewed in part. */
+/** Takes from a report what does not change from run to run; `read` returns the bytes of a piece of evidence. With `originOf` the verdicts can be renewed in part. */
 export function committedVerdicts(
   { header, summary, cases }: Report,
   read: (path: string) => Uint8Array,
   apis: Apis = {},
-  digestOf?: (caseId: string) => string,
+  originOf?: (caseId: string) => CaseOrigin,
 ): CommittedVerdicts {
   const { name, version, address, claims } = header.subject;
   const results = cases.map((result) => withVersionFaults(result, apis));
@@ -95,7 +95,7 @@ export function committedVerdicts(
     id,
     isViolatedByKnownFaults(id, some) ? 'known-fault' : stateOf(id, some, claims),
   ];
-  const lines = [...grouped(digestOf ? results : [], ({ caseId }) => caseId)].map(([id, own]) => {
+  const lines = [...grouped(originOf ? results : [], ({ caseId }) => caseId)].map(([id, own]) => {
     const counts = [...grouped(own, ({ verdict }) => verdict)].map(([verdict, { length }]) => [
       verdict,
       length,
@@ -104,7 +104,7 @@ export function committedVerdicts(
     return [
       id,
       caseLine({
-        digest: digestOf!(id),
+        ...originOf!(id),
         counts: Object.fromEntries(counts),
         states: Object.fromEntries(states),
       }),
@@ -123,7 +123,7 @@ export function committedVerdicts(
         .map(({ id }) => stateIn(results, id)),
     ),
     failures: failuresOf(results, sendersIn(results, header.subject.identity?.apiVersions), read),
-    ...(digestOf && { cases: Object.fromEntries(lines) }),
+    ...(originOf && { cases: Object.fromEntries(lines) }),
     ...(summary.clients && { clients: summary.clients.map(committedCell) }),
   };
 }

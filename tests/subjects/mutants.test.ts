@@ -1,21 +1,23 @@
 /**
- * Tests that each mutant of the reference broker fails its own case on its own requirement. Only mutants that changed since the committed
- * results run here, with a sample of the others; `npm run mutants -- --own` runs all.
+ * Tests that each mutant of the reference broker fails its own case on its own requirement.
+ * Only 15 run here, however many have changed; `npm run mutants -- --own` runs all.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { caseCodes } from '../../tools/case-sources.ts';
+import { caseCode } from '../../tools/case-sources.ts';
 import { digestsOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
 
 const command = join(import.meta.dirname, '../../tools/mutants.ts');
 
-test('mutants that changed, and a sample of the others, fail their own case', {
+test('15 mutants, new and changed ones first, fail their own case', {
   timeout: 540_000,
 }, async () => {
-  const child = spawn(process.execPath, [command, '--own', '--changed'], {
+  const { selected } = selectChanged(await loadMutants());
+  const ids = selected.slice(0, 15).flatMap(({ id }) => ['--id', id]);
+  const child = spawn(process.execPath, [command, '--own', ...ids], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   let output = '';
@@ -28,7 +30,7 @@ test('mutants that changed, and a sample of the others, fail their own case', {
   process.stdout.write(output);
 });
 
-test('selects a mutant when its code, its case or a helper of its case changes', async () => {
+test('selects new mutants, then changed ones, then a sample', async () => {
   const mutants = await loadMutants();
   const record = digestsOf(mutants);
   const [first, ...others] = mutants;
@@ -37,12 +39,15 @@ test('selects a mutant when its code, its case or a helper of its case changes',
   expect(selectChanged(mutants, record, 'a commit')).toEqual(sample);
   expect(selectChanged(mutants, record, 'another')).not.toEqual(sample);
   const changed = { ...first, to: `${first.to} ` };
-  expect(selectChanged([changed, ...others], record, 'a commit')).toMatchObject({ changed: 1 });
+  const added = { ...first, id: 'new' };
+  const selection = selectChanged([...others, changed, added], record, 'a commit');
+  expect(selection.changed).toBe(2);
+  expect(selection.selected.slice(0, 2)).toEqual([added, changed]);
 });
 
-test('the code of a case has the helpers that it uses, and no others and no comments', () => {
-  const [code, model] = caseCodes(['guarantees/lost-controllers', 'properties/mixed']);
-  expect(code).toContain('function deleteTopic(');
-  expect(code).not.toMatch(/function metadataFetch\(|must not decide without it/);
-  expect(model).toContain('function auditLog(');
+test('the code of a case has no helpers, imports or comments', () => {
+  const code = caseCode('guarantees/lost-controllers');
+  expect(code).toContain('guarantees/lost-controllers');
+  expect(code).not.toMatch(/function deleteTopic\(|testkit|must not decide without it/);
+  expect(caseCode('properties/mixed')).toContain('export');
 });

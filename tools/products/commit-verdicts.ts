@@ -1,50 +1,37 @@
 /**
- * Commits what a report says about a product, with a digest for each case. Committed results of other cases stay.
+ * Commits what a report says about a product. Each case gets the commit and the day of this run, and a digest.
+ * Committed results of other cases stay.
  *
- * Shape   a digest covers the case, its helpers, the facts of its requirements, the claims of the product and the files that start it; not
- *         the runner, nor the wording of descriptions. A case gets none if it did not run whole, or if its result is worth a repetition.
+ * Shape   a digest covers the file of the case and the facts of its requirements. A case gets none if it did
+ *         not run whole, or if its result is worth a repetition.
  */
-import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { claimsOf } from '../../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
-import { noDigest } from '../../conformance/ledger/case-line.ts';
-import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
-import { renewedVerdicts } from '../../conformance/ledger/renewed-verdicts.ts';
+import { type CaseOrigin, noDigest } from '../../conformance/ledger/case-line.ts';
+import { isSameProduct, renewedVerdicts } from '../../conformance/ledger/renewed-verdicts.ts';
 import { committedVerdicts } from '../../conformance/ledger/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
-import { knownFaults } from '../../conformance/runner/known-faults.ts';
 import type { CaseResult, Report, Verdict } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { caseCodes, sourceCode } from '../case-sources.ts';
-import { withoutWording } from '../case-wording.ts';
+import { caseCode } from '../case-sources.ts';
 import type { ExternalSubject } from './external-subjects.ts';
 import { versionsServedBy } from './served-versions.ts';
 import { readVerdicts, verdictsFolder, writeVerdicts } from './verdict-files.ts';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The digest of each case for this product. */
-export async function caseDigests(subject: ExternalSubject, claims?: Claims): Promise<Map<string, string>> {
-  const { profiles, release } = claims ?? claimsOf(await subject.connect());
-  const files = globSync(subject.sources ?? [], { cwd: root }).sort();
-  const ofProduct = digest(canonical([[...profiles].sort(), release, files.map(sourceCode)]));
-  const suite = await loadSuite();
-  const codes = caseCodes(suite.map(({ id }) => id));
-  const digestOf = ({ id, checks }: CaseDefinition, code: string): string => {
+/** By the id of each case. */
+export async function caseDigests(): Promise<Map<string, string>> {
+  const digestOf = ({ id, checks }: CaseDefinition): string => {
     const facts = checks
       .map((each) => requirements[each])
       .map((one) => [one.level, one.profile, one.applies]);
-    const faults = knownFaults.filter((fault) => fault.case === id);
-    // A known fault is recognized by the descriptions of the failed checks.
-    const relevant = faults.length > 0 ? code : withoutWording(code);
-    return digest(canonical([ofProduct, facts, faults, relevant])).slice(0, 12);
+    return digest(canonical([facts, caseCode(id)])).slice(0, 12);
   };
-  return new Map(suite.map((definition, at) => [definition.id, digestOf(definition, codes[at]!)]));
+  return new Map((await loadSuite()).map((definition) => [definition.id, digestOf(definition)]));
 }
 
 /** Another product would fail again; Apache Kafka and the reference should not. */
@@ -70,7 +57,7 @@ export async function commitVerdicts(
   const { header, summary, footer } = report;
   const folder = verdictsFolder(root);
   const committed = readVerdicts(folder, subject.file);
-  const digests = await caseDigests(subject, header.subject.claims);
+  const digests = await caseDigests();
   const ownDigests = new Map((await loadSuite()).map((each) => [each.id, caseDigest(each)]));
   const hasSomeAxes = isBrief || header.invocation.select.some((pattern) => pattern.includes('['));
   const open = new Set(summary.leftOut?.partly);
@@ -78,19 +65,19 @@ export async function commitVerdicts(
     const isCurrent = result.caseDigest === ownDigests.get(result.caseId);
     if (hasSomeAxes || !isCurrent || !isSettled(result, subject)) open.add(result.caseId);
   }
-  const isSame =
-    committed?.subject.version === header.subject.version &&
-    committed.claims.release === header.subject.claims.release &&
-    `${committed.claims.profiles.toSorted()}` === `${header.subject.claims.profiles.toSorted()}`;
+  const isSame = committed !== undefined && isSameProduct(committed, header.subject);
   const apis =
     (isSame && committed.cases && committed.apis) || (await versionsServedBy(await subject.connect(), note));
-  const digestOf = (id: string): string => (open.has(id) ? noDigest : digests.get(id)!);
-  const found = committedVerdicts(report, (path) => frames.get(path)!, apis, digestOf);
+  const run = { commit: header.tool.commit.slice(0, 8), date: footer.finishedAt.slice(0, 10) };
+  const originOf = (id: string): CaseOrigin => ({
+    ...run,
+    digest: open.has(id) ? noDigest : digests.get(id)!,
+  });
+  const found = committedVerdicts(report, (path) => frames.get(path)!, apis, originOf);
   writeVerdicts(folder, subject.file, {
     ...(isSame ? renewedVerdicts(found, committed, new Set(digests.keys())) : found),
     subject: { ...found.subject, address: subject.name },
-    commit: currentCommit(),
-    date: footer.finishedAt.slice(0, 10),
+    ...run,
     ...(isBrief && { limits: 'Each case ran with one value of its axes.' }),
   });
   return open.size;

@@ -25,8 +25,6 @@ export interface ExternalSubject {
   /** Other products may fail, but only as committed. */
   readonly mayFail: boolean;
   readonly isQuick?: boolean;
-  /** Patterns of the files that decide how it behaves. */
-  readonly sources?: string[];
   connect(): Promise<Connection>;
 }
 
@@ -46,7 +44,7 @@ export const externalSubjects = (root: string): readonly ExternalSubject[] => [
   known('apache-kafka@3.9.2?mode=zk', 'apache-kafka-3.9.2-zookeeper'),
   known('apache-kafka@2.8.2', 'apache-kafka-2.8.2'),
   known('librdkafka-mock', 'librdkafka-mock', { mayFail: true }),
-  known('builtin:reference', 'reference', { sources: ['reference/**/!(*.test).ts'] }),
+  known('builtin:reference', 'reference'),
   ...globSync('tests/products/*/ktck.subject.yaml', { cwd: root })
     .sort()
     .map((path) => productIn(join(root, path))),
@@ -54,14 +52,10 @@ export const externalSubjects = (root: string): readonly ExternalSubject[] => [
 
 function productIn(path: string): ExternalSubject {
   const name = basename(dirname(path));
-  const isApacheKafka = name.startsWith('apache-kafka');
   return {
     name,
     file: name,
-    mayFail: !isApacheKafka,
-    sources: [name, ...(isApacheKafka ? ['apache-kafka-cluster'] : [])].map(
-      (folder) => `tests/products/${folder}/{start,*.{yaml,ts,go,mod,py,java,xml,toml},src/*}`,
-    ),
+    mayFail: !name.startsWith('apache-kafka'),
     connect: async () => {
       const file = readSubjectFile(path);
       const address = `${fileScheme}${relative(process.cwd(), path)}`;
