@@ -15,7 +15,7 @@ const long = [
   'tests/group-clients/members.test.ts',
   'tests/package/installed-package.test.ts',
   'tests/replication/replication.test.ts',
-  'tests/subjects/{clients,library,mutants,several-brokers}.test.ts',
+  'tests/subjects/{clients,leftovers,library,mutants,several-brokers}.test.ts',
 ];
 
 /** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */

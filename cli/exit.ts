@@ -8,7 +8,7 @@ import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 
 export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitFault: 70, interrupted: 130 } as const;
 
-/** Ends the process at once when it is interrupted. What it has started is killed when it exits, but not when a signal ends it. */
+/** Exits at once when the process is interrupted, so that its cleanups run before it ends. */
 export function exitWhenInterrupted(): void {
   for (const name of ['SIGINT', 'SIGTERM'] as const)
     process.once(name, () => process.exit(exitCodes.interrupted));

@@ -112,6 +112,13 @@ function endWithTheReader(error: NodeJS.ErrnoException): void {
   process.exit();
 }
 
+/** A user's adapter or case may leave a timer or a socket open. The output is written first. */
+function exitDespiteOpenHandles(): void {
+  const exit = (): void =>
+    void process.stdout.write('', () => process.stderr.write('', () => process.exit()));
+  setTimeout(exit, 1_000).unref();
+}
+
 /** True for the module that the command line names; `import.meta.main` came with Node 24.2. */
 const isEntry = (): boolean =>
   import.meta.main ??
@@ -122,4 +129,5 @@ if (isEntry()) {
   process.stdout.on('error', endWithTheReader);
   await loadZstd();
   await main(process.argv);
+  exitDespiteOpenHandles();
 }

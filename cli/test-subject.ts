@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { signalAtExit } from '../reference/hosts/node/launch/cleanup.ts';
 import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 
 /** What `testSubject` uses of `import * as vitest from 'vitest'`. */
@@ -57,6 +58,7 @@ async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
   try {
     const words = [ktck, 'run', ...args, '--format', `ctrf=${file}`];
     const child = spawn(process.execPath, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+    signalAtExit(child, 'SIGKILL');
     let said = '';
     child.stderr.on('data', (chunk: Buffer) => {
       said = `${said}${chunk}`.slice(-4000);

@@ -7,11 +7,12 @@
  * Source  observed on 4.3.1: a cluster without this file has no eligible leader replicas, and version 0 of groups and transactions.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { signalAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { loggingFlags } from './logging.ts';
 import type { Toolchain } from './toolchain.ts';
 
@@ -38,14 +39,16 @@ export async function writeBootstrapCheckpoint(
 }
 
 async function makeCheckpoint(toolchain: Toolchain, release: string, target: string): Promise<void> {
-  const home = mkdtempSync(join(tmpdir(), 'ktck-format-'));
+  const { path: home, remove: removeFiles } = temporaryDirectory('ktck-format-');
   try {
     const properties = join(home, 'server.properties');
     const settings = Object.entries({ ...anyNode, 'log.dirs': join(home, 'data') });
     writeFileSync(properties, settings.map(([key, value]) => `${key}=${value}\n`).join(''));
     const flags = ['-Xmx128m', '-XX:TieredStopAtLevel=1', ...loggingFlags(home, release, 'format')];
     const format = ['kafka.tools.StorageTool', 'format', '-t', anyClusterId, '-c', properties];
-    await promisify(execFile)(toolchain.java, [...flags, '-cp', toolchain.classPath, ...format]);
+    const formatting = promisify(execFile)(toolchain.java, [...flags, '-cp', toolchain.classPath, ...format]);
+    signalAtExit(formatting.child, 'SIGKILL');
+    await formatting;
     const draft = `${target}.${process.pid}`;
     const isCheckpoint = (path: string): boolean => !path.endsWith('meta.properties');
     mkdirSync(draft, { recursive: true });
@@ -57,6 +60,6 @@ async function makeCheckpoint(toolchain: Toolchain, release: string, target: str
     const why = (error as Error).message.trim().split('\n').slice(-3).join(' ');
     throw new SubjectUnavailable(`The format tool of Apache Kafka ${release} failed: ${why}`);
   } finally {
-    rmSync(home, { recursive: true, force: true });
+    await removeFiles();
   }
 }

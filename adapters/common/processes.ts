@@ -6,13 +6,10 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
+import { signalAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import { untilStopped } from './process-states.ts';
 
 const keptOutput = 64 * 1024;
-const living = new Set<ChildProcess>();
-process.on('exit', () => {
-  for (const child of living) child.kill('SIGKILL');
-});
 
 /** A child process. */
 export class ManagedProcess {
@@ -28,7 +25,7 @@ export class ManagedProcess {
     options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
   ) {
     this.child = spawn(command, args, { ...options, stdio: ['pipe', 'pipe', 'pipe'] });
-    living.add(this.child);
+    signalAtExit(this.child, 'SIGKILL');
     const keep = (chunk: Buffer): void => {
       this.#output = (this.#output + chunk.toString('utf8')).slice(-keptOutput);
     };
@@ -36,7 +33,6 @@ export class ManagedProcess {
     this.child.stdin!.on('error', () => undefined);
     this.exited = new Promise((resolve) => {
       const ended = (how: string): void => {
-        living.delete(this.child);
         this.#exit ??= how;
         resolve(how);
       };

@@ -2,10 +2,11 @@
  * A node that runs elsewhere, for example in a container, and that the `commands` of a subject file start and disturb.
  *
  * Shape   a shell runs each command with the KTCK_… variables of the node. The runner does not see the node's process: it counts as running
- *         from `start` to `stop` or `kill`. If the runner has to exit at once, it still runs `reset`, or kills the node.
+ *         from `start` to `stop` or `kill`. However the runner ends, `reset` still runs, or the commands that undo what was done.
  * Errors  `START_REFUSED` if `start` fails, `COMMAND_FAILED` for the other commands; both with their last output.
  */
-import { spawnSync } from 'node:child_process';
+
+import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import { Refused } from '../common/subject.ts';
 import type { NodeContract } from './cluster-plan.ts';
 import type { NodeCommands, NodeSettings } from './launch-options.ts';
@@ -18,18 +19,13 @@ const keptOutput = 64 * 1024;
 const longestTimerMs = 2 ** 31 - 1;
 
 export class CommandedNode implements OwnNode {
-  static readonly #running = new Set<CommandedNode>();
-  static {
-    process.on('exit', () => {
-      // Services have started first, and end last.
-      for (const node of [...CommandedNode.#running].reverse()) node.#endAtOnce();
-    });
-  }
-
   readonly name: string;
   readonly #commands: NodeCommands;
   readonly #timeoutMs: number;
+  /** The commands that run if the runner ends now. */
+  readonly #cleanups = new Map<Action, CancelCleanup>();
   #contract: NodeContract;
+  #isRunning = false;
   #output = '';
 
   constructor(commands: NodeCommands, contract: NodeContract, timeoutMs: number) {
@@ -40,12 +36,14 @@ export class CommandedNode implements OwnNode {
   }
 
   get isRunning(): boolean {
-    return CommandedNode.#running.has(this);
+    return this.#isRunning;
   }
 
   async start(contract: NodeContract): Promise<void> {
     this.#contract = contract;
-    CommandedNode.#running.add(this);
+    this.#isRunning = true;
+    this.#undoAtExit('wipe');
+    this.#undoAtExit(this.#commands.kill === undefined ? 'stop' : 'kill');
     await this.#run('start');
   }
 
@@ -63,11 +61,13 @@ export class CommandedNode implements OwnNode {
     const { stop, kill } = this.#commands;
     const bySignal = stop === undefined || (how === 'kill' && kill !== undefined);
     await this.#run(bySignal ? 'kill' : 'stop');
-    CommandedNode.#running.delete(this);
+    this.#isRunning = false;
+    await this.#cancel('stop', 'kill', 'resume');
     return { bySignal };
   }
 
   async pause(): Promise<void> {
+    this.#undoAtExit('resume');
     await this.#run('pause');
   }
 
@@ -80,6 +80,7 @@ export class CommandedNode implements OwnNode {
   }
 
   async isolate(isCut: boolean): Promise<void> {
+    if (isCut) this.#undoAtExit('rejoin');
     await this.#run(isCut ? 'isolate' : 'rejoin');
   }
 
@@ -88,9 +89,15 @@ export class CommandedNode implements OwnNode {
     await this.#run('reset');
   }
 
+  /** One node of a cluster does this for all. */
+  resetAtExit(): void {
+    this.#runAtExit('reset');
+  }
+
   /** Forgets a node that `reset` has removed. */
-  forget(): void {
-    CommandedNode.#running.delete(this);
+  async forget(): Promise<void> {
+    this.#isRunning = false;
+    await this.#cancel(...this.#cleanups.keys());
   }
 
   lastLines(count: number): string[] {
@@ -103,8 +110,8 @@ export class CommandedNode implements OwnNode {
     return output;
   }
 
-  get #env(): NodeJS.ProcessEnv {
-    return { ...process.env, ...this.#commands.env, ...this.#contract.variables };
+  get #variables(): Record<string, string> {
+    return { ...this.#commands.env, ...this.#contract.variables };
   }
 
   async #run(action: Action): Promise<void> {
@@ -113,17 +120,32 @@ export class CommandedNode implements OwnNode {
     const onOutput = (text: string): void => {
       this.#output = (this.#output + text).slice(-keptOutput);
     };
-    const fault = await runInShell(command, { cwd, env: this.#env, timeoutMs: this.#timeoutMs, onOutput });
-    if (fault === undefined) return;
+    const env = { ...process.env, ...this.#variables };
+    const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput });
+    if (fault === undefined) return await this.#cancel(action);
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
     const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;
     const sentence = withOutput(`The ${action} command (${command})${node} ${fault}.`, this);
     throw new Refused(action === 'start' ? 'START_REFUSED' : 'COMMAND_FAILED', sentence, false);
   }
 
-  #endAtOnce(): void {
-    const { reset, kill, stop, cwd } = this.#commands;
-    const options = { cwd, env: this.#env, stdio: 'ignore', timeout: this.#timeoutMs } as const;
-    spawnSync('sh', ['-c', (reset ?? kill ?? stop)!], options);
+  /** `reset` takes the place of the commands that end and wipe a node. */
+  #undoAtExit(action: Action): void {
+    if (this.#commands.reset === undefined || action === 'resume' || action === 'rejoin')
+      this.#runAtExit(action);
+  }
+
+  #runAtExit(action: Action): void {
+    const { [action]: command, cwd } = this.#commands;
+    if (command === undefined || this.#cleanups.has(action)) return;
+    const cleanup = { command, cwd, variables: this.#variables, timeoutMs: this.#timeoutMs };
+    this.#cleanups.set(action, cleanUpAtExit(cleanup));
+  }
+
+  async #cancel(...actions: Action[]): Promise<void> {
+    for (const action of actions) {
+      await this.#cleanups.get(action)?.();
+      this.#cleanups.delete(action);
+    }
   }
 }

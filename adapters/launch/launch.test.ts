@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
 import { livingStates } from '../common/process-states.ts';
@@ -110,6 +110,43 @@ test('a command that never answers is stopped and refused with its output', asyn
   });
   await expect(opening).rejects.toThrow(/did not answer .* within 0\.3 s .*\n {2}starting$/);
   expect(pids().map(lives)).toEqual([false]);
+});
+
+test('a ready line counts although much output follows it', async () => {
+  const [port] = await freePorts(1);
+  const ready = JSON.stringify({ ready: true, bootstrap: [`127.0.0.1:${port}`] });
+  writeFileSync(join(folder, 'log'), `${ready}\n${'a line of the log\n'.repeat(10_000)}`);
+  const subject = await open(shell(`cat log; KTCK_LISTEN=127.0.0.1:${port} ${behindShell[2]}`));
+  onTestFinished(async () => await subject.stop());
+  expect((await perform(subject, 'cluster.start', { config: {} })).nodes).toMatchObject([{ port }]);
+});
+
+test('a stop ends the command itself where a group cannot be signalled', async () => {
+  const subject = await open([process.execPath, 'broker.cjs']);
+  vi.spyOn(process, 'kill').mockImplementation(() => {
+    throw new Error('kill EINVAL');
+  });
+  await subject.stop();
+  expect(pids().map(lives)).toEqual([false]);
+});
+
+test('a stop gives up with a note if signals have no effect', async () => {
+  const subject = await open([process.execPath, 'broker.cjs']);
+  let nowMs = performance.now();
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(process, 'kill').mockImplementation(() => {
+    nowMs += 15_000;
+    return true;
+  });
+  await subject.stop();
+  vi.restoreAllMocks();
+  process.kill(pids()[0]!, 'SIGKILL');
+  expect(notes.at(-1)).toMatch(/may be left running.*still runs after SIGKILL/);
+});
+
+test('on Windows no node is started, and the message names WSL', async () => {
+  vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  await expect(open(behindShell)).rejects.toThrow('Run it in WSL');
 });
 
 test('a broker that already listens is not started a second time', async () => {

@@ -158,6 +158,7 @@ export class LaunchedCluster {
     const { remoteDir } = this.members[0]!.plan;
     if (remoteDir !== undefined) mkdirSync(remoteDir, { recursive: true });
     await this.backing.startServices();
+    this.#resettable[0]?.resetAtExit();
     const controllers = this.backing.initialControllers;
     await allEnded(
       [...controllers, ...this.members].map(async (member) => await member.start(this.request.config)),
@@ -251,7 +252,7 @@ export class LaunchedCluster {
     };
     if (resettable.length === 0) await allEnded(nodes.map(end));
     await resettable[0]?.reset();
-    for (const node of resettable) node.forget();
+    for (const node of resettable) await node.forget();
   }
 }
 

@@ -45,6 +45,10 @@ export interface Launch {
 
 /** Starts the first cluster. On free ports several clusters can run at the same time, unless they may share something. */
 export async function openLaunched(launch: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
+  if (process.platform === 'win32')
+    throw new SubjectUnavailable(
+      'ktck cannot start and stop nodes on Windows. Run it in WSL, or start the broker yourself and test it with tcp:HOST:PORT.',
+    );
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;

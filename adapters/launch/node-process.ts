@@ -18,6 +18,7 @@ export class NodeProcess implements OwnNode {
   readonly name: string;
   readonly #launch: LaunchCommand;
   #group: ProcessGroup | undefined;
+  #readyLine: string | undefined;
 
   constructor(launch: LaunchCommand) {
     const { argv } = launch;
@@ -34,15 +35,19 @@ export class NodeProcess implements OwnNode {
     if (!existsSync(cwd))
       throw new Refused('START_REFUSED', `The folder of the launch command is missing: ${cwd}.`);
     await this.stop('kill', 0);
+    this.#readyLine = undefined;
     this.#group = new ProcessGroup(argv, {
       cwd,
       env: { ...process.env, ...env, ...variables },
       firstLine: line,
+      onLine: (printed) => {
+        if (this.#readyLine === undefined && isAnnouncement(printed)) this.#readyLine = printed;
+      },
     });
   }
 
   announced(): TcpAddress | undefined {
-    const line = this.#group?.output.match(/^\{.*"ready".*(?=\n)/gm)?.find(isAnnouncement);
+    const line = this.#readyLine;
     if (line === undefined) return undefined;
     const { bootstrap } = parsed(line) ?? {};
     const address = parseTcpAddress(`tcp:${Array.isArray(bootstrap) ? bootstrap[0] : ''}`);
@@ -56,7 +61,9 @@ export class NodeProcess implements OwnNode {
   }
 
   async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
-    return (await this.#group?.stop(how, graceMs)) ?? { bySignal: false };
+    const stopped = await this.#group?.stop(how, graceMs);
+    if (this.isRunning) throw new Refused('STILL_ANSWERS', `${this.name} still runs after SIGKILL.`);
+    return stopped ?? { bySignal: false };
   }
 
   async pause(): Promise<void> {
@@ -78,6 +85,7 @@ export class NodeProcess implements OwnNode {
 
 /** Whether the line is meant for the runner. Any other line of JSON belongs to the broker's log. */
 function isAnnouncement(line: string): boolean {
+  if (!line.startsWith('{') || !line.includes('"ready"')) return false;
   const fields = parsed(line);
   if (fields === undefined) return /^\{\s*"ready"\s*:/.test(line);
   return 'ready' in fields && ('bootstrap' in fields || Object.keys(fields).length === 1);

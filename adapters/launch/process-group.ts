@@ -5,17 +5,17 @@
  * Errors  a command that cannot be started has ended at once: `end` says why.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import { livingStates, untilStopped } from '../common/process-states.ts';
 
 const keptOutput = 64 * 1024;
 const pollMs = 20;
 /** The time to wait for remaining output after the process has ended. */
 const lastOutputMs = 500;
-const started = new Set<ProcessGroup>();
-process.on('exit', () => {
-  for (const group of started) group.signal('SIGKILL');
-});
+/** A process may be out of reach of SIGKILL, for example one of another user. */
+const longestKillMs = 20_000;
 
 /** The input of the command. */
 export interface GroupOptions {
@@ -25,12 +25,15 @@ export interface GroupOptions {
   readonly firstLine: string;
   /** Receives standard output, which is otherwise kept with standard error. */
   readonly onOutput?: (chunk: Buffer) => void;
+  /** Receives each line of the kept output, without its newline. */
+  readonly onLine?: (line: string) => void;
 }
 
 /** The command and its children. */
 export class ProcessGroup {
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
+  readonly #cancelCleanup: CancelCleanup | undefined;
   #end: string | undefined;
   #output = '';
   /** Whether all processes have closed the output of the command. */
@@ -39,14 +42,19 @@ export class ProcessGroup {
   #isEmpty = false;
   #isKilled = false;
 
-  constructor([command, ...args]: readonly string[], { cwd, env, firstLine, onOutput }: GroupOptions) {
+  constructor(
+    [command, ...args]: readonly string[],
+    { cwd, env, firstLine, onOutput, onLine }: GroupOptions,
+  ) {
     this.#child = spawn(command!, args, { cwd, env, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
-    started.add(this);
+    const { pid } = this.#child;
+    this.#cancelCleanup = pid === undefined ? undefined : cleanUpAtExit({ pid: -pid, signal: 'SIGKILL' });
     const keep = (chunk: Buffer): void => {
       this.#output = (this.#output + chunk.toString('utf8')).slice(-keptOutput);
     };
     this.#child.stdout!.on('data', onOutput ?? keep);
     this.#child.stderr!.on('data', keep);
+    if (onLine) for (const output of [this.#child.stdout!, this.#child.stderr!]) readLines(output, onLine);
     this.#child.stdin!.on('error', () => undefined); // The command need not read it.
     this.write(firstLine);
     this.#ended = new Promise((resolve) => {
@@ -57,6 +65,7 @@ export class ProcessGroup {
       };
       this.#child.on('close', () => {
         this.#isOutputClosed = true;
+        if (pid !== undefined && !hasMembers(pid)) void this.#cancelCleanup?.();
         resolve();
       });
       this.#child.on('error', (error: NodeJS.ErrnoException) =>
@@ -96,11 +105,6 @@ export class ProcessGroup {
     return this.#end;
   }
 
-  /** What it wrote to standard output and standard error since it was last taken. */
-  get output(): string {
-    return this.#output;
-  }
-
   /** The last lines that it wrote to standard output and standard error. */
   lastLines(count: number): string[] {
     return this.#output.trimEnd().split('\n').slice(-count);
@@ -116,7 +120,7 @@ export class ProcessGroup {
     try {
       if (this.running) process.kill(-this.#child.pid!, name);
     } catch {
-      // It ended in between.
+      this.#child.kill(name); // The group has ended in between, or the system has no groups.
     }
   }
 
@@ -126,7 +130,7 @@ export class ProcessGroup {
     if (this.running) await untilStopped('pgid', this.#child.pid!);
   }
 
-  /** Ends the whole group; `bySignal` says whether SIGKILL was needed. */
+  /** Ends the whole group; `bySignal` says whether SIGKILL was needed. If that fails too, it stays `running`. */
   async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
     const deadline = performance.now() + (how === 'kill' ? 0 : graceMs);
     if (how === 'clean') {
@@ -135,15 +139,29 @@ export class ProcessGroup {
     }
     while (this.running && performance.now() < deadline) await sleep(pollMs);
     const bySignal = this.running;
-    while (this.running) {
+    const killDeadline = performance.now() + longestKillMs;
+    while (this.running && performance.now() < killDeadline) {
       this.signal('SIGKILL');
       await sleep(pollMs);
       this.#isKilled = true;
     }
-    await this.#ended;
-    started.delete(this);
+    if (!this.running) await this.#ended;
+    // A process that has survived, or left the group, must not keep the runner from exiting.
+    for (const pipe of this.#child.stdio) pipe?.destroy();
+    this.#child.unref();
+    await this.#cancelCleanup?.();
     return { bySignal };
   }
+}
+
+/** Unlike `readline`, it limits the memory for a line that never ends. */
+function readLines(output: Readable, onLine: (line: string) => void): void {
+  let rest = '';
+  output.on('data', (chunk: Buffer) => {
+    const lines = (rest + chunk.toString('utf8')).split('\n');
+    rest = lines.pop()!.slice(0, keptOutput);
+    for (const line of lines) onLine(line);
+  });
 }
 
 function hasMembers(group: number): boolean {

@@ -57,7 +57,8 @@ async function requireRunning(node: OwnNode, where: string): Promise<void> {
   const how = await node.end();
   if (how === undefined) return;
   if (how.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
-  const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground.`;
+  const left = 'If it has started a daemon, that process may be left running.';
+  const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground. ${left}`;
   throw new Refused('START_REFUSED', withOutput(why, node));
 }
 

@@ -6,6 +6,7 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 
 /** The time to wait for remaining output of a command that has failed. */
 const lastOutputMs = 500;
@@ -22,6 +23,7 @@ export interface ShellOptions {
 export async function runInShell(command: string, options: ShellOptions): Promise<string | undefined> {
   const { cwd, env, timeoutMs, onOutput } = options;
   const child = spawn('sh', ['-c', command], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  if (child.pid !== undefined) child.once('exit', cleanUpAtExit({ pid: -child.pid, signal: 'SIGKILL' }));
   for (const output of [child.stdout, child.stderr]) {
     output.setEncoding('utf8').on('data', onOutput);
     (output as Socket).unref();
@@ -32,6 +34,7 @@ export async function runInShell(command: string, options: ShellOptions): Promis
     timer = setTimeout(() => {
       resolve(`did not return within ${timeoutMs / 1000} s`);
       endGroup(child.pid!);
+      child.unref();
     }, timeoutMs);
     child.on('error', (error: NodeJS.ErrnoException) =>
       resolve(`cannot be started in ${cwd} (${error.code})`),

@@ -3,9 +3,6 @@
  *
  * Errors  exit 2 if an answer of the adapter has a wrong form; `SubjectUnavailable` if the subject cannot be started.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
@@ -26,6 +23,7 @@ import { axesOf } from '../../conformance/runner/run-each.ts';
 import { lackingFor } from '../../conformance/runner/run-library.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { refuseLoginFor } from '../login/with-access.ts';
@@ -63,7 +61,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   const claimed = { address, ...choice.described?.file.claims };
   const sizes = choice.described?.file.topology?.nodes ?? [];
   const isSingle = /^(exec|tcp|file):/.test(address) && sizes.every((size) => size === 1);
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
+  const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
   const options: AdapterOptions = {
     seed: 1,
     release: claimsOf(claimed).release,
@@ -82,7 +80,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
       await subject.stop();
     }
   } finally {
-    rmSync(workDirectory, { recursive: true, force: true });
+    await removeFiles();
   }
 }
 

@@ -6,10 +6,9 @@
  *         in one start.
  * Errors  `SubjectUnavailable` if a toolchain is missing; all other errors are findings of their cell.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { leaderEpochOf, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { type PartitionCopy, pack, unpack } from './copy-partition.ts';
 import { type Cell, inspect, writeAll } from './exchanged-topic.ts';
 import { createFor, type Kind, type Load } from './load.ts';
@@ -58,7 +57,7 @@ export class Exchange {
 
   async run(): Promise<Cell[]> {
     const { writers, readers, stops } = this.#options;
-    const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-exchange-'));
+    const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-exchange-');
     try {
       for (const stop of stops) {
         const written: CopiedTopic[] = [];
@@ -73,7 +72,7 @@ export class Exchange {
       }
     } finally {
       for (const partner of this.#partners.values()) await partner.close();
-      rmSync(workDirectory, { recursive: true, force: true });
+      await removeFiles();
     }
     return this.#cells;
   }

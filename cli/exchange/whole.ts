@@ -6,12 +6,11 @@
  * Errors  a refused start is a finding. Readers of an older release than the writer are left out, because Kafka does not support such
  *         downgrades.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeDisk } from '../../conformance/driver/cluster.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import type { ExchangeOptions } from './exchange.ts';
 import { type Cell, inspect, type Written, writeAll } from './exchanged-topic.ts';
 import { inspectGroups, type LeftMembers, writeGroups } from './groups.ts';
@@ -33,7 +32,7 @@ interface Left {
 
 /** Runs all combinations of writers and readers. */
 export async function exchangeWhole({ writers, readers, stops, progress }: ExchangeOptions): Promise<Cell[]> {
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-exchange-'));
+  const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-exchange-');
   const cells: Cell[] = [];
   try {
     const left: Left[] = [];
@@ -48,7 +47,7 @@ export async function exchangeWhole({ writers, readers, stops, progress }: Excha
       if (mine.length > 0) cells.push(...(await readAll(address, mine, { workDirectory, progress })));
     }
   } finally {
-    rmSync(workDirectory, { recursive: true, force: true });
+    await removeFiles();
   }
   return cells;
 }

@@ -5,9 +5,6 @@
  *         gets the suite, a library and a client their own cases.
  * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its footer.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -31,6 +28,7 @@ import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts'
 import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
@@ -74,9 +72,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   const isClient = isClientAddress(request.address);
   if (!request.few && !isClient) selectCases([...(await loadSuite()), ...libraryCases], request.selection);
   const adapter = isClient ? undefined : (request.adapter ?? (await anyAdapterFor(request.address)));
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
-  const removeFiles = (): void => rmSync(workDirectory, { recursive: true, force: true, maxRetries: 5 });
-  process.once('exit', removeFiles); // After the handlers of the adapter, which kill its processes.
+  const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
   const options: AdapterOptions = {
     seed: request.seed ?? 1,
     release: claimsOf(request).release,
@@ -97,8 +93,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
       await subject.stop();
     }
   } finally {
-    process.off('exit', removeFiles);
-    removeFiles();
+    await removeFiles();
   }
 }
 

@@ -3,11 +3,9 @@
  *
  * Errors  those of the adapter; a case ending that reaches the command becomes `SubjectUnavailable` with its reason.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { CaseEnded } from '../../conformance/driver/endings.ts';
 import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { exitCodes } from '../exit.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { adapterFor } from './subjects.ts';
@@ -42,12 +40,8 @@ export async function withOpened(
   open: (workDirectory: string) => Promise<Subject>,
   work: (subject: Subject) => Promise<void>,
 ): Promise<void> {
-  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
-  const removeFiles = (): void => rmSync(workDirectory, { recursive: true, force: true, maxRetries: 5 });
-  const interrupt = (): void => {
-    process.on('exit', removeFiles); // After the handler that kills the nodes.
-    process.exit(exitCodes.interrupted);
-  };
+  const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
+  const interrupt = (): void => process.exit(exitCodes.interrupted);
   for (const signal of signals) process.once(signal, interrupt);
   try {
     const subject = await open(workDirectory);
@@ -60,6 +54,6 @@ export async function withOpened(
     throw error instanceof CaseEnded ? new SubjectUnavailable(error.message) : error;
   } finally {
     for (const signal of signals) process.off(signal, interrupt);
-    removeFiles();
+    await removeFiles();
   }
 }

@@ -8,9 +8,9 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { quoted, signalAtExit, watcherPipes } from './cleanup.ts';
 import { reportOnce } from './settings.ts';
 import { type RefusalKind, StartRefused } from './start-refused.ts';
-import { watcherPipes } from './temporary-directory.ts';
 
 export interface ChildNode<Line> {
   readonly process: ChildProcess;
@@ -33,6 +33,7 @@ export async function startChild<Line>(
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe', ...watcherPipes()],
   }) as ChildProcessWithoutNullStreams;
+  signalAtExit(child, 'SIGCONT'); // A paused node would not see the end of its input.
   child.stdin.on('error', () => undefined); // The node has gone.
   createInterface({ input: child.stderr }).on('line', (text) => {
     if (text.startsWith('Warning: ')) reportOnce(text);
@@ -66,7 +67,3 @@ export async function endChild(child: ChildProcess): Promise<void> {
   if (process.platform !== 'win32') child.kill('SIGCONT');
   await exit;
 }
-
-/** A word for the shell. */
-const quoted = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

@@ -161,7 +161,7 @@ class NodeDisk implements Disk {
   }
 
   syncDirectory(path: string): void {
-    if (!this.#synced) return;
+    if (!this.#synced || process.platform === 'win32') return; // Windows cannot open a directory.
     faulting(path, () => {
       const descriptor = fs.openSync(this.#at(path), O_RDONLY);
       try {
