@@ -1,12 +1,13 @@
 /**
  * Checks that a node which was stopped, killed or paused no longer answers. A signal may reach only a wrapper, such as the client of a
  * container runtime, and a case would then pass on a broker that never went away.
+ * A stopped node is checked again by `node.alive`, and before it is wiped or started: something else may have started it.
  *
  * Units   times are real milliseconds.
- * Errors  `STILL_ANSWERS`, which makes the case inconclusive.
+ * Errors  `STILL_ANSWERS` and `ANSWERS_AGAIN`, which make the case inconclusive.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { OperationName, Subject } from '../../conformance/driver/operations.ts';
 
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
 const question = Buffer.from('0000000e001200000000000100046b74636b', 'hex').toString('base64');
@@ -18,11 +19,36 @@ const checks = {
   'node.pause': { silenceMs: 200, withinMs: 1_000, what: 'paused' },
 } as const;
 
-export function withCheckedFaults(subject: Subject, timeoutScale = 1): Subject {
+const rechecking: readonly OperationName[] = ['node.alive', 'node.wipe', 'node.start'];
+
+/** `servesOtherwise`: whether a stopped node answers in another protocol than Kafka's. */
+export function withCheckedFaults(
+  subject: Subject,
+  timeoutScale = 1,
+  servesOtherwise?: (node: number) => Promise<boolean>,
+): Subject {
+  const stopped = new Set<number>();
+  const answersAgain = async (node: number): Promise<boolean> =>
+    (await servesOtherwise?.(node)) || (await answers(subject, node, checks['node.stop'].silenceMs));
   const call: Subject['call'] = async (operation, args) => {
+    const { node } = args as { readonly node: number };
+    // The runner itself may start the node during the check.
+    if (
+      stopped.has(node) &&
+      rechecking.includes(operation) &&
+      (await answersAgain(node)) &&
+      stopped.has(node)
+    ) {
+      const message =
+        `node ${node} answers again, although the runner has stopped it. Turn automatic restarts off, ` +
+        'and let the start command start one node only (with Docker Compose: up --no-deps)';
+      return { error: { code: 'ANSWERS_AGAIN', definite: true, message } };
+    }
+    if (operation === 'node.start') stopped.delete(node);
+    if (operation.startsWith('cluster.') || (operation === 'node.start' && subject.stopsAllNodes))
+      stopped.clear();
     const answer = await subject.call(operation, args);
     if (!('ok' in answer) || !(operation in checks)) return answer;
-    const { node } = args as { readonly node: number };
     const { silenceMs, withinMs, what } = checks[operation as keyof typeof checks];
     const deadline = performance.now() + withinMs * timeoutScale;
     while (await answers(subject, node, silenceMs)) {
@@ -34,6 +60,7 @@ export function withCheckedFaults(subject: Subject, timeoutScale = 1): Subject {
       }
       await sleep(pollMs);
     }
+    if (operation === 'node.stop') stopped.add(node);
     return answer;
   };
   return { ...subject, call };

@@ -90,6 +90,11 @@ export class BackingMembers {
       await untilIdIsFree(zookeeper.address, address.id, readyMs);
   }
 
+  /** Whether the node is ZooKeeper and opens sessions. */
+  async isServingZooKeeper(id: number): Promise<boolean> {
+    return id === this.zookeeper?.address.id && (await opensSessions(this.zookeeper.address));
+  }
+
   /** Whether enough nodes run for a broker to join the cluster. */
   keepsMetadata(brokers: readonly ClusterMember[]): boolean {
     const { zookeeper, controllers } = this;
@@ -111,8 +116,10 @@ export class BackingMembers {
   /** How the runner sees that it is ready; `undefined` if it is ready when its start command has returned. */
   #testOf(member: ClusterMember): ((address: TcpAddress) => Promise<boolean>) | undefined {
     if (member === this.zookeeper) return opensSessions;
-    const isKraft = this.#request.options.kraft && this.controllers.includes(member);
-    return member.node instanceof CommandedNode && !isKraft ? undefined : isListening;
+    const mustListen = this.controllers.includes(member)
+      ? this.#request.options.kraft
+      : member.hasFixedAddress;
+    return member.node instanceof CommandedNode && !mustListen ? undefined : isListening;
   }
 }
 

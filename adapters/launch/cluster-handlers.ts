@@ -71,7 +71,11 @@ export function requireConfig(options: LaunchOptions, config: Config = {}): void
   }
 }
 
-export function nodeHandlers(options: LaunchOptions, current: () => LaunchedCluster): Handlers {
+export function nodeHandlers(
+  options: LaunchOptions,
+  current: () => LaunchedCluster,
+  note: (line: string) => void,
+): Handlers {
   /** The cluster, if the subject file allows this to be done to one of its nodes. */
   const allowing = (control: Control, node?: number): LaunchedCluster => {
     const cluster = current();
@@ -103,7 +107,11 @@ export function nodeHandlers(options: LaunchOptions, current: () => LaunchedClus
     },
     'node.pause': async ({ node }) => await done(allowing('pause', node).member(node).pause()),
     'node.resume': async ({ node }) => await done(allowing('pause', node).member(node).resume()),
-    'node.wipe': async ({ node }) => await done(allowing('wipe').member(node).wipe()),
+    'node.wipe': async ({ node }) => {
+      const doubt = await allowing('wipe').member(node).checkedWipe();
+      if (doubt !== undefined) note(`ktck could not check that the wipe emptied a disk: ${doubt}.`);
+      return {};
+    },
     'link.set': async ({ from, to, ...state }) => {
       const cluster = allowing('partition');
       const { links } = cluster;

@@ -1,5 +1,5 @@
 /** One node or service of a cluster that the runner has started, with its place in the cluster and what has been done to it. */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
@@ -26,6 +26,7 @@ export class ClusterMember {
   readonly readyMs: number;
   /** The time limit for a clean stop, after which it is killed. */
   readonly stopMs: number;
+  readonly hasFixedAddress: boolean;
   readonly #options: LaunchOptions;
   #config: Config = {};
   #isNew = true;
@@ -43,6 +44,7 @@ export class ClusterMember {
     this.readyMs = readyTimeoutMs * Math.max(1, timeoutScale);
     this.stopMs = stopTimeoutMs * Math.max(1, timeoutScale);
     this.plan = plan;
+    this.hasFixedAddress = settingsOf(starter).addresses !== undefined;
     this.node =
       'launch' in starter
         ? new NodeProcess(starter.launch)
@@ -102,5 +104,24 @@ export class ClusterMember {
     await this.node.wipe?.();
     rmSync(this.plan.dataDir, { recursive: true, force: true });
     this.#isNew = true;
+  }
+
+  /** Wipes the node for a case. Returns why the runner could not see that data went away, if it could not. */
+  async checkedWipe(): Promise<string | undefined> {
+    const { node, plan, address } = this;
+    const hadFiles =
+      statSync(plan.dataDir, { throwIfNoEntry: false })?.isDirectory() &&
+      readdirSync(plan.dataDir).length > 0;
+    const hadData = await node.hasData?.();
+    await this.wipe();
+    if (await node.hasData?.())
+      throw new Refused(
+        'STILL_HAS_DATA',
+        `node ${address.id} still has data after the wipe command, as commands.hasData says`,
+      );
+    if (node.hasData === undefined)
+      return hadFiles ? undefined : 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there';
+    if (hadData === undefined) return 'add commands.hasData to the subject file';
+    return hadData ? undefined : 'commands.hasData failed before the wipe too';
   }
 }

@@ -4,7 +4,8 @@
  * Shape   a node gets its `NodeContract` as KTCK_… variables; docs/subject-file.md lists them. With proxies, each node is told
  *         other ports for the other nodes, so that the proxy knows the sender whatever the protocol is. A node that advertises an address
  *         to all others gets one more proxy, which finds the sender in the client id of Kafka's request header. Nodes in
- *         KRaft mode pass addresses on, so they all get those proxies. Brokers have the ids 1 to N; ZooKeeper and the controllers follow.
+ *         KRaft mode pass addresses on, so they all get those proxies. Unless the file states their ids, brokers have 1 to N,
+ *         and ZooKeeper and the controllers follow.
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
@@ -12,8 +13,15 @@ import { directoryNames } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';
 import { objectsBelow } from '../common/remote-tier.ts';
-import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
-import { type Config, type LaunchOptions, settingsOf } from './launch-options.ts';
+import { hostAndPort, parseTcpAddress, type TcpAddress } from '../tcp/tcp-address.ts';
+import {
+  type Config,
+  type LaunchOptions,
+  type Starter,
+  type StatedNode,
+  settingsOf,
+  statedNodes,
+} from './launch-options.ts';
 
 const loopback = '127.0.0.1';
 
@@ -36,6 +44,8 @@ interface Peer {
 export interface NodePlan {
   /** 0 for a service. */
   readonly nodeId: number;
+  /** If the file states one. */
+  readonly nodeName?: string | undefined;
   readonly roles: readonly Role[];
   readonly listen: TcpAddress;
   readonly dataDir: string;
@@ -77,19 +87,17 @@ export interface ClusterPlan {
 type Shared = Pick<NodePlan, 'clusterId' | 'runId' | 'services' | 'remoteDir'>;
 
 export async function planCluster(request: PlanRequest, links: Links | undefined): Promise<ClusterPlan> {
-  const { options, size, directory, runId } = request;
+  const { options, directory, runId } = request;
   const services: [name: string, Peer][] = [];
   for (const [name, starter] of Object.entries(options.services ?? {}))
-    services.push([name, await placed(0, ['service'], settingsOf(starter).ports)]);
+    services.push([name, await placedService(0, 'service', starter)]);
   const shared: Shared = {
     clusterId: randomBytes(16).toString('base64url').replace(/^[-_]/, 'A'),
     runId,
     services: Object.fromEntries(services.map(([name, { listen }]) => [name, listen])),
     ...(options.control.includes('remoteDir') && { remoteDir: objectsBelow(directory) }),
   };
-  const server =
-    options.zookeeper && (await placed(size + 1, ['zookeeper'], settingsOf(options.zookeeper).ports));
-  const nodes = await placedNodes(request);
+  const { nodes, names, server } = await placedNodes(request);
   const advertised = await Promise.all(nodes.map(async (node) => await proxied(links, node)));
   const planned = nodes.map(async (node, at): Promise<NodePlan> => {
     const reached = async (peer: Peer): Promise<Peer> => ({
@@ -98,10 +106,15 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
     });
     return {
       ...alone(node, join(directory, `node-${node.nodeId}`), shared),
+      nodeName: names[at],
       advertisedPorts: advertised[at]!,
       listedPorts: options.kraft ? advertised[at]! : node.ports,
       peers: await Promise.all(nodes.filter((other) => other !== node).map(reached)),
-      ...(server && { zookeeper: `${loopback}:${(await proxied(links, server, node.nodeId)).client}` }),
+      ...(server && {
+        zookeeper: links
+          ? `${loopback}:${(await proxied(links, server, node.nodeId)).client}`
+          : server.listen,
+      }),
     };
   });
   return {
@@ -113,17 +126,46 @@ export async function planCluster(request: PlanRequest, links: Links | undefined
   };
 }
 
-async function placedNodes({ options, size, controllers, addresses }: PlanRequest): Promise<Peer[]> {
+/** Takes the lowest id from 1 on that is not taken yet. */
+export function takeFreeId(taken: Set<number>): number {
+  let id = 1;
+  while (taken.has(id)) id++;
+  taken.add(id);
+  return id;
+}
+
+interface PlacedNodes {
+  readonly nodes: readonly Peer[];
+  readonly names: readonly (string | undefined)[];
+  /** ZooKeeper. */
+  readonly server: Peer | undefined;
+}
+
+async function placedNodes({ options, size, controllers, addresses }: PlanRequest): Promise<PlacedNodes> {
+  const { members, zookeeper } = options;
   const { ports } = settingsOf(options);
   const isCombined = controllers === 0 && !options.zookeeper && !options.externalMetadata;
   const roles: Role[] = isCombined ? ['broker', 'controller'] : ['broker'];
-  const firstController = size + (options.zookeeper ? 2 : 1);
+  const ids = new Set(statedNodes(members).flatMap(({ id }) => id ?? []));
   const nodes: Peer[] = [];
-  for (let at = 0; at < size; at++) nodes.push(await placed(at + 1, roles, ports, addresses[at]));
-  for (let at = 0; at < controllers; at++)
-    nodes.push(await placed(firstController + at, ['controller'], ports));
-  return nodes;
+  const names: (string | undefined)[] = [];
+  const add = async (own: Role[], stated: StatedNode = {}, given?: TcpAddress): Promise<void> => {
+    nodes.push(await placed(stated.id ?? takeFreeId(ids), own, ports, addressOf(stated.address) ?? given));
+    names.push(stated.name);
+  };
+  for (let at = 0; at < size; at++) await add(roles, members?.brokers?.[at], addresses[at]);
+  const server = zookeeper && (await placedService(takeFreeId(ids), 'zookeeper', zookeeper));
+  for (let at = 0; at < controllers; at++) await add(['controller'], members?.controllers?.[at]);
+  return { nodes, names, server };
 }
+
+async function placedService(nodeId: number, role: Role, starter: Starter): Promise<Peer> {
+  const { ports, addresses } = settingsOf(starter);
+  return await placed(nodeId, [role], ports, addressOf(addresses?.[0]));
+}
+
+const addressOf = (stated: string | undefined): TcpAddress | undefined =>
+  stated === undefined ? undefined : parseTcpAddress(`tcp:${stated}`);
 
 async function placed(
   nodeId: number,
@@ -168,11 +210,17 @@ export interface NodeContract {
 /** `isNew`: its first start, or the first after its data was wiped. */
 export function contractOf(plan: NodePlan, config: Config, isNew: boolean): NodeContract {
   const { nodeId, roles, peers, dataDir, runId, clusterId, ports, advertisedPorts } = plan;
-  const { services, zookeeper, remoteDir } = plan;
+  const { services, zookeeper, remoteDir, nodeName = `node-${nodeId}` } = plan;
   const listen = hostAndPort(plan.listen);
   const values = { protocol: 1, nodeId, peers, listen, dataDir, config, runId, clusterId };
   const clusterName = `ktck-${Buffer.from(clusterId, 'base64url').toString('hex')}`;
-  const added = { isNew, clusterName, ...(zookeeper && { zookeeper }), ...(remoteDir && { remoteDir }) };
+  const added = {
+    nodeName,
+    isNew,
+    clusterName,
+    ...(zookeeper && { zookeeper }),
+    ...(remoteDir && { remoteDir }),
+  };
   const named: [string, unknown][] = [
     ...Object.entries({ ...values, ...added, roles: roles.join(), properties: propertiesOf(config) }),
     ...Object.entries(services).map(([name, address]): [string, string] => [`service_${name}`, address]),

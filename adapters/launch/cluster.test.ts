@@ -2,6 +2,7 @@
  * Tests clusters that the runner starts, by `launch` and by `commands`. A node is a small script that answers ApiVersions and Metadata,
  * and passes what it gets on its port `own` to a file.
  */
+import { execSync } from 'node:child_process';
 import fs, { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { connect } from 'node:net';
@@ -10,6 +11,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
+import { CaseSubject } from '../../conformance/runner/case-subject.ts';
+import { freePorts } from '../common/processes.ts';
 import { isListening } from '../tcp/discover.ts';
 import { tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { launchAdapter } from './launch-adapter.ts';
@@ -25,9 +28,9 @@ console.log('{"level":"info","msg":"ready"}');
 const int = (value) => value.toString(16).padStart(8, '0');
 const own = Number(env.KTCK_PORT_CLIENT);
 const others = JSON.parse(env.KTCK_PEERS).filter(({ roles }) => roles.includes('broker')).map(({ listen }) => Number(listen.split(':')[1]));
-const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - 1, 0, own);
-// The ids of its brokers count from 0.
-const brokers = ports.map((port, id) => int(id) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
+const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - (env.FIRST_NODE_ID ?? 1), 0, own);
+// The ids of its brokers count from 0, or from FIRST_ID.
+const brokers = ports.map((port, id) => int(id + Number(env.FIRST_ID ?? 0)) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
 const answers = { 18: '0000' + int(1) + '000300000000', 3: int(ports.length) + brokers.join('') + int(0) };
 const serve = (handle, port) => createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => handle(bytes, socket))).listen(port, '127.0.0.1');
 serve((request, socket) => {
@@ -87,6 +90,9 @@ test('starts one process for each node, disturbs one, and keeps a cluster that c
   await perform(subject, 'node.stop', { node: 0, how: 'kill' });
   expect([await listens(1), await listens(2), read('heard').includes('held')]).toEqual([false, true, false]);
   await perform(subject, 'node.wipe', { node: 0 });
+  expect(notes.at(-1)).not.toContain('could not check');
+  await perform(subject, 'node.wipe', { node: 0 });
+  expect(notes.at(-1)).toContain('KTCK_DATA_DIR was empty');
 
   const { pid } = envOf(3);
   expect(await perform(subject, 'cluster.start', { config: {}, nodes: 2 })).toEqual({ nodes });
@@ -177,6 +183,82 @@ test('services start before each cluster and stop after it, also after a failed 
     /no such server/,
   );
   expect([buckets(), await listens(0)]).toEqual([[], false]);
+});
+
+const byName = {
+  cwd,
+  start: `"${argv[0]}" node.cjs & echo $! > pid-$KTCK_NODE_NAME`,
+  kill: 'kill -KILL $(cat pid-$KTCK_NODE_NAME)',
+};
+
+test('nodes and services get the ids, names and addresses that the file states', async () => {
+  const [first, second, third] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const subject = await open({
+    commands: { ...byName, env: { FIRST_ID: '4', FIRST_NODE_ID: '4' } },
+    control: ['kill'],
+    sizes: [2],
+    controllers: [1],
+    kraft: true,
+    members: {
+      brokers: [{ id: 4, name: 'kafka-1', address: first! }, { id: 5 }],
+      controllers: [{ address: second! }],
+    },
+    services: { store: { commands: { ...byName, addresses: [third!] } } },
+  });
+  expect(await perform(subject, 'cluster.start', { config: {} })).toMatchObject({
+    nodes: [{ id: 4 }, { id: 5 }],
+    controllers: [1],
+  });
+  expect(envOf(4)).toMatchObject({
+    KTCK_NODE_NAME: 'kafka-1',
+    KTCK_LISTEN: first,
+    KTCK_CONTROLLERS_CLIENT: `1@${second}`,
+    KTCK_SERVICE_STORE: third,
+  });
+  expect(envOf(5).KTCK_NODE_NAME).toBe('node-5');
+});
+
+test('a broker may have the id that the runner gave to a controller, unless that is one of KRaft', async () => {
+  const options = {
+    launch: { argv, cwd, env: { FIRST_ID: '2' } },
+    control: ['kill'],
+    controllers: [1],
+  } as const;
+  const subject = await open(options);
+  expect(await perform(subject, 'cluster.start', { config: {} })).toMatchObject({
+    nodes: [{ id: 2 }],
+    controllers: [1],
+  });
+  await perform(subject, 'node.stop', { node: 1, how: 'kill' });
+  expect([await listens(1), await listens(2)]).toEqual([true, false]);
+  await expect(open({ ...options, kraft: true })).rejects.toThrow('topology.members');
+});
+
+test.each([
+  [{ wipe: 'rm -f volume', hasData: 'test -e volume' }, /^\[{"ok":{}}\]$/],
+  [{ wipe: 'true', hasData: 'test -e volume' }, /STILL_HAS_DATA/],
+  [{ wipe: 'true', hasData: 'test -e other' }, /could not check.*failed before the wipe/],
+  [{ wipe: 'true' }, /could not check.*add commands.hasData/],
+])('a wipe by %o is checked, or gets a note', async (commands, outcome) => {
+  writeFileSync(join(cwd, 'volume'), '');
+  const subject = await open({ commands: { ...byName, ...commands }, control: ['kill', 'wipe'] });
+  await perform(subject, 'node.stop', { node: 0, how: 'kill' });
+  notes.length = 0;
+  expect(JSON.stringify([await subject.call('node.wipe', { node: 0 }), ...notes])).toMatch(outcome);
+});
+
+test('a stopped node that something else starts is noticed, and ends with the cluster', async () => {
+  const subject = await open({ commands: byName, control: ['kill'] });
+  const inCase = new CaseSubject(subject);
+  await perform(inCase.subject, 'node.stop', { node: 0, how: 'kill' });
+  expect(await inCase.undoneStop()).toBeUndefined();
+  execSync(byName.start, { cwd, env: envOf(1), stdio: 'ignore' });
+  await expect
+    .poll(async () => await inCase.undoneStop(), { timeout: 30_000 })
+    .toMatchObject({ kind: 'inconclusive' });
+  expect(await subject.call('node.start', { node: 0 })).toMatchObject({ error: { code: 'ANSWERS_AGAIN' } });
+  await subject.stop();
+  await expect.poll(async () => await listens(1), { timeout: 30_000 }).toBe(false);
 });
 
 test('a kill that reaches only a wrapper does not count', async () => {

@@ -13,7 +13,7 @@ import type { NodeCommands, NodeSettings } from './launch-options.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 import { runInShell } from './shell-command.ts';
 
-type Action = Exclude<keyof NodeCommands, keyof NodeSettings | 'addresses'>;
+type Action = Exclude<keyof NodeCommands, keyof NodeSettings>;
 
 const keptOutput = 64 * 1024;
 const longestTimerMs = 2 ** 31 - 1;
@@ -77,6 +77,20 @@ export class CommandedNode implements OwnNode {
 
   async wipe(): Promise<void> {
     await this.#run('wipe');
+  }
+
+  async hasData(): Promise<boolean | undefined> {
+    if (this.#commands.hasData === undefined) return undefined;
+    return await this.#run('hasData').then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Kills a stopped node that something else has started again. */
+  async killAgain(): Promise<void> {
+    this.#isRunning = true;
+    await this.stop('kill');
   }
 
   async isolate(isCut: boolean): Promise<void> {

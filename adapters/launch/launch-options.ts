@@ -32,6 +32,8 @@ export type ConfigNames = Readonly<
 export interface NodeSettings {
   readonly cwd: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** `host:port` of each broker, or of the service, if the runner does not choose them. */
+  readonly addresses?: readonly string[];
   /** The names of further ports that each node gets. */
   readonly ports?: readonly string[];
   readonly readyTimeoutMs?: number;
@@ -45,18 +47,28 @@ export interface LaunchCommand extends NodeSettings {
 
 /** Shell commands that act on one node and return; `reset` acts on all. */
 export interface NodeCommands extends NodeSettings {
-  /** `host:port` of each node, if the runner does not choose them. */
-  readonly addresses?: readonly string[];
   readonly start: string;
   readonly stop?: string;
   readonly kill?: string;
   readonly pause?: string;
   readonly resume?: string;
   readonly wipe?: string;
+  /** Succeeds if the stopped node has data. */
+  readonly hasData?: string;
   readonly isolate?: string;
   readonly rejoin?: string;
   readonly reset?: string;
 }
+
+/** What is fixed about a node; the runner chooses the rest. */
+export interface StatedNode {
+  readonly id?: number;
+  readonly name?: string;
+  readonly address?: string;
+}
+
+/** The nodes of the largest cluster. A smaller one has the first of them. */
+export type StatedMembers = Readonly<Partial<Record<'brokers' | 'controllers', readonly StatedNode[]>>>;
 
 /** How a node or a service is started. */
 export type Starter = { readonly launch: LaunchCommand } | { readonly commands: NodeCommands };
@@ -67,6 +79,7 @@ export type LaunchOptions = Starter & {
   readonly sizes?: readonly number[];
   /** The numbers of nodes that are only controllers which a cluster can have. With 0, a single broker is its own controller. */
   readonly controllers?: readonly number[];
+  readonly members?: StatedMembers;
   /** The controllers serve the APIs of KRaft, and the nodes send each other Kafka's requests. */
   readonly kraft?: boolean;
   /** ZooKeeper mode. `controllers` are then those of a migration. */
@@ -82,6 +95,20 @@ export type LaunchOptions = Starter & {
 
 export const settingsOf = (options: Starter): NodeSettings =>
   'launch' in options ? options.launch : options.commands;
+
+export const statedNodes = ({ brokers = [], controllers = [] }: StatedMembers = {}): StatedNode[] => [
+  ...brokers,
+  ...controllers,
+];
+
+/** The addresses that the file states for members, ZooKeeper and services. */
+export function statedAddresses({ members, zookeeper, services = {} }: LaunchOptions): string[] {
+  const starters = [...Object.values(services), ...(zookeeper ? [zookeeper] : [])];
+  return [
+    ...statedNodes(members).flatMap(({ address }) => address ?? []),
+    ...starters.flatMap((starter) => settingsOf(starter).addresses ?? []),
+  ];
+}
 
 /** Whether the nodes send each other Kafka's requests, so that a case can play one of them. */
 export const hasKafkaPeers = ({ kraft, zookeeper }: LaunchOptions): boolean =>

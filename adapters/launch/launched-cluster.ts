@@ -12,12 +12,13 @@ import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/o
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { isListening, reachAll } from '../tcp/discover.ts';
+import { permittedAddresses } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
 import { allEnded, BackingMembers } from './backing-members.ts';
 import { ClusterMember } from './cluster-member.ts';
-import { type ClusterPlan, type PlanRequest, planCluster } from './cluster-plan.ts';
-import type { CommandedNode } from './commanded-node.ts';
-import { type Config, hasKafkaPeers } from './launch-options.ts';
+import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './cluster-plan.ts';
+import { CommandedNode } from './commanded-node.ts';
+import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
 import { becomesHealthy, untilReady } from './readiness.ts';
 
 /** When all nodes stop at once, each may wait in vain for another one to take over. */
@@ -53,7 +54,10 @@ export class LaunchedCluster {
   /** Starts all nodes at once, and waits until each names all brokers. */
   static async start(request: ClusterRequest): Promise<LaunchedCluster> {
     const { options, size, controllers, addresses } = request;
-    for (const address of addresses) await requireUnused(address);
+    const stated = statedAddresses(options).flatMap((each) =>
+      permittedAddresses(`tcp:${each}`, request.allowRemote),
+    );
+    for (const address of [...addresses, ...stated]) await requireUnused(address);
     const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
     const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
     const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
@@ -209,13 +213,25 @@ export class LaunchedCluster {
     const { members } = this;
     await reachAll(brokers, hostAndPort(members[0]!.plan.listen), this.request.allowRemote);
     for (const member of members) member.address = brokerOf(member, brokers) ?? brokers[0]!;
-    const taken = brokers.find(({ id }) => this.backing.nodes.some(({ address }) => address.id === id));
-    if (taken !== undefined) {
-      const why = `Metadata names a broker ${taken.id}, but ktck has given this id to a controller or to ZooKeeper`;
-      throw new Refused('START_REFUSED', `${why}. Each node must use its KTCK_NODE_ID.`);
-    }
+    this.#avoidIdsOf(brokers);
     this.#brokers =
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
+  }
+
+  /** Gives another id to a controller or to ZooKeeper if a broker has the same, unless requests or proxies need it. */
+  #avoidIdsOf(brokers: readonly NodeAddress[]): void {
+    const { nodes, zookeeper } = this.backing;
+    const taken = new Set([...brokers, ...nodes.map(({ address }) => address)].map(({ id }) => id));
+    for (const member of nodes.filter(({ address }) => brokers.some(({ id }) => id === address.id))) {
+      if (this.links || (this.request.options.kraft && member !== zookeeper)) {
+        const why = `Metadata names a broker ${member.address.id}, but ktck has given this id to a controller or to ZooKeeper`;
+        throw new Refused(
+          'START_REFUSED',
+          `${why}. Use KTCK_NODE_ID, or state the ids under topology.members.`,
+        );
+      }
+      member.address = { ...member.address, id: takeFreeId(taken) };
+    }
   }
 
   /** Waits until the node names itself; returns why it has not in this time. */
@@ -246,6 +262,9 @@ export class LaunchedCluster {
     // A node that cannot be resumed or cannot rejoin must still end.
     await Promise.allSettled(nodes.flatMap((member) => [member.resume(), member.isolate(false)]));
     const end = async (member: ClusterMember): Promise<void> => {
+      const { node, plan } = member;
+      if (node instanceof CommandedNode && !node.isRunning && (await isListening(plan.listen)))
+        await node.killAgain().catch(() => undefined); // What listens may be a proxy.
       if (nodes.length + Number(this.backing.zookeeper !== undefined) === 1) await member.stop(how);
       else await member.stop('commands' in this.request.options ? 'kill' : how, discardMs);
       await member.wipe();

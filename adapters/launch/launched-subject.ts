@@ -31,6 +31,7 @@ import {
   controllerCounts,
   type LaunchOptions,
   sizeFor,
+  statedAddresses,
   usualControllers,
 } from './launch-options.ts';
 import { LaunchedCluster } from './launched-cluster.ts';
@@ -58,7 +59,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
 
 /** Whether a second cluster can run beside the first. Several nodes must get all their ports, and their metadata store, from the runner. */
 function isIndependent({ options, addresses }: Launch, { members }: LaunchedCluster): boolean {
-  if (addresses.length > 0 || 'commands' in options) return false;
+  if (addresses.length + statedAddresses(options).length > 0 || 'commands' in options) return false;
   const hasOwnStore = !options.externalMetadata || options.services !== undefined;
   return members.length === 1 || (hasOwnStore && (options.launch.ports ?? []).length > 0);
 }
@@ -98,7 +99,7 @@ function subjectOn(
     handlers: {
       ...sockets.handlers,
       ...access.handlers,
-      ...nodeHandlers(options, () => clusters.current),
+      ...nodeHandlers(options, () => clusters.current, adapterOptions.progress),
       'cluster.start': async ({ config, nodes = 1, controllers }) => {
         requireConfig(options, config);
         sockets.closeAll();
@@ -115,7 +116,11 @@ function subjectOn(
       openAnother: async () => subjectOn(clusters.another(), first, launch, adapterOptions),
     }),
   });
-  return withCheckedFaults(subject, adapterOptions.timeoutScale);
+  return withCheckedFaults(
+    subject,
+    adapterOptions.timeoutScale,
+    async (node) => await clusters.current.backing.isServingZooKeeper(node),
+  );
 }
 
 function nodesOf({ brokers, backing }: LaunchedCluster): Operations['cluster.start']['ok'] {

@@ -19,6 +19,8 @@ export interface OwnNode {
   resume(): Promise<void>;
   /** Removes the data that it has outside KTCK_DATA_DIR. */
   wipe?(): Promise<void>;
+  /** Whether it has such data; `undefined` if nothing tells. */
+  hasData?(): Promise<boolean | undefined>;
   /** Cuts it off from the other nodes, or ends that. */
   isolate?(isCut: boolean): Promise<void>;
   /** Its last lines of output. */

@@ -1,5 +1,10 @@
 /** The keys of a subject file, as spec/schemas/subject.schema.json describes them. */
-import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
+import type {
+  ConfigNames,
+  LaunchCommand,
+  NodeCommands,
+  StatedMembers,
+} from '../../adapters/launch/launch-options.ts';
 import type { StatedSecurity } from '../../conformance/driver/access.ts';
 import type { Limits, RemoteTier, Waits } from '../../conformance/driver/operations.ts';
 import type { MechanismName } from '../../conformance/driver/sasl/mechanism.ts';
@@ -23,6 +28,7 @@ export interface SubjectFile {
   readonly topology?: {
     readonly nodes: readonly number[];
     readonly controllers?: readonly number[];
+    readonly members?: StatedMembers;
     readonly kraft?: boolean;
     readonly reuse?: boolean;
     readonly externalMetadata?: boolean;

@@ -8,6 +8,7 @@ import {
   mostNodes,
   type NodeCommands,
   type Starter,
+  statedNodes,
 } from '../../adapters/launch/launch-options.ts';
 import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
@@ -27,6 +28,7 @@ export function settingFault(file: SubjectFile): SettingFault | undefined {
   return (
     sizeFault(file) ??
     rolesFault(file) ??
+    membersFault(file) ??
     servicesFault(file) ??
     processFault(file) ??
     commandsFault(file) ??
@@ -64,6 +66,47 @@ function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): Setting
   return undefined;
 }
 
+function addressFault(place: readonly string[], addresses: readonly string[] = []): SettingFault | undefined {
+  const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
+  return wrong === undefined
+    ? undefined
+    : { place, reason: `"${wrong}" is not an address: write it like 127.0.0.1:9092` };
+}
+
+function membersFault({ topology, commands }: SubjectFile): SettingFault | undefined {
+  if (topology?.members === undefined) return undefined;
+  const { members } = topology;
+  const place = ['topology', 'members'];
+  for (const [role, key] of [
+    ['brokers', 'nodes'],
+    ['controllers', 'controllers'],
+  ] as const) {
+    const largest = Math.max(0, ...(topology[key] ?? []));
+    if ((members[role]?.length ?? largest) !== largest)
+      return {
+        place: [...place, role],
+        reason: `the largest cluster has ${largest} ${role}: list each once, or change topology.${key}`,
+      };
+  }
+  const nodes = statedNodes(members);
+  for (const key of ['id', 'name', 'address'] as const) {
+    const repeated = nodes
+      .flatMap((node) => node[key] ?? [])
+      .find((value, at, all) => all.indexOf(value) < at);
+    if (repeated !== undefined)
+      return {
+        place,
+        reason: `two nodes have the ${key} ${repeated}: list a broker that is also a controller only under brokers`,
+      };
+  }
+  if (commands?.addresses && members.brokers?.some(({ address }) => address !== undefined))
+    return { place, reason: 'commands.addresses has the addresses of the brokers too: delete it' };
+  return addressFault(
+    place,
+    nodes.flatMap(({ address }) => address ?? []),
+  );
+}
+
 function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault | undefined {
   const placed = Object.entries(services).map(([name, keys]) => ({ place: ['services', name], keys }));
   if (typeof zookeeper === 'object') placed.push({ place: ['zookeeper'], keys: zookeeper });
@@ -71,6 +114,8 @@ function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault 
     if ('argv' in keys === 'start' in keys)
       return { place, reason: `${place.join('.')} needs either argv, or start and stop` };
     if ('argv' in keys && keys.argv[0] === '') return { place, reason: 'the name of the program is empty' };
+    const wrong = addressFault([...place, 'addresses'], keys.addresses);
+    if (wrong !== undefined) return wrong;
   }
   return undefined;
 }
@@ -103,9 +148,8 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
   }
   const { addresses } = commands;
   if (addresses === undefined) return undefined;
-  const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
-  if (wrong !== undefined)
-    return at(`"${wrong}" is not an address: write it like 127.0.0.1:9092`, 'addresses');
+  const wrong = addressFault(['commands', 'addresses'], addresses);
+  if (wrong !== undefined) return wrong;
   const largest = Math.max(...(topology?.nodes ?? [addresses.length]));
   if (largest === addresses.length) return undefined;
   return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');

@@ -2,7 +2,7 @@
  * Implements `Cluster`: stops, starts and pauses nodes, cuts links, and reads and changes files.
  *
  * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, if
- *         a clean stop took so long that the process was killed, or if the node still answers.
+ *         a clean stop took so long that the process was killed, or if the node still answers or has data after a wipe.
  */
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
 import { CaseEnded, OperationFailed } from './endings.ts';
@@ -34,7 +34,9 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     return answer;
   };
   const start: Cluster['start'] = async (node, config) => {
-    await perform(subject, 'node.start', config ? { node, config: { ...config } } : { node });
+    await perform(subject, 'node.start', config ? { node, config: { ...config } } : { node }).catch(
+      endIfIneffective,
+    );
     forgetConnections();
     const isBroker = !controllers.includes(node) && node !== zookeeper;
     if (isBroker && !mayLackQuorum(session)) await waitUntilAnswering(session, node);
@@ -60,7 +62,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       forgetConnections();
     },
     resume: async (node) => void (await perform(subject, 'node.resume', { node })),
-    wipe: async (node) => void (await perform(subject, 'node.wipe', { node })),
+    wipe: async (node) => void (await perform(subject, 'node.wipe', { node }).catch(endIfIneffective)),
     isolate: async (node) => await isolate(session, node, true),
     rejoin: async (node) => await isolate(session, node, false),
     cut: async (from, to) => void (await perform(subject, 'link.set', { from, to, isCut: true })),
@@ -73,8 +75,10 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   };
 }
 
+const ineffective: readonly string[] = ['STILL_ANSWERS', 'ANSWERS_AGAIN', 'STILL_HAS_DATA'];
+
 function endIfIneffective(error: unknown): never {
-  if (!(error instanceof OperationFailed) || error.error.code !== 'STILL_ANSWERS') throw error;
+  if (!(error instanceof OperationFailed) || !ineffective.includes(error.error.code)) throw error;
   throw new CaseEnded({ kind: 'inconclusive', reason: error.error.message });
 }
 

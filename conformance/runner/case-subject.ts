@@ -24,6 +24,7 @@ export class CaseSubject {
   readonly #down: Set<number>;
   #restartMs = 0;
   #hasDisturbed = false;
+  #undoneStop: Ending | undefined;
 
   /** `loss`: what another case has found out about the cluster. A case that retries would notice it only after its timeouts. */
   constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
@@ -39,6 +40,8 @@ export class CaseSubject {
       const beganMs = performance.now();
       const answer = await subject.call(operation, args);
       if (isControl) this.#restartMs += performance.now() - beganMs;
+      if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
+        this.#undoneStop = { kind: 'inconclusive', reason: answer.error.message };
       // Also after a failed start: from now on it is the subject's fault that the node is down.
       if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
       return answer;
@@ -74,6 +77,13 @@ export class CaseSubject {
 
   hasStoppedNode(): boolean {
     return this.#down.size > 0;
+  }
+
+  /** The ending of a case whose checks say nothing, because something else has started a node that it had stopped. */
+  async undoneStop(): Promise<Ending | undefined> {
+    if (this.subject.clock === 'real')
+      for (const node of this.#down) await this.subject.call('node.alive', { node }).catch(() => undefined);
+    return this.#undoneStop;
   }
 
   close(): void {

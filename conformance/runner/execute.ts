@@ -113,7 +113,10 @@ export async function execute(execution: Execution): Promise<Executed> {
   const hasFailed = observations.some(({ passed }) => !passed);
   const crash = ranThrough && hasFailed && !definition.destructive ? await crashEnding(probed) : undefined;
   const ending = crash ?? (ranThrough && !hasFailed ? client.waits.unchecked : undefined);
-  const seen = { observations, counters, ...outcome, ...(ending && { ending }) };
+  const undone = await caseSubject.undoneStop();
+  const seen = undone
+    ? { observations: [], counters, ending: undone }
+    : { observations, counters, ...outcome, ...(ending && { ending }) };
   const mayBeOutage = !definition.destructive && lacksResponse(seen, transcript);
   const trace = excused((mayBeOutage && (await outageTrace(probed))) || seen, client.restrictions.excuse);
   await removeSecurityChanges(session, client).catch(() => undefined);
