@@ -4,7 +4,9 @@
  * Units   frames are payloads without their four bytes of length.
  * Errors  `BAD_FRAME` for an invalid frame length. A closed connection is a value.
  */
+
 import type { Socket } from 'node:net';
+import { setImmediate as immediate } from 'node:timers/promises';
 import type { Frames } from './login.ts';
 import { Refused } from './subject.ts';
 
@@ -57,13 +59,22 @@ export class Line implements Channel {
       if (this.#bad !== undefined) throw new Refused('BAD_FRAME', `a frame announces ${this.#bad} bytes`);
       if (this.#closed) return { closed: true };
       const left = deadline - performance.now();
-      if (left <= 0) return { timedOut: true };
-      await this.#somethingWithin(left);
+      if (left > 0) await this.#somethingWithin(left);
+      else if (!(await this.#readsMore())) return { timedOut: true };
     }
   }
 
   close(): void {
     this.#socket.destroy();
+  }
+
+  /** Polls the socket: after a blocked event loop, timers fire before the bytes that came in time are read. */
+  async #readsMore(): Promise<boolean> {
+    const before = this.#socket.bytesRead;
+    // Only between two immediates is there always a whole poll phase.
+    await immediate();
+    await immediate();
+    return this.#closed || this.#socket.bytesRead > before;
   }
 
   #somethingWithin(ms: number): Promise<void> {

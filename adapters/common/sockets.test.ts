@@ -104,3 +104,14 @@ test('accepts connections to its own port, and exchanges frames on them', async 
   await expect(handlers['wire.accept']!({ listener, timeoutMs: 0 })).rejects.toThrow('no listener');
   peer.destroy();
 });
+
+test('reads a response that arrived while the event loop was blocked beyond the deadline', async () => {
+  const accepted = Promise.withResolvers<Socket>();
+  const receive = await receiver(accepted.resolve);
+  const socket = await accepted.promise;
+  await turn(); // Timers are the next phase.
+  const received = receive(1);
+  socket.write(framed('in time'));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+  expect(await received).toEqual(frame('in time'));
+});
