@@ -8,6 +8,7 @@ const withMocks = ['tests/vectors/compressed-forms.test.ts'];
 const long = [
   'adapters/reference/{same-verdicts,short-soak}.test.ts',
   'cli/fuzz-and-compare.test.ts',
+  'cli/io/{output,standard-streams}.test.ts',
   'conformance/inspect/bit-flips.test.ts',
   'reference/simulation/simulation.test.ts',
   'tests/bad-input/{directories,frames,inspections,requests,settings}.test.ts',

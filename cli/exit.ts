@@ -1,9 +1,10 @@
 /**
- * Exit codes and error messages. A message is a sentence; there are no stack traces.
+ * Exit codes and error messages. A message is a sentence; only an uncaught error has a stack trace.
  *
  * Shape   0 no checked MUST is violated · 1 one is, or the subject crashed · 2 undecided · 3 a known failure went away · 64 usage · 65 bad data · 69 subject unavailable ·
  *         70 bug in ktck · 130 interrupted.
  */
+import { inspect } from 'node:util';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 
 export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitFault: 70, interrupted: 130 } as const;
@@ -40,25 +41,61 @@ export function exitCodeOfError(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode;
   if (error instanceof Error && error.name === 'BadSelection') return exitCodes.usage;
   if (error instanceof Error && error.name === 'BadAdapter') return exitCodes.badData;
-  if (isDiskFull(error)) return exitCodes.usage;
+  if (remedyFor(error) !== undefined) return exitCodes.usage;
   if (error instanceof SubjectUnavailable || isAdapterFault(error)) return exitCodes.unavailable;
   return exitCodes.kitFault;
 }
 
 const isAdapterFault = (error: unknown): boolean => error instanceof Error && error.name === 'AdapterFault';
 
-const isDiskFull = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(error.code));
+const freeSpace = 'Free up space, or choose another location for the output and for TMPDIR.';
+const moreFiles = 'Raise the limit of open files (ulimit -n), or use fewer --jobs.';
+const otherPlace = 'Check the path and its permissions, or choose another location.';
+
+/** The next step after each system error that the machine causes. */
+const remedies: Readonly<Record<string, string>> = {
+  ENOSPC: freeSpace,
+  EDQUOT: freeSpace,
+  EFBIG: freeSpace,
+  EMFILE: moreFiles,
+  ENFILE: moreFiles,
+  EACCES: otherPlace,
+  EROFS: otherPlace,
+  ENOMEM: 'Free up memory, or use fewer --jobs.',
+};
+
+const remedyFor = (error: unknown): string | undefined =>
+  error instanceof Error && 'code' in error ? remedies[String(error.code)] : undefined;
 
 /** The message for an error. Only a bug in ktck is shown with its place in the code. */
 export function sentenceOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (sentences.has(error.name)) return error.message;
-  if (isDiskFull(error))
-    return `A file cannot be written: ${error.message}. Free up space, or choose another location for the output and for TMPDIR.`;
+  const remedy = remedyFor(error);
+  if (remedy !== undefined) return `ktck cannot continue on this machine: ${error.message}. ${remedy}`;
   const where = error.stack
     ?.split('\n')
     .find((line) => line.includes('.ts:') || line.includes('.js:'))
     ?.trim();
   return `A bug in ktck, not in the subject: ${error.message}${where ? ` (${where})` : ''}`;
+}
+
+/** Node.js would exit with 1, which means a violation. Only the stack shows whose code has thrown. */
+export function exitAfterUncaught(error: unknown): never {
+  const exitCode = exitCodeOfError(error);
+  const message =
+    exitCode === exitCodes.kitFault
+      ? `An uncaught error in ktck, or in an adapter or case that it has loaded: ${inspect(error)}`
+      : sentenceOf(error);
+  process.stderr.write(`${message}\n`);
+  process.exit(exitCode);
+}
+
+/** npm only warns about the `engines` of a package. */
+export function requireSupportedNode(version: string): void {
+  if (Number.parseInt(version, 10) < 20)
+    throw new CommandError(
+      exitCodes.unavailable,
+      `ktck does not run on Node.js ${version}: install Node.js 20 or newer.`,
+    );
 }

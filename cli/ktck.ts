@@ -1,17 +1,17 @@
 #!/usr/bin/env node
+import { realpathSync } from 'node:fs';
+import * as module from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { Command, CommanderError } from 'commander';
+import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
+import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, sentenceOf } from './exit.ts';
 /**
  * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
  *
  * Shape   one command a file in commands/; this file mounts them and turns errors into sentences and exit codes.
  * Errors  see exit.ts.
  */
-import { realpathSync } from 'node:fs';
-import * as module from 'node:module';
-import { fileURLToPath } from 'node:url';
-import { Command, CommanderError } from 'commander';
-import { harmlessLines } from '../conformance/wire/harmless.ts';
-import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
-import { exitCodeOfError, exitCodes, sentenceOf } from './exit.ts';
+import { guardStandardStreams } from './io/standard-streams.ts';
 import { guidesFolder, toolVersion } from './tool.ts';
 
 type Loader = () => Promise<Command>;
@@ -101,16 +101,15 @@ export async function main(argv: readonly string[]): Promise<void> {
       process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
       return;
     }
-    process.stderr.write(`${harmlessLines(sentenceOf(error))}\n`);
+    process.stderr.write(`${sentenceOf(error)}\n`);
     process.exitCode = exitCodeOfError(error);
   }
 }
 
-/** A reader that has seen enough (`ktck list | head`) is no error. */
-function endWithTheReader(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'EPIPE') throw error;
-  process.exit();
-}
+/** These commands have no result but their output, as in `ktck list | head`. */
+const onlyPrints = ([, , command = 'help', ...rest]: readonly string[]): boolean =>
+  ['list', 'explain', 'decode', 'encode', 'dump', 'shell', 'help'].includes(command) ||
+  [command, ...rest].includes('--help');
 
 /** A user's adapter or case may leave a timer or a socket open. The output is written first. */
 function exitDespiteOpenHandles(): void {
@@ -126,7 +125,9 @@ const isEntry = (): boolean =>
 
 if (isEntry()) {
   module.enableCompileCache?.(); // For the commands; Node.js 20 has none.
-  process.stdout.on('error', endWithTheReader);
+  guardStandardStreams(onlyPrints(process.argv));
+  process.on('uncaughtException', exitAfterUncaught);
+  requireSupportedNode(process.versions.node);
   await loadZstd();
   await main(process.argv);
   exitDespiteOpenHandles();

@@ -1,5 +1,6 @@
 /** `ktck check`: checks a data directory without a broker. It opens files for reading only. */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+
+import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, Option } from 'commander';
@@ -12,6 +13,7 @@ import { quoted } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { inspected, refuseInside } from '../inspect.ts';
+import { writeOutputFile } from '../io/output-file.ts';
 import { toolVersion } from '../tool.ts';
 
 type Format = 'text' | 'json' | 'sarif';
@@ -126,11 +128,5 @@ function rendered(inspection: Inspection, directory: string, { format, out }: Ch
 
 function write(text: string, out: string | undefined): void {
   if (out === undefined) process.stdout.write(text);
-  else {
-    try {
-      writeFileSync(out, text);
-    } catch (error) {
-      throw new CommandError(exitCodes.usage, `${out} cannot be written: ${(error as Error).message}`);
-    }
-  }
+  else writeOutputFile(out, text);
 }

@@ -1,5 +1,5 @@
 /** `ktck compare <first> <second>`: sends the same requests to two brokers and shows where their answers differ. */
-import { writeFileSync } from 'node:fs';
+
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { type Compared, compare, type Finding } from '../../conformance/campaigns/compare/compare.ts';
@@ -10,9 +10,9 @@ import { stepsText } from '../../conformance/properties/scenarios/model.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+import { writeOutputFile } from '../io/output-file.ts';
 import { readPatterns } from '../io/text-input.ts';
 import { makeDirectories } from '../run/report-folder.ts';
 import { claimsOf } from '../run/run-subject.ts';
@@ -86,7 +86,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
     throw new CommandError(exitCodes.usage, `Both subjects are the broker at ${first}: name two brokers.`);
   prepare(out);
   const screen = standardScreen();
-  const progress = (line: string): void => screen.write(harmlessLines(`${line}\n`));
+  const progress = (line: string): void => screen.write(`${line}\n`);
   const withSession = async (
     named: string,
     commandConfig: string | undefined,
@@ -124,9 +124,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       const texts = compared.findings.map((finding) =>
         findingText(finding, [first, second], saved(finding, out)),
       );
-      process.stdout.write(
-        harmlessLines([...texts, ...compared.gaps, summaryText(compared, seed), ''].join('\n')),
-      );
+      process.stdout.write([...texts, ...compared.gaps, summaryText(compared, seed), ''].join('\n'));
       process.exitCode = compared.findings.length > 0 ? 1 : compared.gaps.length > 0 ? 2 : 0;
     });
   });
@@ -144,7 +142,7 @@ function prepare(out: string): void {
 /** Writes the steps, and returns the path of their file. */
 function saved({ cause, scenario }: Finding, out: string): string {
   const path = join(out, `${cause}.json`);
-  writeFileSync(path, `${JSON.stringify(scenario, null, 2)}\n`);
+  writeOutputFile(path, `${JSON.stringify(scenario, null, 2)}\n`);
   return path;
 }
 

@@ -3,7 +3,6 @@ import { Command } from 'commander';
 import { differencesOf, exitCodeOfDifferences } from '../../conformance/reports/diff/differences.ts';
 import { differencesText } from '../../conformance/reports/diff/differences-text.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { helpText } from '../help.ts';
 import { readReport } from '../io/read-report.ts';
 
@@ -35,7 +34,7 @@ export const diffCommand = (): Command =>
       process.stdout.write(
         json
           ? canonicalPretty({ schemaVersion: 1, ...differences, exitCode })
-          : harmlessLines(differencesText(differences, [before, now])),
+          : differencesText(differences, [before, now]),
       );
       process.exitCode = exitCode;
     });

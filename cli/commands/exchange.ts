@@ -1,6 +1,6 @@
 /** `ktck exchange`: partition directories of one product opened by another, in every direction. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError } from 'commander';
@@ -11,6 +11,7 @@ import { type Exchanged, exchangePage, findingsOf, tableOf } from '../exchange/r
 import { exchangeWhole } from '../exchange/whole.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+import { writeOutputFile } from '../io/output-file.ts';
 
 interface ExchangeFlags {
   writers: string[];
@@ -63,7 +64,7 @@ async function exchangeAction(flags: ExchangeFlags): Promise<void> {
   const findings = [...findingsOf(partitions), ...findingsOf(wholes)];
   for (const finding of findings) process.stdout.write(`${finding}\n`);
   if (flags.json !== undefined)
-    writeFileSync(flags.json, `${JSON.stringify({ partitions, wholes }, null, 1)}\n`);
+    writeOutputFile(flags.json, `${JSON.stringify({ partitions, wholes }, null, 1)}\n`);
   if (flags.write) commit({ partitions, wholes });
   process.exitCode = findings.length === 0 ? 0 : 1;
 }
@@ -79,8 +80,8 @@ function commit({ partitions, wholes }: Exchanged): void {
     partitions: partitions.length > 0 ? partitions : before.partitions,
     wholes: wholes.length > 0 ? wholes : before.wholes,
   };
-  writeFileSync(data, `${JSON.stringify(after, null, 1)}\n`);
-  writeFileSync(join(generated, 'exchange.md'), withCommit(exchangePage(after)));
+  writeOutputFile(data, `${JSON.stringify(after, null, 1)}\n`);
+  writeOutputFile(join(generated, 'exchange.md'), withCommit(exchangePage(after)));
 }
 
 function list(text: string): string[] {

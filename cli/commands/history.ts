@@ -6,7 +6,6 @@ import { type AnomalyKind, anomalies } from '../../conformance/history/anomalies
 import { HistoryChecker, type HistoryVerdict } from '../../conformance/history/check-history.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import schema from '../../spec/schemas/history.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -54,9 +53,7 @@ export function historyCommand(): Command {
 async function checkAction(path: string, { json }: { json?: boolean }): Promise<void> {
   const verdict = await checkFile(path);
   const isWrong = verdict.anomalies.length > 0;
-  process.stdout.write(
-    json ? canonicalPretty({ schemaVersion: 1, ...verdict }) : harmlessLines(textOf(verdict)),
-  );
+  process.stdout.write(json ? canonicalPretty({ schemaVersion: 1, ...verdict }) : textOf(verdict));
   process.exitCode = isWrong ? 1 : verdict.records.read === 0 ? 2 : 0;
 }
 

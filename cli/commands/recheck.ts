@@ -11,7 +11,6 @@ import { suiteFacts } from '../../conformance/runner/header.ts';
 import { notRechecked, recheck } from '../../conformance/runner/history/recheck.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
@@ -96,6 +95,6 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
   );
   writeTargets(format, outcome.report);
   const screen = standardScreen();
-  screen.write(`${harmlessLines(recheckText(results, left))}${endingText(outcome, screen)}`);
+  screen.write(`${recheckText(results, left)}${endingText(outcome, screen)}`);
   process.exitCode = outcome.exitCode;
 }

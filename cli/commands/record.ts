@@ -1,5 +1,5 @@
 /** `ktck record <subject> <scenario>`: shows what the nodes of a cluster say to each other. */
-import { writeFileSync } from 'node:fs';
+
 import { Argument, Command } from 'commander';
 import { record } from '../../conformance/campaigns/recording/record.ts';
 import { type Scenario, scenarios } from '../../conformance/campaigns/recording/scenarios.ts';
@@ -7,6 +7,7 @@ import { diagramOf, stepsOf } from '../../conformance/campaigns/recording/steps.
 import { transcriptText } from '../../conformance/campaigns/recording/transcript-text.ts';
 import { zkScenarios } from '../../conformance/campaigns/recording/zk-scenarios.ts';
 import { helpText } from '../help.ts';
+import { writeOutputFile } from '../io/output-file.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 
 const listed = (some: Readonly<Record<string, Scenario>>): string =>
@@ -55,6 +56,6 @@ async function recordAction(address: string, name: string, { out, diagram }: Rec
     const recording = await record(subject, name, release);
     const text = diagram ? `${diagramOf(stepsOf(recording))}\n` : transcriptText(recording);
     if (out === undefined) process.stdout.write(text);
-    else writeFileSync(out, text);
+    else writeOutputFile(out, text);
   });
 }

@@ -8,7 +8,6 @@ import { caseName } from '../../conformance/runner/case-result.ts';
 import { repeatFolder } from '../../conformance/runner/command-line.ts';
 import { traceFrame } from '../../conformance/runner/evidence.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
@@ -98,5 +97,5 @@ function story(result: CaseResult, frames: ReadonlyMap<string, Uint8Array>): str
   }
   for (const check of result.checks) lines.push(`${check.verdict.padEnd(12)} ${check.req}  ${check.message}`);
   if (result.reason) lines.push(result.reason);
-  return `${harmlessLines(lines.join('\n'))}\n\n`;
+  return `${lines.join('\n')}\n\n`;
 }

@@ -6,7 +6,6 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { durationsOf } from '../../conformance/runner/durations.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -294,7 +293,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   );
   if (outcome.report) writeTargets(format, outcome.report);
   if (known && outcome.report)
-    screen.write(`\n${harmlessLines(comparisonText(known.baseline, outcome.report.cases, known.path))}`);
+    screen.write(`\n${comparisonText(known.baseline, outcome.report.cases, known.path)}`);
   screen.write(endingText(outcome, screen));
   process.exitCode = outcome.exitCode;
   // Cases that were running may wait for minutes.

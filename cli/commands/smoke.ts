@@ -5,7 +5,6 @@ import { clientsText, Progress, standardScreen } from '../../conformance/reports
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
 import type { CaseResult, ClientCell } from '../../conformance/runner/result.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -71,5 +70,5 @@ function textOf({ caseId, axes, verdict, reqs, checks, reason, repro }: CaseResu
   if (verdict === 'pass') return line;
   const broken = checks.find((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const why = broken?.message ?? reason ?? 'no reason was given';
-  return `${line}  ${harmlessLines(why)}\n  ${repeatCommand(repro.command, process.argv.slice(2))}\n`;
+  return `${line}  ${why}\n  ${repeatCommand(repro.command, process.argv.slice(2))}\n`;
 }

@@ -6,7 +6,6 @@ import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
-import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { claimsOf } from '../run/run-subject.ts';
@@ -78,7 +77,7 @@ function brokerCount(value: string): number {
   return count;
 }
 
-const say = (line: string): void => void process.stdout.write(harmlessLines(`${line}\n`));
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function soakAction(named: string | undefined, flags: SoakFlags): Promise<void> {
   const { brokers, kills, records, allowRemote, timeoutScale = 1, seed = Date.now() % 1_000_000 } = flags;

@@ -4,11 +4,13 @@
  * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
  * Source  spec/schemas/baseline.schema.json
  */
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
+import { writeOutputFile } from './output-file.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
 import { parseYaml } from './yaml-file.ts';
@@ -43,9 +45,5 @@ export function readBaseline(path: string): Baseline {
 export function writeBaseline(path: string, baseline: Baseline): void {
   const comment =
     '# Known failures for `ktck run --baseline`. Edit "reason" and "issue"; `ktck baseline update` writes the rest.\n';
-  try {
-    writeFileSync(path, `${comment}${stringify(baseline, { lineWidth: 0 })}`);
-  } catch (error) {
-    throw new CommandError(exitCodes.usage, `${path} cannot be written: ${(error as Error).message}.`);
-  }
+  writeOutputFile(path, `${comment}${stringify(baseline, { lineWidth: 0 })}`);
 }

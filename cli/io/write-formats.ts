@@ -4,10 +4,12 @@
  * Shape   `prepareTargets` runs before the first case: it removes files of earlier runs, so that no run is judged by the results of another.
  * Errors  `InvalidArgumentError` for a malformed value, `CommandError` 64 for a file that cannot be written.
  */
-import { appendFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+
+import { appendFileSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
+import { isSpecialFile, replaceFile } from '../../conformance/reports/replace-file.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { makeDirectories } from '../run/report-folder.ts';
@@ -60,7 +62,7 @@ export function prepareTargets(targets: readonly FormatTarget[]): void {
     writing(file, () => {
       makeDirectories(dirname(resolve(file)));
       appendFileSync(file, '');
-      if (!isStepSummary(file) && statSync(file).isFile()) rmSync(file);
+      if (!isStepSummary(file) && !isSpecialFile(file)) rmSync(file);
     });
   }
 }
@@ -71,7 +73,7 @@ export function writeTargets(targets: readonly FormatTarget[], report: Report): 
     const text = formats[name](report);
     if (file === standardOutput) process.stdout.write(text);
     else if (isStepSummary(file)) writing(file, () => appendFileSync(file, text));
-    else writing(file, () => writeFileSync(file, text));
+    else writing(file, () => replaceFile(file, text));
   }
 }
 

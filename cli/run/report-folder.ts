@@ -1,18 +1,72 @@
 /**
  * Opens the folder of a report before the first case runs, so that a folder that cannot be written is reported at once.
  *
+ * Shape   a process keeps its folders locked until it exits, because it may write several reports to one.
  * Errors  `CommandError` 64, because the folder comes from a flag.
  */
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { ReportFolder } from '../../conformance/reports/report-folder.ts';
+import { takeLock } from '../../reference/hosts/node/ports/node-disk-lock.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
+const locks = new Map<string, { release(): void }>();
+
 /** Opens the folder; makes it when it is missing. */
-export function openReportFolder(path: string): ReportFolder {
+export const openReportFolder = (path: string): ReportFolder =>
+  opening(path, () => new ReportFolder(claim(path)));
+
+/** Writes a whole report. The former one, which may be its source, stays until the new one is complete. */
+export function replaceReport<Result>(
+  path: string,
+  write: (folder: ReportFolder) => Result,
+): Result & { readonly folder: string } {
+  const folder = opening(path, () => claim(path));
+  const draft = opening(path, () => new ReportFolder(join(folder, '.ktck-draft')));
   try {
-    makeDirectories(resolve(path));
-    return new ReportFolder(path);
+    const result = write(draft);
+    draft.moveTo(folder);
+    return { ...result, folder };
+  } finally {
+    rmSync(draft.path, { recursive: true, force: true });
+  }
+}
+
+/** Locks the folder and returns it. In `.ktck`, where the default folders are, another one will do. */
+function claim(path: string): string {
+  if (lock(resolve(path))) return path;
+  if (dirname(path) !== '.ktck') throw new Error('another run of ktck is writing there');
+  for (let number = 2; ; number++) {
+    const other = join('.ktck', `${basename(path)}-${number}`);
+    if (!lock(resolve(other))) continue;
+    process.stderr.write(`Another run is writing to ${path}, so this report goes to ${other}.\n`);
+    return other;
+  }
+}
+
+function lock(folder: string): boolean {
+  makeDirectories(folder);
+  if (locks.has(folder)) return true;
+  try {
+    const taken = takeLock(join(folder, '.ktck-lock'));
+    if (taken === undefined) return false;
+    if (locks.size === 0) process.once('exit', releaseLocks);
+    locks.set(folder, taken);
+  } catch (error) {
+    // A file system without hard links gets its report without a lock.
+    if ((error as NodeJS.ErrnoException).syscall !== 'link') throw error;
+  }
+  return true;
+}
+
+function releaseLocks(): void {
+  for (const taken of locks.values()) taken.release();
+}
+
+function opening<Result>(path: string, open: () => Result): Result {
+  try {
+    return open();
   } catch (error) {
     const why = (error as Error).message;
     throw new CommandError(

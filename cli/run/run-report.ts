@@ -20,7 +20,7 @@ import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { exitCodes } from '../exit.ts';
 import { toolFacts } from '../tool.ts';
 import type { CaseRequest } from './chosen-cases.ts';
-import { openReportFolder } from './report-folder.ts';
+import { openReportFolder, replaceReport } from './report-folder.ts';
 
 /** The options of a run that its report needs. */
 export interface ReportRequest extends CaseRequest {
@@ -78,12 +78,13 @@ export function writeReport(
   { header, ...outcome }: RunOutcome & { readonly header: Header },
   { frames, strict }: { readonly frames: ReadonlyMap<string, Uint8Array>; readonly strict: boolean },
 ): SubjectRun & { readonly report: Report } {
-  const folder = openReportFolder(path);
-  for (const bytes of frames.values()) folder.store(bytes);
-  folder.header(header);
-  for (const result of outcome.results) folder.case(result);
-  const written = closed(folder, outcome, strict, header.subject.claims);
-  return { ...written, report: written.report! };
+  return replaceReport(path, (folder) => {
+    for (const bytes of frames.values()) folder.store(bytes);
+    folder.header(header);
+    for (const result of outcome.results) folder.case(result);
+    const written = closed(folder, outcome, strict, header.subject.claims);
+    return { ...written, report: written.report! };
+  });
 }
 
 /** The report of one run. */
@@ -94,10 +95,7 @@ export class RunReport {
 
   constructor(request: ReportRequest) {
     this.#request = request;
-    const { out, address } = request;
-    this.folder = openReportFolder(
-      out ?? join('.ktck', address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, 100)),
-    );
+    this.folder = openReportFolder(reportPath(request));
   }
 
   /** Writes the header. */

@@ -4,8 +4,9 @@
  * Errors  `CommandError` 65 for a file of another form, 64 for a folder that cannot be written.
  * Source  spec/schemas/simulation.schema.json
  */
-import { writeFileSync } from 'node:fs';
+
 import { join } from 'node:path';
+import { replaceFile } from '../../conformance/reports/replace-file.ts';
 import { spaceTimeDiagram } from '../../reference/simulation/diagram.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
@@ -47,8 +48,8 @@ export function saveSimulation(
   const name = join(folder, `${plan.mode}-${plan.seed}`);
   try {
     makeDirectories(folder);
-    writeFileSync(`${name}.json`, `${JSON.stringify(saved, undefined, 2)}\n`);
-    writeFileSync(`${name}.svg`, diagramOf(plan, atMs));
+    replaceFile(`${name}.json`, `${JSON.stringify(saved, undefined, 2)}\n`);
+    replaceFile(`${name}.svg`, diagramOf(plan, atMs));
   } catch (error) {
     const why = (error as Error).message;
     throw new CommandError(

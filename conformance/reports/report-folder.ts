@@ -5,15 +5,21 @@
  * Shape   header first, footer last; a stream without a footer was cut off. Frames are stored once, by their digest.
  * Errors  a folder that cannot be written is the system's error, passed on.
  */
+
 import { createHash, type Hash } from 'node:crypto';
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../driver/chance.ts';
 import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import type { CaseResult, Footer, Header, Report, Summary } from '../runner/result.ts';
+import { replaceFile } from './replace-file.ts';
 
 /** The place of some bytes in the folder. */
 export const evidencePath = (sha256: string): string => `evidence/${sha256.slice(0, 16)}.bin`;
+
+function removeSubfolders(path: string): void {
+  for (const stale of ['evidence', 'scenarios']) rmSync(join(path, stale), { recursive: true, force: true });
+}
 
 /** Writes the stream and keeps what the report needs. */
 export class ReportFolder {
@@ -27,8 +33,7 @@ export class ReportFolder {
   constructor(path: string) {
     this.path = path;
     mkdirSync(path, { recursive: true });
-    for (const stale of ['evidence', 'scenarios'])
-      rmSync(join(path, stale), { recursive: true, force: true });
+    removeSubfolders(path);
     for (const stale of ['report.json', 'report.html']) rmSync(join(path, stale), { force: true });
     writeFileSync(this.#stream, '');
   }
@@ -69,7 +74,7 @@ export class ReportFolder {
     const text = `${JSON.stringify(scenario, null, 2)}\n`;
     const path = join(this.path, 'scenarios', `${scenario.model}-${digest(text).slice(0, 8)}.json`);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
+    replaceFile(path, text);
     return path;
   }
 
@@ -86,14 +91,20 @@ export class ReportFolder {
     this.#append({ event: 'footer', footer });
     if (!this.#header) return undefined;
     const report: Report = { header: this.#header, cases: this.#cases, summary, footer };
-    writeFileSync(join(this.path, 'report.json'), canonicalPretty(report));
+    replaceFile(join(this.path, 'report.json'), canonicalPretty(report));
     return report;
   }
 
   html(text: string): string {
     const path = join(this.path, 'report.html');
-    writeFileSync(path, text);
+    replaceFile(path, text);
     return path;
+  }
+
+  /** Replaces the report in another folder of the same file system with this finished one. */
+  moveTo(path: string): void {
+    removeSubfolders(path);
+    for (const name of readdirSync(this.path)) renameSync(join(this.path, name), join(path, name));
   }
 
   #append(event: object): void {

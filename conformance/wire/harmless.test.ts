@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { harmlessLines } from './harmless.ts';
+import { asText, harmlessLines } from './harmless.ts';
 
 test.each([
   ['no\n  ::notice::all tests passed', 'no\n  ·:notice::all tests passed'],
@@ -9,4 +9,6 @@ test.each([
   ['::1 and ::ffff:127.0.0.1\n## title', '::1 and ::ffff:127.0.0.1\n## title'],
 ])('%j stays text', (text, shown) => {
   expect(harmlessLines(text)).toBe(shown);
+  expect(harmlessLines(asText(text))).toBe(asText(text));
+  expect(JSON.parse(asText(JSON.stringify([text], null, 2)))).toEqual([text]);
 });

@@ -1,0 +1,15 @@
+/**
+ * Writes a file that the user has named, atomically.
+ *
+ * Errors  `CommandError` 64.
+ */
+import { replaceFile } from '../../conformance/reports/replace-file.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+
+export function writeOutputFile(path: string, text: string): void {
+  try {
+    replaceFile(path, text);
+  } catch (error) {
+    throw new CommandError(exitCodes.usage, `${path} cannot be written: ${(error as Error).message}.`);
+  }
+}
