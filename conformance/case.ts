@@ -5,6 +5,8 @@
  * Rules   every `expect` names its requirement; every declared requirement is checked at least once for every axis value; no verdict
  *         depends only on a timeout; a case with invalid requests ends with `client.expectAlive()`.
  */
+
+import type { Trigger } from '../spec/requirements/define.ts';
 import type { RequirementId } from '../spec/requirements/index.ts';
 import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own.ts';
 import type { Client } from './driver/client.ts';
@@ -12,6 +14,7 @@ import type { Cluster } from './driver/cluster.ts';
 import type { Expect } from './driver/expect.ts';
 import type { Capability } from './driver/operations.ts';
 import type { Security } from './driver/security.ts';
+import type { RecentExchanges } from './driver/transcript.ts';
 
 /** A list of values, or all common versions of an API. */
 export type Axis =
@@ -36,6 +39,8 @@ export interface CaseFacts<Id = RequirementId> {
   readonly minEvidence?: Readonly<Record<string, number>>;
   /** Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no verdict. */
   readonly isDrawn?: boolean;
+  /** What it takes to fail the case, in place of the triggers of its requirements. */
+  readonly trigger?: Trigger;
   run(context: never): Promise<void>;
 }
 
@@ -68,7 +73,7 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   readonly destructive?: boolean;
   /**
    * A destructive case that may run beside others with this flag, so that all share each restart or failover. It changes only its own topics,
-   * groups and files, and it does not matter how much time passes before a fault.
+   * groups and files, it does not matter how much time passes before a fault, and no other case can change what it checks.
    */
   readonly sharesFaults?: boolean;
   run(context: CaseContext<Id>): Promise<void>;
@@ -95,9 +100,11 @@ export interface CaseContext<Id = RequirementId> {
   enforces(requirement: RequirementId): boolean;
   /** The report gets the scenario as a file in its folder `scenarios`. */
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
+  /** For `after` of a check that is made later than its requests. */
+  recentExchanges(): RecentExchanges;
   /** `conclude` is called if the case reaches its time limit, to make the checks that the case has put off. */
   atTimeLimit(conclude: () => void): void;
-  /** Ends the case as `untestable` with a reason. The report shows `error 3` in it as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
+  /** Ends the case as `untestable` with a reason. In a case of `--cases`, the report shows `error 3` as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
   untestable(reason: string): never;
 }
 

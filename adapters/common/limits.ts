@@ -4,7 +4,7 @@
  * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics names them, so cases delete theirs.
  */
 import { rowsOf } from '../../conformance/driver/destinations.ts';
-import { type Limits, type Subject, tooManyTopics } from '../../conformance/driver/operations.ts';
+import { type Limits, type Subject, topicLimit } from '../../conformance/driver/operations.ts';
 import { decodeRequest, decodeResponse } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
@@ -33,8 +33,10 @@ export function withLimits(subject: Subject, limits: Limits): Subject {
       operation === 'wire.send'
         ? readable(() => decodeRequest(bytesOf(bytes).subarray(lengthBytes)))
         : undefined;
-    const reason = request && (excessOf(request, limits) ?? topics.sent(connection, request));
+    const reason = request && excessOf(request, limits);
     if (reason) return { unsupported: { feature: 'limits', reason } };
+    const tooMany = request && topics.sent(connection, request);
+    if (tooMany) return { unsupported: { feature: topicLimit, reason: tooMany } };
     const answer = await subject.call(operation, args);
     if ('ok' in answer && 'frame' in answer.ok) topics.received(connection, answer.ok.frame);
     return answer;
@@ -82,7 +84,7 @@ class TopicCount {
     if (api !== 'CreateTopics' || body.validateOnly === true || this.#most === Infinity) return undefined;
     const after = new Set([...this.#names, ...namesIn(body)]);
     if (after.size > this.#most)
-      return `${tooManyTopics}: at most ${this.#most} are allowed at a time (limits.maxTopics)`;
+      return `the case would have too many topics: at most ${this.#most} are allowed at a time`;
     this.#open.set(connection, { request, added: namesIn(body).filter((name) => !this.#names.has(name)) });
     this.#names = after;
     return undefined;

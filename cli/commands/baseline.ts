@@ -1,7 +1,9 @@
 /** `ktck baseline update|show|prune`: keeps the list of known failures for `ktck run --baseline`. */
+
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
-import { type Baseline, changed, keyOf, linesOf } from '../../conformance/reports/baseline/baseline.ts';
+import { type Baseline, changed, linesOf } from '../../conformance/reports/baseline/baseline.ts';
+import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
 import { isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
@@ -12,6 +14,7 @@ import { readReport } from '../io/read-report.ts';
 interface BaselineFlags {
   readonly baseline: string;
   readonly reason: string;
+  readonly intermittent?: boolean;
 }
 
 const examples = `
@@ -19,6 +22,7 @@ Examples:
   ktck run tcp:127.0.0.1:9092 --out report
   ktck baseline update report --reason 'transactions are not supported yet'
   ktck run tcp:127.0.0.1:9092 --out report --baseline ktck.baseline.yaml
+  ktck baseline update report --intermittent --reason 'a race in CreateTopics'
   ktck baseline prune report
   ktck baseline show`;
 
@@ -32,6 +36,7 @@ export function baselineCommand(): Command {
     .argument('<report>', 'folder of the report')
     .option(...file)
     .option('--reason <text>', 'why the new failures are accepted', 'not examined yet')
+    .option('--intermittent', 'the broker is unchanged: mark failures that came or went as intermittent')
     .action((report: string, flags: BaselineFlags) => change(report, flags, flags.reason));
   command
     .command('prune')
@@ -54,6 +59,7 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   const ids = new Set((await loadSuite()).map(({ id }) => id));
   const after = changed(before, {
     results,
+    intermittent: flags.intermittent,
     exists: (id) => ids.has(id) || isOwnCase(id),
     ...(reason === undefined ? {} : { reason }),
   });
@@ -72,7 +78,7 @@ function show({ failures }: Baseline): void {
     const title = requirements[row.requirement as RequirementId]?.title ?? 'unknown requirement';
     const issue = row.issue === undefined ? '' : ` (${row.issue})`;
     const lines = [
-      `${keyOf(row)}: ${title}`,
+      `${keyOf(row)}: ${title}${row.intermittent ? ' (intermittent)' : ''}`,
       `  ${row.reason}${issue}`,
       ...row.cases.map((name) => `  ${name}`),
     ];

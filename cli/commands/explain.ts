@@ -52,14 +52,14 @@ export function explainCommand(): Command {
 /** A requirement with its cases. */
 export async function explainRequirement(id: RequirementId, suite: readonly Explained[]): Promise<string> {
   const requirement: Requirement = requirements[id];
-  const { level, profile, harm, title, text, why, applies, source, observed, ambiguity, status } =
+  const { level, profile, harm, trigger, title, text, why, applies, source, observed, ambiguity, status } =
     requirement;
   const until = applies.until ? ` until ${applies.until}` : '';
   const cases = suite.filter((definition) => definition.checks.includes(id));
   const { code, mutants } = await inSources(id);
   return [
     `${id}  ${title}`,
-    `${level} · profile ${profile} · harm: ${harm} · since ${applies.since}${until} · ${applies.modes.join(', ')} · chapter ${mechanismOfRequirement(id)}`,
+    `${level} · profile ${profile} · harm: ${harm} · trigger: ${trigger} · since ${applies.since}${until} · ${applies.modes.join(', ')} · chapter ${mechanismOfRequirement(id)}`,
     ...(status ? [`Withdrawn: ${status.withdrawn}`] : []),
     '',
     wrap(text),

@@ -4,9 +4,11 @@
  * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
  * Source  spec/schemas/result.schema.json
  */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
+import { attemptsOf } from '../../conformance/runner/attempts.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
@@ -77,7 +79,8 @@ export function readEvidence(
 ): ReadonlyMap<string, Uint8Array> {
   const folder = dirname(eventsOfUnended(path) ?? reportFile(path));
   const frames = new Map<string, Uint8Array>();
-  for (const { path: name, sha256 } of cases.flatMap(({ evidence }) => evidence)) {
+  const attempts = cases.flatMap((result) => [attemptsOf(result), result.replaces ?? []].flat());
+  for (const { path: name, sha256 } of attempts.flatMap(({ evidence }) => evidence)) {
     const file = join(folder, name);
     if (frames.has(name) || !/^evidence\/\w+\.bin$/.test(name) || !existsSync(file)) continue;
     const bytes = readFileSync(file);

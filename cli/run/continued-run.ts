@@ -5,13 +5,16 @@
  * Shape   the rest has a folder of its own until both are joined, so that a process that is killed leaves the earlier report as it was.
  * Errors  `CommandError` 65 for the report of one shard, and for one of another subject; the folder of the rest then stays.
  */
+
 import { rmSync } from 'node:fs';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { attemptText } from '../../conformance/reports/attempts-text.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
-import { caseDigest } from '../../conformance/runner/case-result.ts';
+import { attemptOf, hasFailed } from '../../conformance/runner/attempts.ts';
+import { caseDigest, caseName } from '../../conformance/runner/case-result.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { type CaseResult, type Report, type Verdict, verdicts } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -69,13 +72,42 @@ export async function continuedRun(
       exitCodes.badData,
       `${path} and this run differ in ${other}, so they were not joined: the results of this run are in ${rest.folder}.`,
     );
-  const both = merged([{ report: rest.report }, { report: known }]);
+  const failed = resultsOf(
+    earlier,
+    new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id))),
+    request.known?.baseline,
+  );
+  const cases = afterFailures(rest.report.cases, failed.cases.filter(hasFailed));
+  for (const result of cases.filter(({ replaces }) => replaces))
+    request.progress.note(
+      `${nameOf(result)} is now ${result.verdict}. This replaces ${attemptText(result.replaces!)}.`,
+    );
+  for (const result of earlier.cases.filter(
+    (each) => hasFailed(each) && !selected.some(({ id }) => id === each.caseId),
+  ))
+    request.progress.note(
+      `${nameOf(result)} is not selected. The new report lacks its ${attemptText(result)}.`,
+    );
+  const both = merged([{ report: { ...rest.report, cases } }, { report: known }]);
   const { select, skip } = selection;
   const header = { ...both.header, invocation: { ...both.header.invocation, select, skip } };
   const evidence = new Map([...frames, ...rest.frames]);
   const written = writeReport(out, { ...both, header }, { frames: evidence, strict });
   rmSync(rest.folder, { recursive: true, force: true });
   return written;
+}
+
+const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
+/** The new results, each with the failure that it replaces. A failure stays until the subject gets another verdict for it. */
+function afterFailures(now: readonly CaseResult[], failures: readonly CaseResult[]): CaseResult[] {
+  const results = new Map(now.map((result) => [nameOf(result), result]));
+  for (const failure of failures) {
+    const again = results.get(nameOf(failure));
+    const isJudged = again?.attribution === 'subject' || again?.verdict === 'inapplicable';
+    results.set(nameOf(failure), isJudged ? { ...again, replaces: attemptOf(failure) } : failure);
+  }
+  return [...results.values()];
 }
 
 function quickest({ cases }: Report, among: ReadonlySet<string>): string {

@@ -35,7 +35,8 @@ const useOf = (name: string, operations: ClientCase['operations'], use: typeof c
   async run(context) {
     await use(context, await Topic.create(context));
     const [error] = context.subject.allErrors;
-    if (error !== undefined) throw new CaseEnded({ kind: 'inconclusive', reason: `it reported "${error}"` });
+    if (error !== undefined)
+      throw new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason: `it reported "${error}"` });
   },
 });
 

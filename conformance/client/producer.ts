@@ -72,6 +72,7 @@ export class Producer {
     if (failure === undefined) return values;
     throw new CaseEnded({
       kind: 'inconclusive',
+      cause: 'not-reached',
       reason: `the client had to send a record first, but it reported "${failure}"`,
     });
   }
@@ -144,6 +145,7 @@ export class Producer {
     const why = result === 'error' ? `it reported "${this.#context.subject.allErrors.at(-1)}"` : result;
     throw new CaseEnded({
       kind: 'inconclusive',
+      cause: 'not-reached',
       reason: `the client had to ${action} a transaction first: ${why}`,
     });
   }

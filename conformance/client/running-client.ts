@@ -135,6 +135,7 @@ export class RunningClient {
     if (instead !== undefined)
       throw new CaseEnded({
         kind: 'inconclusive',
+        cause: 'not-reached',
         reason: `the client had to ${what} first, but ${instead}`,
       });
   }
@@ -145,14 +146,19 @@ export class RunningClient {
     const missed = situations.find(({ isReceived }) => !isReceived)?.facts;
     const instead = this.allErrors.length > 0 ? `; it reported "${this.allErrors[0]}"` : '';
     if (missed !== undefined && exchanges.length === 0)
-      return { kind: 'inconclusive', reason: `the client sent no request${instead}` };
+      return { kind: 'inconclusive', cause: 'not-reached', reason: `the client sent no request${instead}` };
     if (missed?.unless !== undefined) return { kind: 'inapplicable', reason: missed.unless };
     if (missed !== undefined)
-      return { kind: 'inconclusive', reason: `the client never got ${missed.what}${instead}` };
+      return {
+        kind: 'inconclusive',
+        cause: 'not-reached',
+        reason: `the client never got ${missed.what}${instead}`,
+      };
     const ended = this.#errors.find(({ event, seenMs }) => event === 'ended' && seenMs < this.#situationMs);
     return (
       ended && {
         kind: 'inconclusive',
+        cause: 'not-reached',
         reason: `the client gave up before the case began: "${ended.message}"`,
       }
     );

@@ -137,6 +137,7 @@ export class Topic {
       if (replicas.join() !== `${broker}`)
         throw new CaseEnded({
           kind: 'inconclusive',
+          cause: 'not-reached',
           reason: `partition ${partition} did not get to broker ${broker}`,
         });
     }

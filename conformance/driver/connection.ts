@@ -14,7 +14,7 @@ import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import type { Restrictions } from './restrictions.ts';
 import { keepSecret } from './secrets.ts';
-import { framed, probe, runningNodes, type Session } from './session.ts';
+import { framed, goneEnding, probe, runningNodes, type Session } from './session.ts';
 import { repetitionOf } from './throttling.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
@@ -25,6 +25,8 @@ interface Waiting {
   readonly api: string;
   readonly version: number;
   readonly body: Tree;
+  /** Its place in the transcript. */
+  readonly ordinal: number;
 }
 
 /** How a connection is opened; by default on the usual listener, with the login of the run. */
@@ -113,9 +115,11 @@ export class WireConnection implements Connection {
       clientId: options.clientId === undefined ? 'ktck' : options.clientId,
       ...(options.unknownTags ? { unknownTags: options.unknownTags } : {}),
     });
+    const ordinal = this.#transcript.position;
     this.#note('sent', 'frame', payload, { api, version });
     // A Produce with acks=0 is never answered; waiting for it would shift every later answer by one.
-    if (!(api === 'Produce' && body.acks === 0)) this.#waiting.push({ correlationId, api, version, body });
+    if (!(api === 'Produce' && body.acks === 0))
+      this.#waiting.push({ correlationId, api, version, body, ordinal });
     await this.#write(framed(payload));
     return correlationId;
   }
@@ -225,7 +229,7 @@ export class WireConnection implements Connection {
     const liveness = await probe(this.#session, this.#node);
     if (!liveness.alive) {
       const message = `${api} v${version} was not answered, and ${liveness.message}`;
-      throw new CaseEnded({ kind: 'gone', how: liveness.how, message, node: this.#node });
+      throw new CaseEnded(goneEnding(liveness, message));
     }
     // The broker may have passed the request on to a node that the case has paused, and must give that up first.
     const isOneAway = runningNodes(this.#session).length < this.#session.nodes.length;
@@ -236,7 +240,7 @@ export class WireConnection implements Connection {
     const liveness = await probe(this.#session, this.#node);
     if (!liveness.alive) {
       const message = `the connection was closed after ${api} v${version}, and ${liveness.message}`;
-      throw new CaseEnded({ kind: 'gone', how: liveness.how, message, node: this.#node });
+      throw new CaseEnded(goneEnding(liveness, message));
     }
     return unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
   }
@@ -276,7 +280,7 @@ export class WireConnection implements Connection {
     direction: 'sent' | 'received',
     what: 'frame' | 'bytes' | 'closed' | 'timeout',
     bytes: Uint8Array,
-    request?: Pick<Waiting, 'api' | 'version'>,
+    request?: Pick<Waiting, 'api' | 'version'> & Partial<Waiting>,
   ): void {
     const about = request ? { api: request.api, version: request.version } : {};
     this.#transcript.note({
@@ -285,6 +289,7 @@ export class WireConnection implements Connection {
       bytes,
       connection: this.#handle,
       ...about,
+      ...(request?.ordinal !== undefined && { answers: request.ordinal }),
       ...(this.#opening.listener && { isBeforeLogin: true }),
     });
   }

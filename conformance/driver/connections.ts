@@ -43,6 +43,7 @@ export class Connections {
         if (isKnown || !(error instanceof OperationFailed)) throw error;
         throw new CaseEnded({
           kind: 'inconclusive',
+          cause: 'unusable-answers',
           reason: `the subject has named broker ${node}, which is not among its brokers`,
         });
       },

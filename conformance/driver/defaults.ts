@@ -7,13 +7,13 @@
  * Errors  for a subject that does not return the configuration of a topic nothing is set. A value that it does not accept is left out,
  *         unless the cases cannot do without it.
  */
+
 import { configDefinition } from '../../spec/protocol/configs.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester } from './client.ts';
 import { deleteTopics } from './delete-topics.ts';
-import { CaseEnded } from './endings.ts';
+import { hasCause } from './endings.ts';
 import { prefixOf } from './operations.ts';
-import { policyForbids } from './refusals.ts';
 import { appliesTo } from './releases.ts';
 import type { Session } from './session.ts';
 
@@ -79,8 +79,7 @@ async function differing(session: Session, connection: Requester): Promise<Confi
   if (!range || range.max < configsSince) return {};
   const validated = async (configs: Configs): Promise<Tree | undefined> =>
     await validate(session, connection, Math.min(range.max, 7), configs).catch((error: unknown) => {
-      if (error instanceof CaseEnded && error.message.startsWith(policyForbids))
-        return { errorCode: invalidConfig };
+      if (hasCause(error, 'policy')) return { errorCode: invalidConfig };
       throw error;
     });
   const result = await validated({});

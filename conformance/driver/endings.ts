@@ -5,23 +5,81 @@
  * Errors  any other exception from a case is reported as `kit-fault`.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { Meaning } from './meaning.ts';
 import type { OperationError } from './operations.ts';
 
-/** Why a case could not test the subject. Only `evidence` and `subject-gone` affect the exit code (`claimedNotExercised`). */
-export type UntestableCause = 'capability' | 'permission' | 'declined' | 'evidence' | 'subject-gone';
+/** Why a case ended early, by the kind of its ending. Reports and baselines store these codes. */
+export const endingCauses = {
+  unexpected: [
+    'no-answer',
+    'closed',
+    'timed-out',
+    'unasked-answer',
+    'wrong-correlation',
+    'bad-frame',
+    'undecodable',
+    'undecodable-records',
+    'unknown-tags',
+    'missing-partition',
+    'missing-entry',
+    'missing',
+    'fetch-error',
+    'no-progress',
+    'not-acknowledged',
+    'not-created',
+    'not-deleted',
+    'no-new-leader',
+    'no-leader',
+    'only-leaders',
+    'no-session',
+    'zookeeper',
+    'error-answer',
+  ],
+  untestable: [
+    'capability',
+    'permission',
+    'policy',
+    'setting',
+    'topic-limit',
+    'declined',
+    'throttled',
+    'evidence',
+    'too-little-evidence',
+    'subject-gone',
+  ],
+  inconclusive: [
+    'no-topic',
+    // A request of the preparation got an error.
+    'refused',
+    // A state that the case needs did not come about.
+    'not-reached',
+    'not-started',
+    'time-limit',
+    'unusable-answers',
+    // The runner ended the case, or another case ended the subject.
+    'dismissed',
+    'neighbour',
+    // It failed beside other cases, and passed alone.
+    'not-repeated',
+  ],
+  gone: ['node-gone', 'stopped-serving'],
+} as const;
+
+export type Cause<Kind extends keyof typeof endingCauses = keyof typeof endingCauses> =
+  (typeof endingCauses)[Kind][number];
+export type UntestableCause = Cause<'untestable'>;
 
 export type Ending =
   /** An expectation with `.orStop()` failed; its check is already recorded. */
   | { readonly kind: 'stopped' }
   /** The subject closed the connection, did not answer, or sent an invalid response, where the case expected a response. */
-  | {
+  | ({
       readonly kind: 'unexpected';
-      readonly diagnosis: string;
+      readonly diagnosis: Cause<'unexpected'>;
       readonly message: string;
-      readonly at?: string;
       /** The requirement that this violates; by default the first one that the case has not checked yet. */
       readonly requirement?: RequirementId;
-    }
+    } & Pick<Meaning, 'consequence' | 'after'>)
   | {
       readonly kind: 'untestable';
       readonly cause: UntestableCause;
@@ -30,13 +88,22 @@ export type Ending =
     }
   | { readonly kind: 'inapplicable'; readonly reason: string }
   /** `refusedTopic`: the subject did not create this topic, and any empty topic with one partition would do. */
-  | { readonly kind: 'inconclusive'; readonly reason: string; readonly refusedTopic?: string }
+  | {
+      readonly kind: 'inconclusive';
+      readonly cause: Cause<'inconclusive'>;
+      readonly reason: string;
+      readonly refusedTopic?: string;
+    }
   /** A broker is not running, or does not answer on new connections either. `node` is absent where it failed to start. */
   | {
       readonly kind: 'gone';
       readonly how: 'crash' | 'timeout';
+      /** By default `node-gone`. */
+      readonly cause?: Cause<'gone'>;
       readonly message: string;
       readonly node?: number;
+      /** How its process ended, as the adapter says. */
+      readonly exit?: string | undefined;
     };
 
 /** Thrown through a case, caught only by the runner. */
@@ -70,9 +137,16 @@ export class OperationFailed extends Error {
 }
 
 /** Ends the case because the subject behaved in a way that the case does not handle. */
-export function unexpected(diagnosis: string, message: string): never {
-  throw new CaseEnded({ kind: 'unexpected', diagnosis, message });
+export function unexpected(
+  diagnosis: Cause<'unexpected'>,
+  message: string,
+  consequence?: Meaning['consequence'],
+): never {
+  throw new CaseEnded({ kind: 'unexpected', diagnosis, message, ...(consequence && { consequence }) });
 }
+
+export const hasCause = (error: unknown, cause: Cause): boolean =>
+  error instanceof CaseEnded && 'cause' in error.ending && error.ending.cause === cause;
 
 /** Ends the case because the subject lacks something that it needs. */
 export function untestable(cause: UntestableCause, reason: string): never {

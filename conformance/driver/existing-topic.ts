@@ -7,6 +7,7 @@ export async function requireEmpty(client: Client, topic: string): Promise<void>
   if (errorCode === 0 && highWatermark === 0n) return;
   throw new CaseEnded({
     kind: 'inconclusive',
+    cause: 'not-reached',
     reason: `--topic ${topic} is not an empty topic: create or recreate it`,
   });
 }

@@ -6,9 +6,25 @@
  *         but `isAbsent`; `notEquals` and `isPresent` also fail if a part of the value is missing.
  * Errors  a failed expectation is recorded and the case continues, unless `.orStop()` ends it.
  */
-import type { RequirementId } from '../../spec/requirements/index.ts';
 
-export type Expect<Id = RequirementId> = (requirement: Id, actual: unknown, at?: string) => Expectation;
+import type { WithClause } from '../../spec/requirements/clauses.ts';
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { Compared, Meaning } from './meaning.ts';
+
+export type Expect<Id = RequirementId> = (
+  requirement: WithClause<Id>,
+  actual: unknown,
+  at?: string,
+  meaning?: Meaning | Compared,
+) => Expectation;
+
+export interface StoredRecord {
+  readonly offset: bigint;
+  readonly value: string | null;
+}
+
+/** The values of a partition by their offsets. */
+export type Log = ReadonlyMap<bigint, string | null>;
 
 export interface Expectation {
   equals(expected: unknown): Outcome;
@@ -21,6 +37,8 @@ export interface Expectation {
   /** The error code with this name, for example `UNKNOWN_TOPIC_OR_PARTITION`. */
   isError(name: string): Outcome;
   isOneOfErrors(names: readonly string[], ambiguity?: string): Outcome;
+  /** The value is a `Log` that has each of these records at its offset. */
+  containsRecords(records: readonly StoredRecord[]): Outcome;
   atLeast(bound: number | bigint): Outcome;
   atMost(bound: number | bigint): Outcome;
   /** `because` describes the expected value; reports show it. */

@@ -1,19 +1,16 @@
-/**
- * Implements `expect` for cases. Every comparison is recorded under its requirement, passed or failed.
- *
- * Shape   `makeExpect(declared, record)` returns the `expect` of one case run; `record` is called once for each comparison.
- * Errors  a requirement that the case does not declare throws an error.
- */
-import { isDeepStrictEqual } from 'node:util';
 import { errorName, isErrorName } from '../../spec/protocol/errors.ts';
+import { splitClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { type Difference, differenceOf, replyOf } from './difference.ts';
 import { CaseEnded } from './endings.ts';
-import type { Expect, Expectation, Outcome } from './expect.ts';
-import type { Reply } from './replies.ts';
+import type { Expect, Expectation, Log, Outcome, StoredRecord } from './expect.ts';
+import { type Meaning, meaningOf, type Quantity } from './meaning.ts';
+import { isObject, same, show } from './values.ts';
 
 /** The result of one comparison. */
-export interface Observation {
+export interface Observation extends Omit<Meaning, 'compares'> {
   readonly requirement: RequirementId;
+  readonly clause?: number | undefined;
   readonly passed: boolean;
   /** The kind of comparison; a stable code. */
   readonly diagnosis: string;
@@ -22,30 +19,12 @@ export interface Observation {
   readonly actual: string;
   readonly at?: string;
   readonly ambiguity?: string;
-}
-
-const shownLength = 400;
-
-/** A value as text for reports: numbers and bigints as digits, bytes as `hex(…)`, at most 400 characters. */
-export function show(value: unknown): string {
-  const text = showWhole(value);
-  return text.length > shownLength ? `${text.slice(0, shownLength)}… (${text.length} characters)` : text;
-}
-
-function showWhole(value: unknown): string {
-  if (typeof value === 'bigint') return String(value);
-  if (value instanceof Uint8Array)
-    return `hex(${Buffer.from(value.subarray(0, 128)).toString('hex')}${value.byteLength > 128 ? '…' : ''})`;
-  if (typeof value === 'string') return JSON.stringify(value);
-  if (Array.isArray(value))
-    return `[${value.slice(0, 50).map(showWhole).join(', ')}${value.length > 50 ? ', …' : ''}]`;
-  if (value instanceof Map || value instanceof Set) return `{${[...value].map(showWhole).join(', ')}}`;
-  if (typeof value === 'object' && value !== null) {
-    return `{${Object.entries(value)
-      .map(([key, inner]) => `${key}: ${showWhole(inner)}`)
-      .join(', ')}}`;
-  }
-  return String(value);
+  /** Of a failed comparison. */
+  readonly difference?: Difference;
+  /** The case had stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
+  /** Something else may have caused the failure, so it is shown but does not count. */
+  readonly isExcused?: boolean;
 }
 
 /** The expected value as text, with its type if a number and a bigint would otherwise look the same. */
@@ -59,29 +38,20 @@ function showCode(code: unknown): string {
   return typeof code === 'number' ? `${code} ${errorName(code) ?? '(unknown code)'}` : show(code);
 }
 
-/** The kind of a reply, or `undefined` if the value is not a reply. */
-function replyKind(value: unknown): Reply['kind'] | 'frame' | undefined {
-  return typeof value === 'object' && value !== null && 'kind' in value
-    ? (value.kind as Reply['kind'])
-    : undefined;
-}
-
 /** Makes the `expect` of one case run. Users' own cases may state an absence with `equals(undefined)`. */
 export function makeExpect(
   declared: readonly RequirementId[],
   record: (observation: Observation) => void,
   { mayEqualUndefined = false } = {},
 ): Expect {
-  return (requirement, actual, at) => {
+  return (named, actual, at, stated) => {
+    const { requirement, clause } = splitClause<RequirementId>(named);
     if (!declared.includes(requirement))
       throw new Error(`the case asserts ${requirement} but does not declare it`);
-    const compare = (
-      passed: boolean,
-      diagnosis: string,
-      expected: string,
-      shown = show(actual),
-      ambiguity?: string,
-    ): Outcome => {
+    const { compares, ...meaning } = meaningOf(stated);
+    const compare: Compare = (passed, diagnosis, expected, more = {}) => {
+      const { values = [], part = actual, shown = show(part), ambiguity, quantity } = more;
+      const difference = !passed && differenceOf(part, { values, text: expected }, compares ?? quantity);
       record({
         requirement,
         passed,
@@ -90,6 +60,7 @@ export function makeExpect(
         actual: shown,
         ...(at === undefined ? {} : { at }),
         ...(ambiguity === undefined ? {} : { ambiguity }),
+        ...(difference && { ...meaning, clause, difference }),
       });
       return {
         passed,
@@ -102,14 +73,19 @@ export function makeExpect(
   };
 }
 
+/** What a matcher knows besides the text of the expected value. */
+interface Comparison {
+  /** The values that would be right, or the bound. */
+  readonly values?: readonly unknown[];
+  readonly quantity?: Quantity;
+  /** The part of the actual value that was compared. */
+  readonly part?: unknown;
+  readonly shown?: string;
+  readonly ambiguity?: string | undefined;
+}
+
 /** Records one comparison. */
-type Compare = (
-  passed: boolean,
-  diagnosis: string,
-  expected: string,
-  shown?: string,
-  ambiguity?: string,
-) => Outcome;
+type Compare = (passed: boolean, diagnosis: string, expected: string, more?: Comparison) => Outcome;
 
 function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boolean): Expectation {
   const comparable = (a: unknown, b: unknown): boolean =>
@@ -120,47 +96,64 @@ function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boole
     !lacksValue(actual) &&
     (other === null || (other === undefined ? mayEqualUndefined : typeof actual === typeof other)) &&
     !same(actual, other);
+  const ofErrors = (values: readonly string[]): Comparison => ({
+    values,
+    quantity: 'error',
+    shown: showCode(actual),
+  });
+  const isReply = (kind: string, text: string): Outcome =>
+    compare(typeof actual === 'object' && replyOf(actual) === kind, `is-${kind}`, text, {
+      values: [kind],
+      shown: showReply(actual),
+    });
+  const isWithin = (bound: number | bigint, side: 'least' | 'most'): Outcome => {
+    const holds =
+      comparable(actual, bound) &&
+      (side === 'least' ? (actual as number) >= bound : (actual as number) <= bound);
+    return compare(holds, `at-${side}`, `at ${side} ${show(bound)}`, { values: [bound] });
+  };
   return {
-    equals: (expected) => compare(among([expected]), 'equals', showBeside(actual, expected)),
+    equals: (expected) =>
+      compare(among([expected]), 'equals', showBeside(actual, expected), { values: [expected] }),
     notEquals: (other) => compare(differs(other), 'not-equals', `anything but ${show(other)}`),
-    // Baselines store the diagnosis, so these two keep the ones of the comparisons with `undefined`.
+    // Baselines of earlier releases store the diagnosis, so these three keep those of the matchers that they replace.
     isPresent: () => compare(!lacksValue(actual), 'not-equals', 'a value'),
     isAbsent: () => compare(actual === undefined, 'equals', 'none'),
+    containsRecords: (records) => {
+      const { lacking, moved } = notAtTheirOffsets(actual as Log, records);
+      return compare(lacking.length === 0, 'equals', show(lacking), {
+        values: [lacking],
+        part: moved,
+        quantity: 'log',
+      });
+    },
     oneOf: (values, ambiguity) =>
-      compare(among(values), 'one-of', `one of ${show(values)}`, show(actual), ambiguity),
-    isError: (name) => compare(isNamed(actual, [name]), 'is-error', name, showCode(actual)),
+      compare(among(values), 'one-of', `one of ${show(values)}`, { values, ambiguity }),
+    isError: (name) => compare(isNamed(actual, [name]), 'is-error', name, ofErrors([name])),
     isOneOfErrors: (names, ambiguity) =>
-      compare(
-        isNamed(actual, names),
-        'is-one-of-errors',
-        `one of ${names.join(', ')}`,
-        showCode(actual),
+      compare(isNamed(actual, names), 'is-one-of-errors', `one of ${names.join(', ')}`, {
+        ...ofErrors(names),
         ambiguity,
-      ),
-    atLeast: (bound) =>
-      compare(
-        comparable(actual, bound) && (actual as number) >= (bound as number),
-        'at-least',
-        `at least ${show(bound)}`,
-      ),
-    atMost: (bound) =>
-      compare(
-        comparable(actual, bound) && (actual as number) <= (bound as number),
-        'at-most',
-        `at most ${show(bound)}`,
-      ),
+      }),
+    atLeast: (bound) => isWithin(bound, 'least'),
+    atMost: (bound) => isWithin(bound, 'most'),
     holds: (predicate, because) =>
       compare((mayEqualUndefined || !isMissing(actual)) && predicate(actual as never), 'holds', because),
-    isClosed: () =>
-      compare(replyKind(actual) === 'closed', 'is-closed', 'a closed connection', showReply(actual)),
-    isAnswer: () =>
-      compare(
-        replyKind(actual) === 'answer' || replyKind(actual) === 'frame',
-        'is-answer',
-        'an answer',
-        showReply(actual),
-      ),
+    isClosed: () => isReply('closed', 'a closed connection'),
+    isAnswer: () => isReply('answer', 'an answer'),
   };
+}
+
+/** The records that the log does not have at their offsets, and those of them that it has at others. */
+function notAtTheirOffsets(
+  log: Log,
+  records: readonly StoredRecord[],
+): Record<'lacking' | 'moved', StoredRecord[]> {
+  const lacking = records
+    .filter(({ offset, value }) => log.get(offset) !== value)
+    .map(({ offset, value }) => ({ offset, value }));
+  const byValue = new Map([...log].map(([offset, value]) => [value, { offset, value }]));
+  return { lacking, moved: lacking.flatMap(({ value }) => byValue.get(value) ?? []) };
 }
 
 const isMissing = (value: unknown): boolean => value === undefined || Number.isNaN(value);
@@ -178,24 +171,9 @@ function isNamed(code: unknown, names: readonly string[]): boolean {
 }
 
 function showReply(value: unknown): string {
-  const kind = replyKind(value);
+  const kind = isObject(value) ? value.kind : undefined;
   if (kind === 'closed') return 'a closed connection';
   if (kind === 'timeout') return 'silence until the deadline';
   if (kind === 'answer') return `an answer: ${show((value as { body: unknown }).body)}`;
   return show(value);
-}
-
-/** Deep equality. A number never equals a bigint; byte arrays compare by content, whatever their class. */
-function same(a: unknown, b: unknown): boolean {
-  if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.compare(a, b) === 0;
-  return isDeepStrictEqual(plain(a), plain(b));
-}
-
-function plain(value: unknown): unknown {
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
-  if (Array.isArray(value)) return value.map(plain);
-  if (typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype) {
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, plain(inner)]));
-  }
-  return value;
 }

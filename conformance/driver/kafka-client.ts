@@ -6,7 +6,7 @@
  */
 
 import { errorName } from '../../spec/protocol/errors.ts';
-import { NONE } from '../../spec/protocol/generated/error-codes.ts';
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -44,7 +44,7 @@ import { type VersionRange, versionUpTo } from './ranges.ts';
 import type { Restrictions } from './restrictions.ts';
 import { leaderErrors, type RetriableErrors, startingCoordinatorErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
-import { probe, probeAll, runningNodes, type Session } from './session.ts';
+import { goneEnding, probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
@@ -244,6 +244,7 @@ export class KafkaClient implements Client {
     options: ProduceOptions = {},
   ): Promise<ProduceResult> {
     return await this.#whenLed(
+      'refused',
       `the records that the case needs were not stored in ${topic}-${partition}`,
       async () => await this.produce(topic, partition, records, options),
       leaderErrors,
@@ -276,6 +277,7 @@ export class KafkaClient implements Client {
         unexpected(
           'fetch-error',
           `Fetch at offset ${next} is answered with ${errorName(result.errorCode) ?? `error ${result.errorCode}`}`,
+          result.errorCode === OFFSET_OUT_OF_RANGE ? 'records' : undefined,
         );
       batches.push(...result.batches);
       const last = result.batches.at(-1);
@@ -317,6 +319,7 @@ export class KafkaClient implements Client {
     if (errorCode === NONE) return { producerId, producerEpoch };
     throw new CaseEnded({
       kind: 'inconclusive',
+      cause: 'refused',
       reason: `InitProducerId returned ${errorName(errorCode) ?? `error ${errorCode}`}`,
     });
   }
@@ -328,12 +331,7 @@ export class KafkaClient implements Client {
     const running = runningNodes(this.#session).length > 0;
     const liveness = running ? await probeAll(this.#session) : await probe(this.#session, node);
     if (!liveness.alive) {
-      throw new CaseEnded({
-        kind: 'gone',
-        how: liveness.how,
-        message: `at the end of the case ${liveness.message}`,
-        node: liveness.node,
-      });
+      throw new CaseEnded(goneEnding(liveness, `at the end of the case ${liveness.message}`));
     }
     const range = this.#session.common('Metadata');
     if (!range) return;
@@ -406,6 +404,7 @@ export class KafkaClient implements Client {
     if (!this.versions('ListOffsets')) return;
     for (let partition = 0; partition < partitions; partition++)
       await this.#whenLed(
+        'no-topic',
         `${noTopic}: it gets no leader`,
         async () => await this.listOffset(topic, partition, -1n),
         { has: () => true },
@@ -414,6 +413,7 @@ export class KafkaClient implements Client {
 
   /** Sends the request again after retriable errors; another error ends the case as inconclusive, with this reason. */
   async #whenLed<Answer extends { readonly errorCode: number }>(
+    cause: 'refused' | 'no-topic',
     reason: string,
     ask: () => Promise<Answer>,
     retriableErrors: RetriableErrors,
@@ -422,7 +422,7 @@ export class KafkaClient implements Client {
     const answer = await this.within(leaderTimeoutMs, ask, isFinal, { intervalMs });
     if (answer.errorCode === NONE) return answer;
     const error = errorName(answer.errorCode) ?? answer.errorCode;
-    throw new CaseEnded({ kind: 'inconclusive', reason: `${reason}: ${error}` });
+    throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });
   }
 
   /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */

@@ -4,10 +4,11 @@
  * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, if
  *         a clean stop took so long that the process was killed, or if the node still answers or has data after a wipe.
  */
+
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
 import { CaseEnded, OperationFailed } from './endings.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
-import { probe, runningNodes, type Session } from './session.ts';
+import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
 /**
  * Creates the `cluster` of one case run. The client has to forget its connections after a node was stopped or paused, and after a start: the
@@ -22,12 +23,14 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     if (how === 'kill' && !answer.bySignal) {
       throw new CaseEnded({
         kind: 'inconclusive',
+        cause: 'not-reached',
         reason: `node ${node} should have been killed but ended by itself`,
       });
     }
     if (how === 'clean' && answer.bySignal) {
       throw new CaseEnded({
         kind: 'inconclusive',
+        cause: 'not-reached',
         reason: `node ${node} took too long to stop cleanly and was killed`,
       });
     }
@@ -79,7 +82,7 @@ const ineffective: readonly string[] = ['STILL_ANSWERS', 'ANSWERS_AGAIN', 'STILL
 
 function endIfIneffective(error: unknown): never {
   if (!(error instanceof OperationFailed) || !ineffective.includes(error.error.code)) throw error;
-  throw new CaseEnded({ kind: 'inconclusive', reason: error.error.message });
+  throw new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason: error.error.message });
 }
 
 /** Brokers that keep the metadata themselves need not answer while half of them are away. */
@@ -105,13 +108,7 @@ async function waitUntilAnswering(session: Session, node: number): Promise<void>
   for (let attempt = 0; attempt < 5; attempt++) {
     const liveness = await probe(session, node);
     if (liveness.alive) return;
-    if (attempt === 4)
-      throw new CaseEnded({
-        kind: 'gone',
-        how: liveness.how,
-        message: `after its restart ${liveness.message}`,
-        node,
-      });
+    if (attempt === 4) throw new CaseEnded(goneEnding(liveness, `after its restart ${liveness.message}`));
     await perform(session.subject, 'time.advance', { ms: 200 });
   }
 }

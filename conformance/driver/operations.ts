@@ -254,8 +254,8 @@ export interface Limits {
   readonly maxConnectionsPerSecond?: number;
 }
 
-/** The reason of a request that is not sent because of `maxTopics`. */
-export const tooManyTopics = 'the case would have too many topics';
+/** The feature that is unsupported while cases hold all the topics that the subject allows. */
+export const topicLimit = 'limits.maxTopics';
 
 export const prefixOf = (limits: Limits | undefined): string => limits?.prefix ?? 'ktck-';
 

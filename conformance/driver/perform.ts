@@ -4,7 +4,7 @@
  * Errors  `unsupported` ends the case as untestable; `error` throws `OperationFailed`, which the runner turns into a verdict.
  */
 import { CaseEnded, OperationFailed } from './endings.ts';
-import type { OperationName, Operations, Subject } from './operations.ts';
+import { type OperationName, type Operations, type Subject, topicLimit } from './operations.ts';
 
 /** Performs the operation and returns its `ok` part. */
 export async function perform<Name extends OperationName>(
@@ -16,7 +16,8 @@ export async function perform<Name extends OperationName>(
   if ('ok' in answer) return answer.ok;
   if ('unsupported' in answer) {
     const { feature, reason } = answer.unsupported;
-    throw new CaseEnded({ kind: 'untestable', cause: 'capability', reason: `${feature}: ${reason}` });
+    const cause = feature === topicLimit ? 'topic-limit' : 'capability';
+    throw new CaseEnded({ kind: 'untestable', cause, reason: `${feature}: ${reason}` });
   }
   throw new OperationFailed(operation, answer.error);
 }

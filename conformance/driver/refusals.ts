@@ -4,10 +4,12 @@
  * Shape   pure functions.
  * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.
  */
+
 import { errorName } from '../../spec/protocol/errors.ts';
 import { harmless } from '../wire/harmless.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import { rowsOf } from './destinations.ts';
+import type { Ending, UntestableCause } from './endings.ts';
 
 type Resource = 'topic' | 'group' | 'transactional id' | 'cluster';
 
@@ -17,8 +19,7 @@ const resources: ReadonlyMap<unknown, Resource> = new Map([
   [31, 'cluster'],
   [53, 'transactional id'],
 ]);
-/** How the reason begins for POLICY_VIOLATION. */
-export const policyForbids = 'a policy of the cluster forbids what the case needs';
+const policyForbids = 'a policy of the cluster forbids what the case needs';
 const lacks = 'the account lacks the permission';
 const policyViolation = 44;
 /** For DeleteRecords the same code means a compacted topic. */
@@ -74,10 +75,15 @@ export interface Sent {
   readonly body: Tree;
 }
 
-export function refusalIn({ api, version, body: request }: Sent, response: Tree): string | undefined {
+const refusal = (cause: UntestableCause, reason: string): Ending => ({ kind: 'untestable', cause, reason });
+
+export function refusalIn({ api, version, body: request }: Sent, response: Tree): Ending | undefined {
   // These versions have no error code for a refusal.
   if (api === 'DescribeLogDirs' && version < 3 && rowsOf(response.results).length === 0)
-    return `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`;
+    return refusal(
+      'permission',
+      `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`,
+    );
   const found = find(
     response,
     (code) => resources.has(code) || (code === policyViolation && withPolicy.test(api)),
@@ -86,11 +92,15 @@ export function refusalIn({ api, version, body: request }: Sent, response: Tree)
   const answered = `${api} answered ${errorName(found.code)}`;
   const resource = resources.get(found.code);
   if (resource === undefined)
-    return `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${harmless(String(found.row.errorMessage))})` : ''}`;
+    return refusal(
+      'policy',
+      `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${harmless(String(found.row.errorMessage))})` : ''}`,
+    );
   // Every account gets this for transactional records without a transactional id.
   if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
     return undefined;
-  if (api === 'Fetch' && isOfReplica(request)) return `${lacks} ClusterAction on the cluster: ${answered}`;
+  if (api === 'Fetch' && isOfReplica(request))
+    return refusal('permission', `${lacks} ClusterAction on the cluster: ${answered}`);
   const [, operation] = operations.find(([form, , only = resource]) => form.test(api) && only === resource)!;
   const named = {
     topic: found.name,
@@ -99,7 +109,10 @@ export function refusalIn({ api, version, body: request }: Sent, response: Tree)
     cluster: undefined,
   };
   const name = named[resource];
-  return `${lacks} ${operation} on the ${resource}${typeof name === 'string' ? ` "${name.slice(0, 100)}"` : ''}: ${answered}`;
+  return refusal(
+    'permission',
+    `${lacks} ${operation} on the ${resource}${typeof name === 'string' ? ` "${name.slice(0, 100)}"` : ''}: ${answered}`,
+  );
 }
 
 const isOfReplica = ({ replicaId, replicaState }: Tree): boolean =>

@@ -7,7 +7,7 @@
  */
 import type { Tree } from '../wire/tree.ts';
 import { rowsOf } from './destinations.ts';
-import { type Ending, untestable } from './endings.ts';
+import { CaseEnded, type Ending, untestable } from './endings.ts';
 import { foreignChangeIn, type Ownership } from './foreign-changes.ts';
 import { type Account, prefixOf } from './operations.ts';
 import { refusalIn, type Sent } from './refusals.ts';
@@ -15,8 +15,7 @@ import { isScram, scramCodes } from './sasl/scram.ts';
 import { SecurityChanges } from './security-changes.ts';
 import type { Session } from './session.ts';
 
-/** How the reason begins of a case that did not pass while it was throttled. */
-export const throttled = 'the account was throttled';
+const throttled = 'the account was throttled';
 
 const longestThrottleMs = 120_000;
 /** A Produce with a shorter timeout may not see its records replicated. */
@@ -41,11 +40,16 @@ export class Restrictions {
     return this.#hasOperator && !this.changes.hasQuotas;
   }
 
+  /** Whether the case may read before its records are replicated, so that missing ones are not lost. */
+  get isAheadOfReplicas(): boolean {
+    return this.#isAheadOfReplicas;
+  }
+
   /** How the case ends if it has not passed, where a restriction may be the cause. */
   get excuse(): Ending | undefined {
     if (this.throttledMs > 0) {
       const reason = `${throttled} for ${this.throttledMs} ms, and the case did not pass: raise its quotas, or run the case alone`;
-      return { kind: 'untestable', cause: 'evidence', reason };
+      return { kind: 'untestable', cause: 'throttled', reason };
     }
     if (this.#isAheadOfReplicas) {
       const reason =
@@ -92,13 +96,13 @@ export class Restrictions {
     const { api } = sent;
     if (!this.#hasOperator) return 0;
     const refusal = refusalIn(sent, response);
-    if (refusal !== undefined) untestable('permission', refusal);
+    if (refusal !== undefined) throw new CaseEnded(refusal);
     this.#hidesConfigs ||=
       api === 'CreateTopics' &&
       rowsOf(response.topics).some((row) => row.topicConfigErrorCode === topicAuthorizationFailed);
     const throttleMs = this.hidesThrottling ? Math.max(0, Number(response.throttleTimeMs ?? 0)) : 0;
     if (throttleMs > longestThrottleMs)
-      untestable('evidence', `${throttled} for ${throttleMs} ms after one ${api}: raise its quotas`);
+      untestable('throttled', `${throttled} for ${throttleMs} ms after one ${api}: raise its quotas`);
     this.throttledMs += throttleMs;
     return throttleMs;
   }

@@ -114,6 +114,7 @@ export class CaseSecurity implements Security {
     if (errorCode !== 0)
       throw new CaseEnded({
         kind: 'inconclusive',
+        cause: 'refused',
         reason: `${api} returned ${errorName(Number(errorCode)) ?? `error ${errorCode}`} for ${name}`,
       });
   }

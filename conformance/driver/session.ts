@@ -10,7 +10,7 @@ import { errorName } from '../../spec/protocol/errors.ts';
 import { decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Deadlines } from './deadlines.ts';
-import { OperationFailed } from './endings.ts';
+import { type Ending, OperationFailed } from './endings.ts';
 import {
   type Limits,
   type NodeAddress,
@@ -138,14 +138,23 @@ export const runningNodes = ({ nodes, isStopped }: Session): NodeAddress[] =>
   nodes.filter(({ id }) => !isStopped?.(id));
 
 /** How a subject looks when it is asked whether it still lives. */
-export type Liveness =
-  | { readonly alive: true }
-  | {
-      readonly alive: false;
-      readonly how: 'crash' | 'timeout';
-      readonly message: string;
-      readonly node: number;
-    };
+export type Liveness = { readonly alive: true } | Gone;
+
+interface Gone {
+  readonly alive: false;
+  readonly how: 'crash' | 'timeout';
+  readonly message: string;
+  readonly node: number;
+  readonly exit?: string | undefined;
+}
+
+export const goneEnding = ({ how, node, exit }: Gone, message: string): Ending => ({
+  kind: 'gone',
+  how,
+  message,
+  node,
+  exit,
+});
 
 /** The account was locked, or the token endpoint is down. That is no crash of the broker. */
 const loginRefused = 'LOGIN_REFUSED';
@@ -165,8 +174,8 @@ export async function probe(session: Session, node: number): Promise<Liveness> {
 export async function probeAll(session: Session): Promise<Liveness> {
   const { controllers = [], isStopped, subject } = session;
   for (const controller of controllers.filter((id) => !isStopped?.(id))) {
-    const message = await endOf(subject, controller);
-    if (message !== undefined) return { alive: false, how: 'crash', message, node: controller };
+    const ended = await endOf(subject, controller);
+    if (ended !== undefined) return ended;
   }
   const found = await Promise.all(runningNodes(session).map(async ({ id }) => await probe(session, id)));
   return found.find(({ alive }) => !alive) ?? { alive: true };
@@ -183,30 +192,28 @@ export async function answersMetadata(session: Session, node: number): Promise<b
   return answer === undefined ? undefined : typeof answer !== 'string';
 }
 
-/** How the message of `outage` begins. */
-export const stoppedServing = 'the cluster has stopped serving';
-
 /** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. */
 export async function outage(session: Session): Promise<string | undefined> {
   if (!session.hasServed) return undefined;
   for (const { id } of runningNodes(session)) {
     let unanswered = 0;
     while (unanswered < questions && (await answersMetadata(session, id)) === false) unanswered++;
-    if (unanswered === questions) return `${stoppedServing}: node ${id} no longer answers Metadata`;
+    if (unanswered === questions)
+      return `the cluster has stopped serving: node ${id} no longer answers Metadata`;
   }
   return undefined;
 }
 
 /** Why a node that the runner has not stopped is not there any more; see `absenceOf`. */
-export async function absence(session: Session): Promise<string | undefined> {
+export async function absence(session: Session): Promise<Gone | undefined> {
   const found = await Promise.all(
     runningNodes(session).map(async ({ id }) => await absenceOf(session, id).catch(() => undefined)),
   );
-  return found.find((message) => message !== undefined);
+  return found.find((gone) => gone !== undefined);
 }
 
 /** Why nobody is there any more: the process has ended, or nobody listens. What is there and answers nonsense, or nothing, is there. */
-async function absenceOf({ subject }: Session, node: number): Promise<string | undefined> {
+async function absenceOf({ subject }: Session, node: number): Promise<Gone | undefined> {
   const ended = await endOf(subject, node);
   if (ended !== undefined) return ended;
   try {
@@ -215,22 +222,26 @@ async function absenceOf({ subject }: Session, node: number): Promise<string | u
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationFailed)) throw error;
-    return ['CONNECTION_SLOW', loginRefused].includes(error.error.code) ? undefined : error.error.message;
+    const { code, message } = error.error;
+    return ['CONNECTION_SLOW', loginRefused].includes(code)
+      ? undefined
+      : { alive: false, how: 'crash', message, node };
   }
 }
 
 /** How its process ended, where the adapter can say so. */
-async function endOf(subject: Subject, node: number): Promise<string | undefined> {
+async function endOf(subject: Subject, node: number): Promise<Gone | undefined> {
   const alive = await subject.call('node.alive', { node });
-  return 'ok' in alive && !alive.ok.alive
-    ? `node ${node} is gone: ${alive.ok.exit ?? 'no reason was given'}`
-    : undefined;
+  if (!('ok' in alive) || alive.ok.alive) return undefined;
+  const { exit } = alive.ok;
+  const message = `node ${node} is gone: ${exit ?? 'no reason was given'}`;
+  return { alive: false, how: 'crash', message, node, exit };
 }
 
 async function probeOnce(session: Session, node: number): Promise<Liveness> {
   const { subject, deadlines } = session;
   const ended = await endOf(subject, node);
-  if (ended !== undefined) return { alive: false, how: 'crash', message: ended, node };
+  if (ended !== undefined) return ended;
   try {
     const answer = await askOnce(subject, node, deadlines.probeMs);
     if (answer === 'timeout') {

@@ -8,23 +8,21 @@
  * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is repeated until it succeeds.
  */
 import { configDefinition } from '../../spec/protocol/configs.ts';
-import { errorName } from '../../spec/protocol/errors.ts';
+import { errorName, errorText } from '../../spec/protocol/errors.ts';
 import { harmless } from '../wire/harmless.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
-import { CaseEnded, unexpected, untestable } from './endings.ts';
+import { CaseEnded, hasCause, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
-import { policyForbids } from './refusals.ts';
 import type { Session } from './session.ts';
 
 /** The topic id that means "none". */
 export const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** How the reason of every case begins that has no topic to work with; a colon and the cause follow. */
 export const noTopic = 'the topic that the case needs could not be created';
-const refusesConfigs = 'the subject refuses the topic configuration';
 const notController = 41;
 /** Also the answer while a topic of this name is still being deleted. */
 const topicAlreadyExists = 36;
@@ -50,7 +48,7 @@ export async function createTopic(
     const { ending } = error;
     const isPlain = (options.partitions ?? 1) === 1 && !options.configs && !options.replicas;
     // An account that gets no topic at all can test almost nothing, so its run must not end with 0.
-    if (isPlain && ending.kind === 'untestable' && ending.cause === 'permission') {
+    if (isPlain && ending.kind === 'untestable' && ['permission', 'policy'].includes(ending.cause)) {
       const key = isPolicyRefusal(error) ? 'replicationFactor' : 'prefix';
       const reason = `${ending.reason}; limits.${key} in a subject file may help`;
       throw new CaseEnded({ kind: 'untestable', cause: 'evidence', reason, refusedTopic: name });
@@ -58,23 +56,20 @@ export async function createTopic(
     if (ending.kind !== 'unexpected') throw error;
     throw new CaseEnded({
       kind: 'inconclusive',
+      cause: 'no-topic',
       reason: `${noTopic}: ${error.message}`,
       ...(isPlain ? { refusedTopic: name } : {}),
     });
   }
 }
 
-const isPolicyRefusal = (error: unknown): boolean =>
-  error instanceof CaseEnded && error.message.startsWith(policyForbids);
+const isPolicyRefusal = (error: unknown): boolean => hasCause(error, 'policy');
 
-export const isConfigRefusal = (error: unknown): boolean =>
-  error instanceof CaseEnded && error.message.startsWith(refusesConfigs);
-
-const withName = (code: number): string => `${errorName(code) ?? 'an unknown error'} (${code})`;
+export const isConfigRefusal = (error: unknown): boolean => hasCause(error, 'setting');
 
 /** The error of a refusal, with the start of the broker's `error_message`. */
 const withMessage = (code: number, message: unknown): string =>
-  message ? `${withName(code)}: ${harmless(String(message).slice(0, 300))}` : withName(code);
+  message ? `${errorText(code)}: ${harmless(String(message).slice(0, 300))}` : errorText(code);
 
 /** Whether the node that creates the topic also serves it. Of others, the caller has to find the leaders. */
 export const isOnOneNode = (session: Session, options: TopicOptions): boolean =>
@@ -170,7 +165,10 @@ async function createByRequest(
         `${refusal}; if the cluster needs a value other than 1, state it as limits.replicationFactor`,
       );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
-      untestable('declined', `${refusesConfigs} ${JSON.stringify(said)}: ${refusal}`);
+      untestable(
+        'setting',
+        `the subject refuses the topic configuration ${JSON.stringify(said)}: ${refusal}`,
+      );
     }
     unexpected('not-created', refusal);
   }
@@ -232,9 +230,10 @@ async function waitUntilLed(
     if (last === undefined && rows.length === partitions) return;
     await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
   }
-  const named = typeof last === 'number' ? withName(last) : 'ListOffsets lacks a partition';
+  const named = typeof last === 'number' ? errorText(last) : 'ListOffsets lacks a partition';
   throw new CaseEnded({
     kind: 'inconclusive',
+    cause: 'no-topic',
     reason: `${noTopic}: it gets no leader: ${named}`,
   });
 }

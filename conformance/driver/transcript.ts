@@ -13,11 +13,17 @@ export interface TranscriptFrame {
   readonly bytes: Uint8Array;
   readonly api?: string;
   readonly version?: number;
+  /** Of a response: the ordinal of its request. */
+  readonly answers?: number;
   /** The case logs in itself on this connection, so a frame without a header may be a SASL message. */
   readonly isBeforeLogin?: boolean;
 }
 
+/** The last responses, each after its request. The newest comes first. */
+export type RecentExchanges = readonly (readonly TranscriptFrame[])[];
+
 const budgetBytes = 4 * 1024 * 1024;
+const recentCount = 12;
 
 /** The frames of one case. */
 export class Transcript {
@@ -41,16 +47,20 @@ export class Transcript {
     return this.#frames;
   }
 
-  /** The last response before `position`, and the request before it. */
-  exchangeBefore(position: number): TranscriptFrame[] {
-    const earlier = this.#frames.filter((frame) => frame.ordinal < position);
-    const answer = earlier.findLast((frame) => frame.direction === 'received');
-    const asked = earlier.findLast(
-      (frame) =>
-        frame.direction === 'sent' &&
-        (!answer ||
-          (frame.ordinal < answer.ordinal && (frame.connection === answer.connection || !frame.api))),
+  recent(): RecentExchanges {
+    const exchanges: TranscriptFrame[][] = [];
+    for (let at = this.#frames.length - 1; at >= 0 && exchanges.length < recentCount; at--) {
+      const frame = this.#frames[at]!;
+      if (frame.direction === 'received') exchanges.push([this.#requestOf(frame) ?? [], frame].flat());
+    }
+    return exchanges.length > 0 ? exchanges : [this.#frames.slice(-1)];
+  }
+
+  /** A response to raw bytes belongs to the last ones on its connection. */
+  #requestOf({ answers, ordinal, connection }: TranscriptFrame): TranscriptFrame | undefined {
+    if (answers !== undefined) return this.#frames[answers - this.#frames[0]!.ordinal];
+    return this.#frames.findLast(
+      (frame) => frame.direction === 'sent' && frame.ordinal < ordinal && frame.connection === connection,
     );
-    return [asked, answer].filter((frame) => frame !== undefined).sort((a, b) => a.ordinal - b.ordinal);
   }
 }

@@ -9,7 +9,7 @@
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import { CaseEnded, type Ending } from './endings.ts';
-import { show } from './expectations.ts';
+import { show } from './values.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
 export interface Awaited {
@@ -101,7 +101,7 @@ export function endAfterTimeout(awaited: Awaited, detail: string): never {
   const requirement = awaited.promisedBy as RequirementId | undefined;
   throw new CaseEnded(
     requirement === undefined
-      ? { kind: 'inconclusive', reason: message }
+      ? { kind: 'inconclusive', cause: 'not-reached', reason: message }
       : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement },
   );
 }
@@ -132,7 +132,11 @@ export class CaseWaits implements Waiter {
   readonly eventually: Waiter['eventually'] = async (read, isDone, limits = {}) => {
     const { value, timeout } = await this.#poll(read, isDone, limits);
     if (timeout !== undefined)
-      this.unchecked ??= { kind: 'inconclusive', reason: `a wait timed out ${timeout}` };
+      this.unchecked ??= {
+        kind: 'inconclusive',
+        cause: 'not-reached',
+        reason: `a wait timed out ${timeout}`,
+      };
     return value;
   };
 

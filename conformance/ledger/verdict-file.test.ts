@@ -2,8 +2,10 @@
  * Goal    a committed verdict blames the requirement that was broken, and a repeated run changes nothing.
  * Method  results made here, with the evidence of one exchange.
  */
+
 import { describe, expect, test } from 'vitest';
 import type { CaseResult, Report } from '../runner/result.ts';
+import { summarise } from '../runner/summary.ts';
 import { isSameProduct, renewedVerdicts, runsOf, staleCases } from './renewed-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';
 
@@ -18,6 +20,7 @@ const result = (caseId: string, req: string, check: object): CaseResult =>
     caseId,
     reqs: [req],
     axes: {},
+    level: 'MUST',
     verdict: 'fail',
     evidence: frames,
     checks: [{ checkId: `${caseId}#${req}-1`, req, verdict: 'fail', diag: 'equals', ...check }],
@@ -27,7 +30,10 @@ const closed = result('groups/leaving', 'GRP-016', {
   checkId: 'groups/leaving#unexpected',
   diag: 'closed',
   message: 'the connection was closed instead of answering JoinGroup v6',
+  exchange: { api: 'JoinGroup', version: 6 },
 });
+const unserved = (version) =>
+  result('metadata/served', 'META-002', { exchange: { api: 'JoinGroup', version } });
 const wrongCode = (run: string): CaseResult =>
   result('produce/acks', 'PRD-002', {
     message: 'x',
@@ -50,11 +56,13 @@ const reportOf = (...cases: readonly CaseResult[]): Report =>
     summary: { counts: {}, requirements: [{ id: 'GRP-016' }, { id: 'META-002' }, { id: 'PRD-002' }] },
     cases,
   }) as unknown as Report;
-const committed = (cases: readonly CaseResult[], notServed = '6', bytes = request) =>
-  committedVerdicts(reportOf(...cases), () => bytes, { JoinGroup: { advertised: '0-6', notServed } });
+const committed = (cases: readonly CaseResult[], bytes = request) =>
+  committedVerdicts(reportOf(...cases), () => bytes);
 
 test('a version that is never answered violates META-002, not what the case was about to check', () => {
-  const { requirements, failures } = committed([closed]);
+  const { requirements, failures } = committed([closed, unserved(6)]);
+  const inReport = summarise([closed, unserved(6)], [], false).requirements;
+  expect(Object.fromEntries(inReport.map(({ id, state }) => [id, state]))).toMatchObject(requirements);
   expect(requirements).toEqual({
     'GRP-016': 'untestable',
     'META-002': 'covered-fail',
@@ -65,7 +73,7 @@ test('a version that is never answered violates META-002, not what the case was 
       requirement: 'META-002',
       api: 'JoinGroup',
       verdict: 'fail',
-      cases: ['groups/leaving'],
+      cases: ['groups/leaving', 'metadata/served'],
       action: 'Answer JoinGroup instead of closing the connection, or do not advertise this version',
       affects: expect.stringMatching(/^6 of 15 known clients/),
       example: {
@@ -103,17 +111,17 @@ test('the example is the last exchange before the topics are deleted, on the con
 });
 
 test('a version that other requests are answered in leaves the violation where it is', () => {
-  expect(committed([closed], '5').requirements['GRP-016']).toBe('covered-fail');
+  expect(committed([closed, unserved(5)]).requirements['GRP-016']).toBe('covered-fail');
 });
 
 test('a repeated run keeps the text and bytes of the same failure', () => {
   const first = committed([wrongCode('aaaaaaa1')]);
-  const second = committed([wrongCode('bbbbbbb2')], '6', request.with(7, 2));
+  const second = committed([wrongCode('bbbbbbb2')], request.with(7, 2));
   expect(second).not.toEqual(first);
   expect(withKnownFacts(second, first)).toEqual(first);
   expect(differences(first, second)).toEqual([]);
   expect(differences(first, committed([closed]))).toEqual([
-    'new: META-002 fail in groups/leaving',
+    'new: GRP-016 fail in groups/leaving',
     'no longer: PRD-002 fail in produce/acks',
   ]);
 });

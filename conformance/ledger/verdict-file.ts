@@ -5,16 +5,18 @@
  * Shape   one failure for each requirement and kind of verdict, with one example: the message, and the bytes both ways.
  * Units   frames are hexadecimal, without their length, and cut after `mostBytes`.
  */
+
 import { apiName } from '../../spec/protocol/api-keys.ts';
 import { affectedText, type Senders, sendersIn } from '../reports/affected-clients.ts';
 import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import { caseName } from '../runner/case-result.ts';
+import { isCutShort } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
 import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
 import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
-import { range } from '../wire/schema.ts';
+import { servedVersions, withUnservedVersions } from '../runner/unserved-versions.ts';
 import { type CaseOrigin, caseLine } from './case-line.ts';
 
 export interface FailureExample {
@@ -90,7 +92,7 @@ export function committedVerdicts(
   originOf?: (caseId: string) => CaseOrigin,
 ): CommittedVerdicts {
   const { name, version, address, claims } = header.subject;
-  const results = cases.map((result) => withVersionFaults(result, apis));
+  const results = withUnservedVersions(cases);
   const stateIn = (some: readonly CaseResult[], id: string): [string, string] => [
     id,
     isViolatedByKnownFaults(id, some) ? 'known-fault' : stateOf(id, some, claims),
@@ -133,27 +135,6 @@ const committedCell = ({ exchange: _, cause, ...cell }: ClientCell): Omit<Client
   ...(cause && { cause: cause.replace(/ktck-[0-9a-f]{8}-/g, '') }),
 });
 
-/**
- * A case that gets no readable response to an advertised version ends there. This says nothing about the requirement that it was about to check,
- * but violates META-002.
- */
-function withVersionFaults(result: CaseResult, apis: Apis): CaseResult {
-  const checks = result.checks.map((check) =>
-    isVersionFault(check, apis) ? { ...check, req: served } : check,
-  );
-  const isMoved = checks.some((check, i) => check.req !== result.checks[i]!.req);
-  return isMoved ? { ...result, checks, reqs: [...new Set([...result.reqs, served])] } : result;
-}
-
-const served = 'META-002';
-
-function isVersionFault({ checkId, diag, message }: CheckResult, apis: Apis): boolean {
-  if (!checkId.endsWith('#unexpected')) return false;
-  const [, api, version] = /(?:answering|answer to|response to) (\w+) v(\d+)/.exec(message) ?? [];
-  if (api === undefined) return false;
-  return diag === 'undecodable' || range(apis[api]?.notServed)(Number(version));
-}
-
 interface Violation {
   readonly requirement: string;
   /** Differs between violations of one requirement that have nothing to do with each other. */
@@ -190,14 +171,14 @@ function violationsOf(result: CaseResult, senders: Senders): Violation[] {
       action: correction(check),
       clients: senders(result, check),
       result,
-      isEnd: check.checkId.endsWith('#unexpected'),
+      isEnd: isCutShort(check),
       isLast: at === violated.length - 1,
     }));
 }
 
 /** Each API that is not served is a violation of its own. */
-const apiOf = ({ req, message }: CheckResult): string | undefined =>
-  req === served ? / (\w+) v\d+/.exec(message)?.[1] : undefined;
+const apiOf = ({ req, exchange }: CheckResult): string | undefined =>
+  req === servedVersions ? exchange?.api : undefined;
 
 function failuresOf(
   results: readonly CaseResult[],

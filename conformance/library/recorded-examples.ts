@@ -42,7 +42,7 @@ function recorder(definition: LibraryCase, codec: string, examples: RecordedExam
     // Its answer is compared in parts: there is more than one correct one.
     call: async () => ({ batches: [] }) as never,
     expect: (requirement) => {
-      if (failing) examples.push({ ...failing, requirement });
+      if (failing) examples.push({ ...failing, requirement: requirement as RequirementId });
       failing = undefined;
       return expectation;
     },

@@ -14,7 +14,7 @@ import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
 import { utf8Bytes, Writer } from '../wire/writer.ts';
 import { versionsOfClient } from './clients.ts';
-import { Broken, type Player } from './player.ts';
+import { Broken, type Player, unserved } from './player.ts';
 
 const api = 'ApiVersions';
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
@@ -84,7 +84,7 @@ export async function connect(player: Player): Promise<Tree> {
     version >= 3 &&
     unlessUnreadable(() => skipTagsWrongly(reply.frame)) === undefined
   )
-    throw new Broken(`the client cannot skip the tagged fields of ${api}`);
+    throw unserved('unknown-tags', `the client cannot skip the tagged fields of ${api}`);
   player.usesVersion5 = version === newestKnown && newest > newestKnown;
   return response;
 }

@@ -7,6 +7,7 @@
  */
 
 import { once } from 'node:events';
+import { splitClause } from '../../spec/requirements/clauses.ts';
 import { digest } from '../driver/chance.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
@@ -18,13 +19,14 @@ import { withoutSecrets } from '../driver/secrets.ts';
 import { absence, type Session } from '../driver/session.ts';
 import { Transcript } from '../driver/transcript.ts';
 import { CaseSubject } from '../runner/case-subject.ts';
+import { checkedField } from '../runner/checked-field.ts';
 import { ClusterHost } from '../runner/cluster-host.ts';
 import { exchangeOf } from '../runner/exchanges.ts';
 import { type ClientCell, type ClientFeature, clientFeatures } from '../runner/result.ts';
 import type { Claims } from '../runner/verdicts.ts';
 import { type PlayedClient, playedClients } from './clients.ts';
 import { features, play } from './features.ts';
-import { Broken, Player } from './player.ts';
+import { Broken, Player, unserved } from './player.ts';
 
 export interface PlayOptions {
   readonly claims: Claims;
@@ -166,17 +168,22 @@ class Table {
 
 function outcomeOf(error: unknown, isOffered: boolean, transcript: Transcript): Outcome {
   const isUnusable = error instanceof CaseEnded && error.ending.kind === 'unexpected';
-  if (!(error instanceof Broken || isUnusable)) {
+  const broken = isUnusable ? unserved(error.ending.diagnosis, error.message) : error;
+  if (!(broken instanceof Broken)) {
     const isExpected = [CaseEnded, OperationFailed, AdapterFault].some((kind) => error instanceof kind);
     return notTested(isExpected ? (error as Error).message : `the answers cannot be used: ${error}`);
   }
-  const { requirement, lacks = [] } = error instanceof Broken ? error : {};
-  const exchange = lacks.length > 0 ? undefined : exchangeOf(transcript.exchangeBefore(transcript.position));
+  const { field, ...facts } = broken.facts;
+  const { requirement, clause } =
+    broken.requirement && isOffered ? splitClause<string>(broken.requirement) : {};
+  const [frames = []] = facts.lacks ? [] : transcript.recent();
+  const exchange = exchangeOf(frames, field === undefined ? undefined : checkedField({ field }, frames));
   return {
     state: isOffered ? 'breaks' : 'not offered',
-    cause: withoutSecrets(error.message),
-    ...(requirement && isOffered && { requirement }),
-    ...(lacks.length > 0 && { lacks }),
+    cause: withoutSecrets(broken.message),
+    ...facts,
+    ...(requirement && { requirement }),
+    ...(clause && { clause }),
     ...(exchange && { exchange }),
   };
 }

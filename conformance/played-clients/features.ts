@@ -98,7 +98,9 @@ export async function play(player: Player, feature: ClientFeature, topic: string
   const apiVersions = await connect(player);
   if (player.usesVersion5 && feature !== 'connect') await connectAgain(player, await metadata(player, []));
   await prepareTopic(player.client, feature, topic).catch((error: unknown) => {
-    throw error instanceof CaseEnded ? new CaseEnded({ kind: 'inconclusive', reason: error.message }) : error;
+    throw error instanceof CaseEnded
+      ? new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason: error.message })
+      : error;
   });
   await features[feature].play(player, topic, apiVersions).catch((error: unknown) => {
     throw player.unadvertised(apis) ?? error;
@@ -128,21 +130,30 @@ async function produce(player: Player, name: string, isIdempotent: boolean): Pro
       identity ? { producer: { ...identity, baseSequence: at } } : {},
     );
     if (offset !== BigInt(at))
-      throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007');
+      throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007', {
+        consequence: 'offset',
+      });
   }
 }
 
 /** Reads the prepared records from the beginning, and asks once more at the end of the log. */
 async function readAll(player: Player, topic: Topic): Promise<Reader> {
   const start = await listOffset(player, topic, -2n);
-  if (start !== 0n) throw new Broken(`ListOffsets answers ${start} for the start of a new log`, 'LOF-002');
+  if (start !== 0n)
+    throw new Broken(`ListOffsets answers ${start} for the start of a new log`, 'LOF-002', {
+      consequence: 'offset',
+    });
   const reader = new Reader(player, topic, start, player.facts.readsCommitted ?? false);
-  await reader.read(values.length, new Broken('Fetch does not return all acknowledged records', 'PRD-009'));
+  await reader.read(
+    values.length,
+    new Broken('Fetch does not return all acknowledged records', 'PRD-009', { consequence: 'records' }),
+  );
   await reader.fetch();
   if (reader.values.join() !== values.join())
     throw new Broken(
       `Fetch returns the records ${reader.values.join()} instead of ${values.join()}`,
       'FET-015',
+      { consequence: 'records' },
     );
   return reader;
 }
@@ -153,7 +164,9 @@ async function consume(player: Player, name: string): Promise<void> {
   const { position } = await readAll(player, topic);
   const end = await listOffset(player, topic, -1n);
   if (end !== position)
-    throw new Broken(`ListOffsets answers ${end} for the end of a log that ends at ${position}`, 'LOF-001');
+    throw new Broken(`ListOffsets answers ${end} for the end of a log that ends at ${position}`, 'LOF-001', {
+      consequence: 'offset',
+    });
   await new Reader(player, topic, end, false).fetch();
 }
 
@@ -162,13 +175,18 @@ async function consumeInGroup(player: Player, name: string): Promise<void> {
   const member = new Member(player, topic);
   await member.join();
   const first = await member.committed();
-  if (first >= 0n) throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002');
+  if (first >= 0n)
+    throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002', {
+      consequence: 'offset',
+    });
   const { position } = await readAll(player, topic);
   await member.heartbeat();
   await member.commit(position);
   const committed = await member.committed();
   if (committed !== position)
-    throw new Broken(`OffsetFetch answers ${committed} after a commit of ${position}`, 'GOF-004');
+    throw new Broken(`OffsetFetch answers ${committed} after a commit of ${position}`, 'GOF-004', {
+      consequence: 'offset',
+    });
   await member.leave();
 }
 
@@ -191,9 +209,16 @@ async function transact(player: Player, transactionalId: string, apiVersions: Tr
   }
   if (player.facts.readsOnlyInGroups) await new Member(player, topic).join();
   const reader = new Reader(player, topic, 0n, true);
-  await reader.read(2, new Broken('a read_committed Fetch does not return the committed records', 'TXN-005'));
+  await reader.read(
+    2,
+    new Broken('a read_committed Fetch does not return the committed records', 'TXN-005', {
+      consequence: 'records',
+    }),
+  );
   if (reader.values.join() !== 'a,b')
-    throw new Broken('a read_committed consumer gets the record of an aborted transaction', 'MARK-007');
+    throw new Broken('a read_committed consumer gets the record of an aborted transaction', 'MARK-007', {
+      consequence: 'records',
+    });
 }
 
 async function addPartition(player: Player, { name }: Topic, producer: Identity): Promise<void> {
@@ -221,7 +246,7 @@ async function administer(player: Player, name: string): Promise<void> {
   player.hasOwnTopic = true;
   const isDescribed = Number(created?.numPartitions) >= 0 && !created?.topicConfigErrorCode;
   if (isDescribed && created?.configs === null && player.facts.rejectsNullConfigs)
-    throw new Broken('CreateTopics without an error has null configs', 'TOP-020');
+    throw new Broken('CreateTopics without an error has null configs', 'TOP-020', { field: 'configs' });
   await findTopic(player, name);
   await player.ask('DeleteTopics', { topicNames: [name], topics: [{ name }], timeoutMs: 30_000 });
   player.hasOwnTopic = false;

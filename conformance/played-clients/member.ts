@@ -8,7 +8,7 @@ import { rowsOf } from '../driver/destinations.ts';
 import { joinBytes } from '../wire/bytes.ts';
 import { encodeMessage } from '../wire/codec.ts';
 import { sameValue, type Tree } from '../wire/tree.ts';
-import { Broken, type Player } from './player.ts';
+import { Broken, type Player, unserved } from './player.ts';
 import { type Topic, versionLimit } from './records.ts';
 
 /** Version 0 of a message of the consumer protocol, behind its version number. */
@@ -92,7 +92,7 @@ export class Member {
     if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID) {
       // A coordinator may delete the empty group between the two requests. Clients then request a new member id.
       this.#identity = { ...this.#identity, memberId: '' };
-      return new Broken(`JoinGroup v${version} is answered with UNKNOWN_MEMBER_ID`);
+      return unserved('refused', `JoinGroup v${version} is answered with UNKNOWN_MEMBER_ID`);
     }
     const { memberId, generationId } = response as { memberId: string; generationId: number };
     this.#identity = { ...this.#identity, memberId, generationId };

@@ -5,11 +5,14 @@
  * Units   `patienceMs` is milliseconds of the subject's clock, for one step with its repetitions.
  * Errors  `Broken` where the client would fail or wait for ever.
  */
+
 import { errorName, errorRow } from '../../spec/protocol/errors.ts';
+import type { WithClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { rowsOf } from '../driver/destinations.ts';
-import { CaseEnded } from '../driver/endings.ts';
+import { CaseEnded, type Cause } from '../driver/endings.ts';
 import type { KafkaClient } from '../driver/kafka-client.ts';
+import type { Meaning } from '../driver/meaning.ts';
 import type { VersionRange } from '../driver/ranges.ts';
 import { errorsIn } from '../runner/exchanges.ts';
 import { type Field, messageOf, versionsOf } from '../wire/schema.ts';
@@ -23,20 +26,30 @@ import {
   versionsOfClient,
 } from './clients.ts';
 
+/** What a step knows about its failure, besides the rule. */
+interface Facts extends Pick<Meaning, 'consequence' | 'field'> {
+  readonly diagnosis?: Cause;
+  /** APIs or versions that the broker would have to advertise. */
+  readonly lacks?: readonly string[];
+}
+
 /** The client cannot go on. */
 export class Broken extends Error {
   override readonly name = 'Broken';
   /** The rule that the answer violates, where the step knows it. */
-  readonly requirement: RequirementId | undefined;
-  /** APIs or versions that the broker would have to advertise. */
-  readonly lacks: readonly string[];
+  readonly requirement: WithClause<RequirementId> | undefined;
+  readonly facts: Facts;
 
-  constructor(cause: string, requirement?: RequirementId, lacks: readonly string[] = []) {
+  constructor(cause: string, requirement?: WithClause<RequirementId>, facts: Facts = {}) {
     super(cause);
     this.requirement = requirement;
-    this.lacks = lacks;
+    this.facts = facts;
   }
 }
+
+/** The client gets no response that it can use. */
+export const unserved = (diagnosis: Cause, cause: string): Broken =>
+  new Broken(cause, undefined, { diagnosis });
 
 const longestRetryMs = 500;
 /** A broker may be starting, or a coordinator waiting for members. A shorter delay does not show that the client would wait for ever. */
@@ -108,16 +121,16 @@ export class Player {
       if (code === undefined) return response;
       const error = errorName(code) ?? `error ${code}`;
       const cause = `${api} v${version} is answered with ${error}`;
-      if (ofStartingBroker.test(error)) return this.#slow(cause);
-      if (errorRow(code)?.retriable) return new Broken(cause);
-      throw new Broken(cause);
+      if (ofStartingBroker.test(error)) return this.#slow('refused', cause);
+      if (errorRow(code)?.retriable) return unserved('refused', cause);
+      throw unserved('refused', cause);
     });
   }
 
   /** One request, whatever the errors of its response. */
   async send(api: PlayedApi, version: number, body: Tree): Promise<Tree> {
     const name = `${api} v${version}`;
-    const silence = this.#slow(`${name} is not answered`);
+    const silence = this.#slow('no-answer', `${name} is not answered`);
     const outer = this.waiting;
     this.#lastSent = api;
     this.waiting ??= { cause: silence, sinceMs: performance.now() };
@@ -125,7 +138,8 @@ export class Player {
     const reply = await this.client.tryRequest(api, version, request, { timeoutMs: this.patienceMs });
     this.waiting = outer;
     if (reply.kind === 'timeout') throw silence;
-    if (reply.kind === 'closed') throw new Broken(`the connection was closed instead of answering ${name}`);
+    if (reply.kind === 'closed')
+      throw unserved('closed', `the connection was closed instead of answering ${name}`);
     if (reply.trailingBytes > 0 && this.facts.rejectsTrailingBytes && api !== 'ApiVersions')
       throw new Broken(`the response to ${name} has bytes after its last field`, 'WIRE-019');
     return reply.body;
@@ -147,10 +161,11 @@ export class Player {
   }
 
   /** What it means if this lasts as long as the client waits. */
-  #slow(cause: string): Error {
-    if (this.patienceMs >= longestDelayMs) return new Broken(cause);
+  #slow(diagnosis: Cause, cause: string): Error {
+    if (this.patienceMs >= longestDelayMs) return unserved(diagnosis, cause);
     return new CaseEnded({
       kind: 'inconclusive',
+      cause: 'not-reached',
       reason: `${cause} for ${Math.round(this.patienceMs / 1000)} s`,
     });
   }
@@ -162,7 +177,7 @@ export class Player {
     });
     const isVersion = missing.some(([api]) => this.advertised(api));
     const cause = `${lacks.join(', ')} ${lacks.length === 1 ? 'is' : 'are'} not advertised`;
-    return new Broken(cause, isVersion ? 'META-028' : undefined, lacks);
+    return new Broken(cause, isVersion ? 'META-028' : undefined, { lacks });
   }
 }
 

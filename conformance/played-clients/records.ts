@@ -73,7 +73,7 @@ export async function write(player: Player, topic: Topic, value: string, how: Wr
   } catch (error) {
     if (!undetected || !(error instanceof Broken)) throw error;
     const cause = `${undetected.message}, so the client sends an old record format, which is refused`;
-    throw new Broken(cause, undetected.requirement, undetected.lacks);
+    throw new Broken(cause, undetected.requirement, undetected.facts);
   }
 }
 
@@ -129,7 +129,9 @@ export class Reader {
     if (rowsOf(rowsOf(response.responses)[0]?.partitions).length === 0) return;
     const { batches, partition: result } = readFetch(response);
     if (result.records === null && this.#player.facts.rejectsNullRecords)
-      throw new Broken('Fetch without an error has null records, not empty ones', 'FET-042');
+      throw new Broken('Fetch without an error has null records, not empty ones', 'FET-042', {
+        field: 'records',
+      });
     const isVisible = isCommitted(this.#readsCommitted ? rowsOf(result.abortedTransactions) : []);
     for (const batch of batches) this.#take(batch, isVisible(batch));
   }

@@ -4,14 +4,16 @@
  * Shape   pure functions. A crash affects every client.
  * Source  spec/protocol/client-usage.json, and played-clients/clients.ts for the lowest versions of the clients that it has.
  */
+
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { VersionRange } from '../driver/ranges.ts';
 import { isPlayed, negotiated, playedClients } from '../played-clients/clients.ts';
+import { features } from '../played-clients/features.ts';
+import { isCutShort, triggerOfCheck } from '../runner/checks.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
-import type { CaseResult, CheckResult } from '../runner/result.ts';
-import { isCutShort } from './symptoms.ts';
-import { triggerOf } from './triggers.ts';
+import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
+import { servedVersions } from '../runner/unserved-versions.ts';
 
 const clients: Readonly<Record<string, Readonly<Record<string, readonly number[]>>>> = usage.clients;
 const everyClient = Object.keys(clients);
@@ -63,21 +65,19 @@ export function sendersIn(
     );
   return (result, check) => {
     if (check === undefined) return everyClient;
-    if (result.surface === 'client' || isAboutFiles(check) || triggerOf(check.req) === 'invalid') return [];
+    if (result.surface === 'client' || isAboutFiles(check) || triggerOfCheck(check) === 'invalid') return [];
     // Only a client that is newer than the broker gets the response to an unsupported ApiVersions.
     if (check.req === 'META-001' && apiVersions)
       return everyClient.filter((name) =>
         clients[name]!.ApiVersions!.some((each) => each > (offered('ApiVersions')?.max ?? -1)),
       );
-    const [, named, number] =
-      /(?:reply to|answer to|response to|answering|error code of) (\w+) v(\d+)/.exec(check.message) ?? [];
-    if (named !== undefined) return sending([named], Number(number));
     const { api, version } = (check.diag === 'wrong-correlation' ? undefined : check.exchange) ?? {};
     const ofMechanism = requestsOf[mechanismOfRequirement(check.req)];
     if (api === undefined) return sending(ofMechanism ?? []);
     // Only a case that has tried several versions shows that the others work.
     const hasTriedOthers = result.axes?.version === version && versionsRun.get(result.caseId)!.size > 1;
-    if (isCutShort(check) || hasTriedOthers) return sending([api], version);
+    const isOfVersion = check.req === servedVersions || mechanismOfRequirement(check.req) === 'protocol';
+    if (isCutShort(check) || hasTriedOthers || isOfVersion) return sending([api], version);
     return sending(ofMechanism === undefined || ofMechanism.includes(api) ? [api] : ofMechanism);
   };
 }
@@ -90,6 +90,17 @@ function versionsSent(name: string, api: string, offered: VersionRange | undefin
     .map((seen) => Math.min(seen, offered.max))
     .filter((each) => each >= offered.min);
 }
+
+/** The played clients that have sent this API in a feature that works, by the names that `Senders` returns. */
+export const servedClients = (cells: readonly ClientCell[], api: string): string[] =>
+  playedClients
+    .filter((played) =>
+      cells.some(({ client, feature, state }) => {
+        const sent: readonly string[] = ['ApiVersions', 'Metadata', ...features[feature].apis(played)];
+        return client === played.name && state === 'works' && sent.includes(api);
+      }),
+    )
+    .map(({ recordedAs }) => recordedAs);
 
 /** In words, for the end of "Affects …". */
 export function affectedText(broken: readonly string[]): string {

@@ -1,60 +1,125 @@
 /**
- * The cause of a failure: which failures belong together, and what a maintainer of the broker can do.
+ * A failure in words: its cause, what was found, and what a maintainer of the broker can do.
  *
- * Shape   pure functions.
+ * Shape   pure functions. The sentences are made from codes and differences.
  */
-
+import { clausesOf } from '../../spec/requirements/clauses.ts';
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
-import { noTopic } from '../driver/topics.ts';
-import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
-import { isCutShort, isOverdue, symptomOf } from './symptoms.ts';
+import type { RecordCounts } from '../driver/difference.ts';
+import type { Cause } from '../driver/endings.ts';
+import { isCutShort } from '../runner/checks.ts';
+import type { CaseResult, CheckResult, ClientCell, Exchange } from '../runner/result.ts';
 
-/** What a process printed last names the cause of a crash, whichever case it ended in. */
-export const lastWords = (reason = ''): string | undefined =>
-  /ended with code \d+ \((.+)\)/.exec(reason)?.[1];
+type Texts = readonly [title: string, remedy: string];
 
-/** A reason without the names and versions that differ from case to case. */
-export const commonReason = (reason: string): string =>
-  reason.replace(/ktck-[0-9a-f]{8}-[\w-]+/g, 'a topic').replace(/ v\d+/g, '');
-
-/** What to change about a violated requirement, in one line: the error code if that is wrong, and the rule that the broker has to follow. */
-export function correction(check: CheckResult): string {
-  const { message, req } = check;
-  if (isCutShort(check) && !isOverdue(check)) return remedyOfEnding(message);
-  const requirement = requirements[req as RequirementId];
-  if (requirement === undefined) return message;
-  const rule = ruleFor(check, requirement);
-  if (requirement.profile === 'client')
-    return `Correct the client: ${check.path === faultOfTheClient ? sentenceIn(check.actual) : check.message}. ${rule}`;
-  const { error } = symptomOf(check);
-  if (error === undefined) return rule;
-  if (error.expected === 'NONE') return `Serve this request instead of returning ${error.actual}. ${rule}`;
-  return `Return ${error.expected} instead of ${error.actual === 'NONE' ? 'success' : error.actual}. ${rule}`;
+/** The causes that are the same under all requirements and in all versions of an API. */
+function textsOf(
+  cause: string | undefined,
+  { api = 'a request', error }: Partial<Exchange> = {},
+): Texts | undefined {
+  switch (cause as Cause) {
+    case 'no-answer':
+      return [`${api} is not answered`, 'Answer this request within its time limit'];
+    case 'closed':
+      return [
+        `the connection was closed instead of answering ${api}`,
+        `Answer ${api} instead of closing the connection, or do not advertise this version`,
+      ];
+    case 'undecodable':
+      return [
+        `the answer to ${api} cannot be read`,
+        'Write the response with exactly the fields of the requested version',
+      ];
+    case 'undecodable-records':
+      return ['the fetched records cannot be read', 'Return record batches as they were produced'];
+    case 'unknown-tags':
+      return [
+        `the client cannot skip the tagged fields of ${api}`,
+        'Leave out tagged fields that have their default value',
+      ];
+    case 'missing-partition':
+    case 'missing-entry':
+      return [`the ${api} response lacks an entry`, 'Return an entry for everything that the request names'];
+    case 'wrong-correlation':
+    case 'unasked-answer':
+      return [
+        'a response belongs to another request',
+        'Answer requests in their order, and send no response to a Produce with acks=0',
+      ];
+    case 'no-progress':
+      return [
+        'Fetch does not return the next records',
+        'Return the batch that contains the fetch offset, or the next one',
+      ];
+    case 'refused':
+    case 'fetch-error':
+    case 'not-acknowledged':
+    case 'no-leader':
+      return error === undefined
+        ? undefined
+        : [`${api} is answered with ${error}`, `Serve this request instead of returning ${error}`];
+    default:
+      return undefined;
+  }
 }
 
-function remedyOfEnding(message: string): string {
-  const [, closed] = /instead of answering (\w+)/.exec(message) ?? [];
-  if (closed) return `Answer ${closed} instead of closing the connection, or do not advertise this version`;
-  if (/tagged fields/.test(message)) return 'Leave out tagged fields that have their default value';
-  if (/not answered|no response/.test(message)) return 'Answer this request within its time limit';
-  if (/cannot be read/.test(message))
-    return 'Write the response with exactly the fields of the requested version';
-  if (/lacks the requested|entries in/.test(message))
-    return 'Return an entry for everything that the request names';
-  if (/correlation id/.test(message))
-    return 'Answer requests in their order, and send no response to a Produce with acks=0';
-  return 'Return a response that lets the client continue';
+export const causeTitle = (cause: string | undefined, exchange: Exchange | undefined): string | undefined =>
+  textsOf(cause, exchange)?.[0];
+
+/** The check in one line, beginning with what differs. The label may be a plural or a whole phrase, so no verb follows it. */
+export function foundIn({
+  message,
+  path: label = 'the value',
+  difference,
+  actual: whole = '',
+  expected: wanted = '',
+}: CheckResult): string {
+  if (difference === undefined || label === faultOfTheClient) return message;
+  const { kind, path, actual, expected, records } = difference;
+  const isShort = kind !== 'error' && whole.length + wanted.length <= shortValues;
+  const values =
+    isShort || kind === 'reply'
+      ? `got ${whole}, expected ${wanted}`
+      : `${path === undefined ? 'got' : `${path} is`} ${actual}, expected ${expected}`;
+  return `${records && path !== undefined ? `${countsText(records)}; ` : ''}${values}: ${label}`;
+}
+
+const shortValues = 60;
+
+function countsText({ missing, extra, changed }: RecordCounts): string {
+  const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);
+  return counts.map(([word, count]) => `${count} ${word}`).join(', ') || 'at other offsets';
+}
+
+/** What to change about a violated requirement, in one line: the error code if that is wrong, and the clause that failed. */
+export function correction(check: CheckResult): string {
+  const { message, req, diag, difference, exchange, clause } = check;
+  const ofEnding = isCutShort(check) && textsOf(diag, exchange);
+  if (ofEnding) return ofEnding[1];
+  const requirement = requirements[req as RequirementId];
+  if (requirement === undefined) return message;
+  const rule = ruleOf(requirement, clause);
+  if (requirement.profile === 'client')
+    return `Correct the client: ${check.path === faultOfTheClient ? sentenceIn(check.actual) : check.message}. ${rule}`;
+  if (difference?.errors === undefined) return rule;
+  const { actual, expected, errors } = difference;
+  if (errors.includes('NONE')) return `Serve this request instead of returning ${actual}. ${rule}`;
+  return `Return ${expected} instead of ${actual === 'NONE' ? 'success' : actual}. ${rule}`;
+}
+
+/** The clause, or all of them if the check names none, without the last full stop. */
+function ruleOf(requirement: Requirement, clause = 0): string {
+  const clauses = clausesOf(requirement);
+  return (clauses[clause - 1] ?? (clauses.join(' ') || requirement.text)).replace(/\.$/, '');
 }
 
 /** What to change about the cause that breaks a played client. */
-export function remedyOfCell({ cause = '', requirement, exchange }: ClientCell): string {
+export function remedyOfCell({ diagnosis = 'refused', requirement, clause, exchange }: ClientCell): string {
   const violated = requirements[requirement as RequirementId];
-  if (violated) return ruleFor({ path: cause }, violated);
-  return exchange?.error
-    ? `Serve this request instead of returning ${exchange.error}`
-    : remedyOfEnding(cause);
+  if (violated) return ruleOf(violated, clause);
+  return textsOf(diagnosis, exchange)?.[1] ?? 'Return a response that lets the client continue';
 }
 
 /** For example `Fetch v4, Metadata v4/v5`. */
@@ -67,47 +132,24 @@ export function lacksText(lacks: readonly string[]): string {
     .join('');
 }
 
-/** The checks of a client compare a sentence with "none"; a long one is cut, and is no JSON then. */
-const wordsOf = (text: string): Set<string> => new Set(text.toLowerCase().match(/[a-z]{3,}|\d+/g));
-
-/** The normative sentence of the requirement that has most words in common with the check, without its full stop. */
-function ruleFor(
-  { path = '', expected = '' }: Pick<CheckResult, 'path' | 'expected'>,
-  { text, level }: Requirement,
-): string {
-  const seen = wordsOf(`${path} ${expected}`);
-  const common = (sentence: string): number => [...wordsOf(sentence)].filter((word) => seen.has(word)).length;
-  const sentences = text.replace(/\s+/g, ' ').split(/(?<=\.) (?=[A-Z])/);
-  const [rule = text] = sentences
-    .filter((each) => each.includes(level))
-    .sort((a, b) => common(b) - common(a));
-  return rule.replace(/\.$/, '');
-}
-
-/** Whether the case could not begin, because the subject did not create its topic. */
-export const lacksTopic = (reason = ''): boolean => reason.startsWith(noTopic);
-
-/** Whether the case ran into its time limit. Cases that do have no cause in common. */
-export const tookTooLong = (reason: string): boolean => reason.startsWith('the case did not end within');
-
 /** What to do about a case that ended in another way. */
-export function remedy({ verdict, caseId, reason = 'no reason was given' }: CaseResult): string {
-  switch (verdict) {
+export function remedy({ verdict, caseId, ending, reason = 'no reason was given' }: CaseResult): string {
+  switch (verdict === 'inconclusive' ? ending?.cause : verdict) {
     case 'crash':
-      return lastWords(reason) === undefined
-        ? `Find out why the broker ended during ${caseId}: ${reason}`
-        : `Correct the error that ended the broker: ${lastWords(reason)}`;
+      return `Find out why the broker ended during ${caseId}: ${ending?.exit ?? reason}`;
     case 'timeout':
       return `Find out why the broker stopped answering during ${caseId}: ${reason}`;
     case 'harness-fault':
       return `Correct the adapter, not the subject: ${reason}`;
     case 'kit-fault':
       return `Report this bug in ktck: ${reason}`;
+    case 'time-limit':
+      return 'Run these cases again with fewer --jobs, or with a larger --timeout-scale';
+    case 'not-repeated':
+      return 'Look for a race: run the case several times with --jobs 1, where every failure counts';
+    case 'no-topic':
+      return 'Make CreateTopics accept the topic, or create empty topics yourself and name each with --topic';
     default:
-      if (tookTooLong(reason))
-        return 'Run these cases again with fewer --jobs, or with a larger --timeout-scale';
-      return lacksTopic(reason)
-        ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Make CreateTopics accept it, or create empty topics yourself and name each with --topic`
-        : `Make the setup of the case succeed: ${reason}`;
+      return `Make the setup of the case succeed: ${reason}`;
   }
 }

@@ -4,7 +4,7 @@
  * Shape   pure functions.
  */
 import { type ClientCell, clientFeatures } from '../runner/result.ts';
-import { commonReason, lacksText } from './causes.ts';
+import { causeTitle, lacksText } from './causes.ts';
 import { listed } from './finding-text.ts';
 
 export interface ShownCell {
@@ -24,10 +24,12 @@ export interface ClientTable {
 
 export const clientTableTitle = 'What works for which client';
 
+const withoutTopics = (text: string): string => text.replace(/ktck-[0-9a-f]{8}-[\w-]+/g, 'a topic');
+
 export function clientTable(cells: readonly ClientCell[]): ClientTable {
   // Versions that are missing make one note for each client.
-  const keyOf = ({ client, cause = '', lacks, requirement }: ClientCell): string =>
-    lacks && requirement ? client : commonReason(cause);
+  const keyOf = ({ client, cause = '', diagnosis, exchange, lacks, requirement }: ClientCell): string =>
+    lacks && requirement ? client : (causeTitle(diagnosis, exchange) ?? withoutTopics(cause));
   const noted = (['breaks', 'not tested'] as const).flatMap((state) =>
     cells.filter((cell) => cell.state === state),
   );

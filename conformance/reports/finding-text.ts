@@ -1,30 +1,34 @@
-/** A finding in words, the same in every format: what was sent, what came back, what an application would see, and what to change. */
+/** A finding in words, the same in every format: what differs, what was sent and came back, what an application would see, and what to change. */
+
+import type { Trigger } from '../../spec/requirements/define.ts';
+import type { Consequence } from '../driver/meaning.ts';
 import type { ClientCell } from '../runner/result.ts';
-import { commonReason } from './causes.ts';
 import type { Finding } from './findings.ts';
-import type { Consequence } from './symptoms.ts';
-import type { Trigger } from './triggers.ts';
 
 export interface FindingLine {
-  readonly label: 'Sent' | 'Received' | 'Message' | 'Found' | 'Effect' | 'Change' | 'Also';
+  readonly label: 'Sent' | 'Received' | 'Message' | 'Found' | 'Seen' | 'Effect' | 'Change' | 'Also';
   readonly text: string;
 }
 
 const triggerTexts: Readonly<Record<Trigger, string>> = {
   ordinary: 'In ordinary traffic',
+  'node-loss': 'When a broker is lost or restarts',
   fault: 'After a fault, in a race or with a rare request',
   invalid: 'After an invalid request',
 };
 
 const consequenceTexts: Readonly<Record<Consequence, string>> = {
+  lost: 'acknowledged records are lost',
   records: 'an application can miss records or get wrong ones',
   crash: 'the broker exits or stops responding',
   stall: 'an application stalls or fails',
   error: 'an application gets an error for a valid request',
   offset: 'an application gets a wrong offset',
+  kept: 'records stay that should be removed',
   accepted: 'the client sees success where it should be refused',
   state: 'the client gets a wrong response',
-  detail: 'A value differs on which applications hardly depend.',
+  timing: 'A response comes earlier or later than it should; nothing is lost.',
+  detail: 'Applications rarely depend on this value.',
   code: 'Only the error code differs; nothing is lost.',
 };
 
@@ -32,19 +36,15 @@ const shownFollowers = 12;
 const topicPrefix = /ktck-[0-9a-f]{8}-(\d-)?([0-9a-f]{6}-)?/g;
 
 export function linesOf(finding: Finding): FindingLine[] {
-  const { exchange, title, found, action, followers } = finding;
+  const { exchange, title, found, frequency, action, followers } = finding;
   const rest = followers.length - shownFollowers;
   const others = `${followers.slice(0, shownFollowers).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
   const lines: (readonly [FindingLine['label'], string | false | undefined])[] = [
+    ['Found', !action.includes(found) && found !== title && found.replace(topicPrefix, '…')],
+    ['Seen', frequency && `In ${frequency}.`],
     ['Sent', exchange && `${exchange.api} v${exchange.version} ${exchange.request ?? ''}`.trim()],
-    ['Received', exchange?.response],
+    ['Received', exchange?.field ? `${exchange.field} in ${exchange.response}` : exchange?.response],
     ['Message', exchange?.errorMessage],
-    [
-      'Found',
-      !action.includes(found) &&
-        ![found, commonReason(found)].includes(title) &&
-        found.replace(topicPrefix, '…'),
-    ],
     ['Effect', effectText(finding)],
     ['Change', `${action}.`],
     ['Also', followers.length > 0 && `Check ${others} again after this change.`],
@@ -71,7 +71,7 @@ export function effectText({
   if (consequence === undefined) return blocked.trim() || 'Nothing was decided.';
   const what = consequenceTexts[consequence];
   if (what.endsWith('.')) return `${what}${blocked}`;
-  const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger === 'fault');
+  const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger !== 'ordinary');
   const who = cells.length > 0 ? ` It breaks ${cellsText(cells)}.` : isTold ? '' : ` Affects ${affects}.`;
   return `${triggerTexts[trigger]}, ${what}.${who}${blocked}`;
 }

@@ -3,114 +3,100 @@
  *         that repeats it where ktck runs.
  * Method  results made here, with the checks that young brokers have failed.
  */
+
 import { expect, test } from 'vitest';
 import { requirements } from '../../spec/requirements/index.ts';
+import { playedClients } from '../played-clients/clients.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
-import type { CaseResult, CheckResult, Header, Summary, Verdict } from '../runner/result.ts';
+import { withOneBlamed } from '../runner/crashes.ts';
+import type { Header, Summary } from '../runner/result.ts';
+import { checked, ended } from '../self/made-results.ts';
 import { clientTable } from './client-table.ts';
 import { effectText, linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
 import { notRunNotice } from './not-run.ts';
 import { findingsText, summaryLine } from './terminal.ts';
-import { labelledTriggers } from './triggers.ts';
-
-const check = (req: string, verdict: Verdict, message = 'x'): CheckResult => ({
-  checkId: 'c',
-  req,
-  verdict,
-  diag: 'value',
-  message,
-  specUrl: '',
-});
-
-function result(caseId: string, verdict: Verdict, checks: CheckResult[] = [], reason?: string): CaseResult {
-  return { caseId, verdict, checks, ...(reason ? { reason } : {}) } as unknown as CaseResult;
-}
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
 
-/** A result with one failed check. */
-function failed(req, path, actual, expected, more = {}) {
-  const diag = /^[A-Z_]+$/.test(expected) ? 'is-error' : 'equals';
-  const seen = {
-    ...check(req, 'fail', `${path} is ${actual}, expected ${expected}`),
-    diag,
-    path,
-    actual,
-    expected,
-  };
-  return result('a/b', 'fail', [{ ...seen, ...more }]);
-}
+const differs = (req, actual, expected, meaning, more) =>
+  checked((check) => check(req, actual, 'x', meaning).equals(expected), more);
+const refuses = (req, code, name, more) => checked((check) => check(req, code, 'x').isError(name), more);
+const exchange = (api, version, more = {}) => ({ exchange: { api, version, ...more } });
+const cutShort = (req, diagnosis, more) =>
+  ended({ kind: 'unexpected', diagnosis, message: 'x' }, { id: `a/${req}`, checks: [req], ...more });
+const crash = (id, more, exit) => ended({ kind: 'gone', how: 'crash', message: id, exit }, { id, ...more });
+const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId: `a/${at}` }));
 
 const findings = (...cases) => findingsOf({ cases });
 const order = (...cases) => findings(...cases).map(({ requirement, title }) => requirement ?? title);
-const exchange = (api, version, more = {}) => ({ exchange: { api, version, ...more } });
-const ended = (req, message, more = {}) =>
-  result(`a/${req}`, 'fail', [{ ...check(req, 'fail', message), checkId: 'a/b#unexpected', ...more }]);
+const lines = (result) => linesOf(findings(result)[0]).map(({ label, text }) => `${label}: ${text}`);
 
-const silentMember = failed(
-  'GRP-007',
-  'Heartbeat after a member was silent',
-  '0 NONE',
-  'REBALANCE_IN_PROGRESS',
-);
-const duplicate = failed('IDM-001', 'records after a retry', '["a", "a"]', '["a"]');
-const unchecked = failed('VAL-019', 'offsets and values', '[2, 2]', '[2, 3]');
-const otherCode = failed('TXN-003', 'error code', '90 PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH');
-const sideField = failed('LOF-002', 'error code, offset and timestamp', '[0, 0, -2]', '[0, 0, -1]');
+const record = (offset, value = 'a', key = null) => ({ offset: BigInt(offset), key, value });
+const silentMember = refuses('GRP-007.1', 0, 'REBALANCE_IN_PROGRESS');
+const duplicate = differs('IDM-001', ['a', 'a'], ['a'], 'log');
+const unchecked = differs('VAL-019', [2n, 2n], [2n, 3n], 'records');
+const otherCode = refuses('TXN-003', 90, 'INVALID_PRODUCER_EPOCH');
+const sideField = differs('LOF-002', [0, 0n, -2n], [0, 0n, -1n], ['error', 'offset', 'detail']);
+const inLog = (req, log) => checked((check) => check(req, new Map(log), 'x').containsRecords([record(3)]));
 
 test('ranks ordinary traffic above faults, invalid input and harmless differences, however often they fail', () => {
   const all = [...Array(9).fill(otherCode), sideField, ...Array(5).fill(unchecked), duplicate, silentMember];
   expect(order(...all)).toEqual(['GRP-007', 'IDM-001', 'VAL-019', 'LOF-002', 'TXN-003']);
 });
 
-test('each labelled trigger belongs to a requirement', () => {
-  expect([...labelledTriggers.keys()].filter((id) => !(id in requirements))).toEqual([]);
-});
-
-test('takes the consequence from the check, and shows the worst check of a requirement', () => {
-  const records = (offset) => `[{offset: ${offset}, value: "a"}]`;
-  const moved = failed('GUA-012', 'records', records(0), records(3));
-  const lost = failed('GUA-012', 'records', '[]', records(3));
-  expect([moved, lost, otherCode, sideField].map((each) => findings(each)[0].consequence)).toEqual([
-    'offset',
-    'records',
-    'code',
-    'detail',
-  ]);
-  const checks = [
-    failed('TXN-004', 'last stable offset', '0', '2'),
-    failed('TXN-004', 'committed records', '["x"]', '[]'),
+test('lost records come before broken clients, and a lost broker is ordinary', () => {
+  const clients = [
+    { client: 'kafka-python 3.0', feature: 'groups', state: 'breaks', requirement: 'WIRE-022' },
   ];
-  const [both] = findings(
-    result(
-      'a/b',
-      'fail',
-      checks.flatMap((each) => each.checks),
-    ),
-  );
-  expect(both.found).toBe('committed records: got ["x"], expected []');
+  const cases = [silentMember, differs('GUA-019', ['x'], [], 'records'), inLog('GUA-014', [])];
+  const all = findingsOf({ cases, summary: { clients } });
+  expect(all.map(({ requirement }) => requirement)).toEqual(['GUA-014', 'WIRE-022', 'GUA-019', 'GRP-007']);
+  expect(effectText(all[0])).toBe('When a broker is lost or restarts, acknowledged records are lost.');
 });
 
-test('says what was sent, what came back, what an application sees and what to change', () => {
+test.each([
+  ['lost', inLog('GUA-012', [[3n, 'other']])],
+  ['offset', inLog('GUA-012', [[0n, 'a']])],
+  ['records', differs('PRD-009', [record(0, 'a', 'key')], [record(0)], 'log')],
+  ['detail', differs('PRD-009', [record(0)], [record(0), record(1, 'b')])],
+  ['kept', differs('CMP-001', [0n, 1n], [1n], 'cleaned-log')],
+  ['lost', differs('CMP-001', [0n], [1n], 'cleaned-log')],
+  ['lost', differs('RET-001', 3n, 2n, 'log-start')],
+  ['timing', differs('FET-007', 'answer', 'timeout')],
+  ['error', differs('LOF-001', { errorCode: 3, offset: -1n }, { errorCode: 0, offset: 2n })],
+  ['offset', differs('FET-009', [1, 0n], [1, -1n], 'error')],
+  ['offset', differs('LOF-002', [5n, 5n], [-1n, 0n], ['detail'])],
+  ['code', otherCode],
+])('the consequence is %s (%#)', (consequence, result) => {
+  expect(findings(result)[0].consequence).toBe(consequence);
+});
+
+test('shows the worst check of a requirement, and where long lists differ', () => {
+  const log = Array.from({ length: 80 }, (_, at) => record(at, `v${at}`));
+  const both = checked((check) => {
+    check('TXN-004', 0n, 'last stable offset').equals(2n);
+    check('TXN-004', log.with(63, record(63, 'x')), 'committed records').equals(log);
+  });
+  expect(findings(both)[0].found).toBe(
+    '1 missing, 1 unexpected; [63].value is "x", expected "v63": committed records',
+  );
+});
+
+test('says what differs, what was sent and came back, what an application sees and what to change', () => {
+  const error = 'MEMBER_ID_REQUIRED';
   const seen = {
     request: '{groupId: "g"}',
-    response: '{errorCode: MEMBER_ID_REQUIRED}',
-    error: 'MEMBER_ID_REQUIRED',
+    response: '{…}',
+    field: `errorCode: ${error}`,
+    error,
     errorMessage: 'no id',
   };
-  const refused = failed(
-    'GRP-004',
-    'error code, generation, protocol and leader',
-    '[79, -1, "", ""]',
-    '[0, -1, "", ""]',
-    exchange('JoinGroup', 5, seen),
-  );
-  expect(linesOf(findings(refused)[0]).map(({ label, text }) => `${label}: ${text}`)).toEqual([
+  expect(lines(differs('GRP-004', [79, -1], [0, -1], ['error'], exchange('JoinGroup', 5, seen)))).toEqual([
+    'Found: [0] is MEMBER_ID_REQUIRED, expected NONE: x',
     'Sent: JoinGroup v5 {groupId: "g"}',
-    'Received: {errorCode: MEMBER_ID_REQUIRED}',
+    'Received: errorCode: MEMBER_ID_REQUIRED in {…}',
     'Message: no id',
-    'Found: error code: got MEMBER_ID_REQUIRED, expected NONE',
     expect.stringMatching(
       /^Effect: In ordinary traffic, an application gets an error for a valid request\. Affects 14 of 15/,
     ),
@@ -118,31 +104,44 @@ test('says what was sent, what came back, what an application sees and what to c
   ]);
 });
 
-test('lists failures under the basic failure that explains them, and only if that one occurred', () => {
-  const followers = [
-    failed('IDM-017', 'base offset of the second batch', '0', '1'),
-    failed('GUA-012', 'records', '[]', '["a"]'),
-  ];
-  expect(order(...followers)).toEqual(['IDM-017', 'GUA-012']);
-  expect(findings(...followers, failed('PRD-007', 'base offset', '0', '3'))).toMatchObject([
-    { requirement: 'PRD-007', followers: ['GUA-012', 'IDM-017'], failures: 3 },
+test('quotes the clause that failed, and all clauses if the check names none', () => {
+  const quoted = (req) => findings(refuses(req, 25, 'NONE'))[0].action.match(/MUST (be removed|stay)/g);
+  expect(['GRP-007.2', 'GRP-007'].map(quoted)).toEqual([['MUST stay'], ['MUST be removed', 'MUST stay']]);
+});
+
+test('lists a failure under the basic failure that explains it, unless it is worse', () => {
+  const [moved, lost] = [inLog('GUA-012', [[0n, 'a']]), inLog('GUA-012', [])];
+  const baseOffset = differs('PRD-007', 0n, 3n);
+  expect(order(moved)).toEqual(['GUA-012']);
+  expect(findings(moved, baseOffset)).toMatchObject([{ requirement: 'PRD-007', followers: ['GUA-012'] }]);
+  expect(order(lost, baseOffset)).toEqual(['GUA-012', 'PRD-007']);
+  expect(order(differs('TXN-002', 1, 2), differs('TXN-004', ['x'], [], 'records'))).toEqual([
+    'TXN-004',
+    'TXN-002',
   ]);
+});
+
+test('each requirement follows only from requirements that exist', () => {
+  const causes = Object.values(requirements).flatMap(({ followsFrom = [] }) => followsFrom);
+  expect(causes.filter((id) => !(id in requirements))).toEqual([]);
 });
 
 test('counts a client with the version that it would negotiate with this broker', () => {
   const at = (version, each) => ({ ...each, axes: { version } });
-  const wrong = at(1, failed('LOF-001', 'latest offset', '2', '3', exchange('ListOffsets', 1)));
-  const cases = [wrong, at(0, result('a/b', 'pass'))];
+  const cases = [
+    at(1, differs('LOF-001', 2n, 3n, {}, exchange('ListOffsets', 1))),
+    at(0, differs('LOF-001', 3n, 3n)),
+  ];
   const affects = (ListOffsets) =>
     findingsOf({ cases, header: { subject: { identity: { apiVersions: { ListOffsets } } } } })[0].affects;
   expect([affects('0-1'), affects('0-9')]).toEqual(['every client', 'segmentio/kafka-go 0.4.51']);
+  expect(findings(differs('WIRE-004', 2, 3, {}, exchange('ListOffsets', 1)))[0].clients).toBe(1);
   expect(effectText(findings(unchecked)[0])).not.toContain('Affects');
 });
 
 test('requests that are not answered are one cause for all requirements and versions', () => {
-  const closed = (req, version) =>
-    ended(req, `the connection was closed instead of answering Fetch v${version}`);
-  expect(findings(closed('FET-001', 4), closed('FET-002', 5))).toMatchObject([
+  const closed = (req, version) => cutShort(req, 'closed', exchange('Fetch', version));
+  expect(findings(closed('FET-001', 4), closed('FET-003', 5))).toMatchObject([
     {
       title: 'the connection was closed instead of answering Fetch',
       failures: 2,
@@ -151,87 +150,76 @@ test('requests that are not answered are one cause for all requirements and vers
   ]);
 });
 
-test('all wordings of a request without a response are one cause', () => {
-  const messages = [
-    'Fetch v4 was not answered',
-    'Fetch v5 got no response',
-    'a member got no response to Fetch v6',
-  ];
-  expect(findings(...messages.map((message, at) => ended(`FET-00${at + 1}`, message)))).toHaveLength(1);
+test('no entry says that ordinary traffic fails where the table says that it works', () => {
+  const clients = playedClients.map(({ name }) => ({ client: name, feature: 'consume', state: 'works' }));
+  const header = { subject: { identity: { apiVersions: { ApiVersions: '0-3', Fetch: '0-11' } } } };
+  const effects = (result) =>
+    [[], clients].map((cells) =>
+      effectText(findingsOf({ cases: [result], header, summary: { clients: cells } })[0]),
+    );
+  const [alone, beside] = effects(cutShort('FET-001', 'no-answer', exchange('Fetch', 11)));
+  expect([alone, beside]).toEqual([
+    expect.stringMatching(/^In ordinary/),
+    expect.stringMatching(/rare request/),
+  ]);
+  expect(effects(differs('META-001', 'closed', 'answer')).map((text) => text.includes('Java 4.3.1'))).toEqual(
+    [true, false],
+  );
 });
 
-test.each(['reply to', 'answer to', 'response to'])(
-  '"%s" a version affects only the clients that send it',
-  (words) => {
-    const [{ affects }] = findings(
-      failed('WIRE-004', `correlation id in the ${words} ListOffsets v1`, '2', '3'),
-    );
-    expect(affects).toBe('segmentio/kafka-go 0.4.51');
-  },
-);
-
 test('a cause that blocks many cases comes first, once, with the message of the broker', () => {
-  const reason = 'the topic that the case needs could not be created: INVALID_TOPIC_EXCEPTION (17)';
   const seen = exchange('CreateTopics', 7, {
     error: 'INVALID_TOPIC_EXCEPTION',
     errorMessage: 'partitions must be positive',
   });
-  const blocked = Array.from({ length: 12 }, (_, at) => ({
-    ...result(`a/${at}`, 'inconclusive', [], reason),
-    ...seen,
-  }));
+  const blocked = many(ended({ kind: 'inconclusive', cause: 'no-topic', reason: 'x' }, seen));
   const text = findingsText({ cases: [silentMember, ...blocked] }, screen);
   expect(text).toMatch(
     /^What is wrong\n 1\. inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It leaves 12 cases.*--topic.* 2\. fail GRP-007/s,
   );
   expect(text.split('\n').filter((line) => line.startsWith('    ') && line.length > 80)).toEqual([]);
-  expect(findingsText({ cases: [silentMember] }, screen)).toBe('');
+});
+
+test('a single failure gets a full entry', () => {
+  expect(findingsText({ cases: [silentMember] }, screen)).toMatch(/1\. fail GRP-007.*Found.*Effect.*Change/s);
 });
 
 test('a harmless cause or a time limit does not come first for the cases that it keeps from a verdict', () => {
-  const lacking = ended('FET-009', 'the Fetch response lacks the requested partition', {
-    diag: 'missing-partition',
+  const lacking = ended({
+    kind: 'unexpected',
+    diagnosis: 'missing-partition',
+    message: 'x',
+    consequence: 'detail',
   });
-  const late = result('a/b', 'inconclusive', [], 'the case did not end within 180 s');
-  const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId: `a/${at}` }));
+  const late = ended({ kind: 'inconclusive', cause: 'time-limit', reason: 'x' });
   expect(order(...many(lacking), ...many(late), silentMember)[0]).toBe('GRP-007');
 });
 
 test('what needs a rare or an invalid request comes after a duplicate that a retry causes', () => {
-  const rare = { ...failed('FET-004', 'bytes of the first partition', '0', '61'), axes: { limit: 0 } };
-  const crash = { ...result('produce/b', 'crash', [], 'gone'), reqs: ['PRD-007', 'PRD-013'] };
-  const negative = failed('FET-001', 'error code at offset -1', '0 NONE', 'OFFSET_OUT_OF_RANGE');
-  const appended = failed('IDM-001', 'log end offset after a retry', '4', '2');
-  expect(order(negative, crash, rare, appended)).toEqual(['IDM-001', 'FET-004', 'produce/b', 'FET-001']);
+  const rare = differs('FET-004', 0, 61, { trigger: 'fault' });
+  const negative = refuses('FET-001', 0, 'OFFSET_OUT_OF_RANGE', { trigger: 'invalid' });
+  const crashed = crash('produce/b', { checks: ['PRD-007', 'PRD-013'] });
+  expect(order(negative, crashed, rare, duplicate)).toEqual(['IDM-001', 'FET-004', 'produce/b', 'FET-001']);
 });
 
 test('missing versions are one cause, and so are missing markers and the aborted records that follow', () => {
-  const versions = ['META-028', 'META-034'].map((req) => failed(req, 'lowest version of Produce', '10', '3'));
-  const marker = ended('MARK-001', 'timed out waiting for the marker after EndTxn after 90 s', {
-    diag: 'timed-out',
-  });
-  const aborted = failed('MARK-007', 'aborted transactions', '[]', '["1@0"]');
-  expect([order(...versions), order(marker, aborted)]).toEqual([['META-028'], ['MARK-007']]);
-});
-
-test('a crash that no case causes alone needs a race', () => {
-  const triggerOf = (reason) =>
-    findings({ ...result('a/b', 'crash', [], reason), reqs: ['META-002'] })[0].trigger;
-  expect(['gone', 'gone; these cases were running and did not end it alone: a/b'].map(triggerOf)).toEqual([
-    'ordinary',
-    'fault',
+  const versions = ['META-028', 'META-034'].map((req) => differs(req, 10, 3, { trigger: 'ordinary' }));
+  const aborted = differs('MARK-007', [], ['1@0'], 'records');
+  expect([order(...versions), order(cutShort('MARK-001', 'timed-out'), aborted)]).toEqual([
+    ['META-028'],
+    ['MARK-007'],
   ]);
 });
 
-test('crashes with the same last words are one cause', () => {
-  const reason = (id: string) => `after ${id} node 0 is gone: ended with code 2 (panic: no such key)`;
-  const crash = (id: string) => result(id, 'crash', [], reason(id));
-  expect(findings(crash('fetch/a'), crash('produce/b'))).toMatchObject([
-    {
-      failures: 2,
-      affects: 'every client',
-      action: 'Correct the error that ended the broker: panic: no such key',
-    },
+test('a crash that no case causes alone needs a race', () => {
+  const [raced] = withOneBlamed([{ result: crash('a/b') }], true);
+  expect([crash('a/b'), raced].map((each) => findings(each)[0].trigger)).toEqual(['ordinary', 'fault']);
+});
+
+test('crashes with the same exit are one cause', () => {
+  const exit = 'ended with code 2 (panic: no such key)';
+  expect(findings(crash('fetch/a', {}, exit), crash('produce/b', {}, exit))).toMatchObject([
+    { failures: 2, affects: 'every client', action: expect.stringContaining(exit) },
   ]);
 });
 
@@ -268,7 +256,11 @@ test('the printed command repeats the case in a clone with the options of the ru
 
 test('counts the cases that did not run, with reason and next step', () => {
   const reason = 'the subject ended during a/b and did not come back: ECONNREFUSED';
-  const summary = { counts: { pass: 2 }, exitCode: 1, notRun: { cases: 324, reason } } as unknown as Summary;
+  const summary = {
+    counts: { pass: 2 },
+    exitCode: 1,
+    notRun: { cases: 324, reason, cause: 'subject-gone' },
+  } as unknown as Summary;
   const subject = (kind: string) => ({ kind, address: 'tcp:127.0.0.1:9092' }) as Header['subject'];
   expect(summaryLine(summary, 'r.html')).toBe('2 pass, 324 cases not run; exit 1; report: r.html');
   expect(notRunNotice(summary, subject('attached'))).toEqual({

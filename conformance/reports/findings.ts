@@ -1,21 +1,25 @@
 /**
  * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
  *
- * Shape   first what breaks the played clients, then a cause that blocks many cases, then the rest by trigger and consequence (failures.ts).
+ * Shape   first lost records, then what breaks the played clients, then a cause that blocks many cases, then
+ *         the rest by trigger and consequence (failures.ts).
  *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients.
  */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isHarmless } from '../driver/consequences.ts';
 import type { CaseResult, ClientCell, Header } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
-import { affectedText, sendersIn } from './affected-clients.ts';
+import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
-import { type Failure, failuresOf, failuresOfCell, severityOf } from './failures.ts';
-import { followUpsIn } from './follow-ups.ts';
-import { isHarmless } from './symptoms.ts';
+import { type Failure, failuresOf, failuresOfCell, isLoss, severityOf } from './failures.ts';
+import { groupedByCause } from './follow-ups.ts';
 
 /** Failures with one cause, and the worst of them as the example. */
 export interface Finding
-  extends Pick<Failure, 'verdict' | 'trigger' | 'consequence' | 'found' | 'exchange' | 'action'> {
+  extends Pick<
+    Failure,
+    'verdict' | 'trigger' | 'consequence' | 'found' | 'frequency' | 'exchange' | 'action'
+  > {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
   readonly title: string;
@@ -48,22 +52,20 @@ const fewClients = 2;
 /** The findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   const senders = sendersIn(cases, header?.subject.identity.apiVersions);
+  const cells = summary?.clients ?? [];
+  const ofCases = cases
+    .filter((result) => !isKnownFailure(result))
+    .flatMap((result) => failuresOf(result, senders));
   const failures = underOwnRules([
-    ...(summary?.clients ?? []).flatMap(failuresOfCell),
-    ...cases.filter((result) => !isKnownFailure(result)).flatMap((result) => failuresOf(result, senders)),
+    ...cells.flatMap(failuresOfCell),
+    ...ofCases.map((each) => agreeingWith(cells, each)),
   ]);
-  const causeOf = followUpsIn(failures);
-  const groups = new Map<string, Failure[]>();
-  for (const failure of failures) {
-    const key = causeOf(failure) ?? failure.key;
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(failure);
-  }
-  return [...groups]
+  return [...groupedByCause(failures)]
     .map(([key, group]) => findingOf(key, group))
     .sort(
       (a, b) =>
         Number(b.verdict === 'kit-fault') - Number(a.verdict === 'kit-fault') ||
+        Number(isLoss(b)) - Number(isLoss(a)) ||
         b.cells.length - a.cells.length ||
         blockedBy(b) - blockedBy(a) ||
         rankOf(a) - rankOf(b) ||
@@ -73,12 +75,23 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
     );
 }
 
+/** If the played clients get their responses, a request without one is not ordinary. They all play ApiVersions in full. */
+function agreeingWith(cells: readonly ClientCell[], failure: Failure): Failure {
+  const { trigger, consequence, requirement, exchange, endedBy, clients } = failure;
+  const api = requirement === 'META-001' ? 'ApiVersions' : exchange?.api;
+  if (trigger !== 'ordinary' || api === undefined) return failure;
+  const served = servedClients(cells, api).filter((name) => clients.includes(name));
+  if (api === 'ApiVersions') return { ...failure, clients: clients.filter((name) => !served.includes(name)) };
+  const isUnserved = consequence === 'error' || (endedBy !== undefined && endedBy !== 'timed-out');
+  return isUnserved && served.length > 0 ? { ...failure, trigger: 'fault' } : failure;
+}
+
 /** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. An unreadable response is not. */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
   for (const { key, requirement } of failures) rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
   return failures.map((each) =>
-    rules.get(each.key)!.size === 1 && !/^the answer to .* cannot be read$/.test(each.key)
+    rules.get(each.key)!.size === 1 && each.endedBy !== 'undecodable'
       ? { ...each, key: each.requirement ?? each.key }
       : each,
   );
@@ -90,6 +103,7 @@ const blockedBy = ({ isBlocking, cases, clients, consequence }: Finding): number
 /** A request is rare if few of the known clients send it to this broker, and counts as invalid if none does. */
 function rankOf(finding: Finding): number {
   const { exchange, trigger, clients } = finding;
+  if (isLoss(finding)) return severityOf(finding);
   if ((exchange || trigger === 'ordinary') && clients === 0)
     return severityOf({ ...finding, trigger: 'invalid' });
   return severityOf(
@@ -99,21 +113,25 @@ function rankOf(finding: Finding): number {
 
 function findingOf(key: string, group: readonly Failure[]): Finding {
   const own = group.filter((failure) => failure.key === key);
-  const { verdict, trigger, consequence, found, exchange, action, caseId } = exampleOf(
+  const { verdict, trigger, consequence, found, frequency, exchange, action, title } = exampleOf(
     own.length > 0 ? own : group,
   );
   const cells = group.flatMap(({ cell }) => cell ?? []);
   const cases = counted(group.flatMap((failure) => failure.caseId ?? []));
   const violated = [...new Set(group.flatMap((failure) => failure.requirement ?? []))];
   const requirement = violated.includes(key) ? key : undefined;
-  const isEnded = requirement === undefined && /^(crash|timeout|inconclusive|\w+-fault) /.test(key);
   const clients = [...new Set(own.flatMap((failure) => failure.clients))];
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
-  const stopped = new Set(group.filter(({ isCutShort }) => isCutShort).map((failure) => failure.caseId));
+  // Cases that run into their time limit have no cause in common.
+  const stopped = new Set(
+    group
+      .filter(({ endedBy }) => endedBy !== undefined && endedBy !== 'time-limit')
+      .map((failure) => failure.caseId),
+  );
   return {
     verdict,
     ...(requirement === undefined ? {} : { requirement }),
-    title: requirements[requirement as RequirementId]?.title ?? (isEnded ? caseId! : key),
+    title: requirements[requirement as RequirementId]?.title ?? title ?? key,
     failures: cases.reduce((sum, [, times]) => sum + times, 0),
     cases: cases.map(([id, times]) => ({ id, failures: times })),
     cells,
@@ -121,6 +139,7 @@ function findingOf(key: string, group: readonly Failure[]): Finding {
     trigger,
     ...(consequence && { consequence }),
     found: new Set(lacks).size > 1 ? 'APIs or versions that clients need are not advertised' : found,
+    frequency,
     exchange,
     action: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}` : action,
     clients: clients.length,
@@ -129,10 +148,10 @@ function findingOf(key: string, group: readonly Failure[]): Finding {
   };
 }
 
-/** What a played client has met, or else the worst failure. Of equal ones the first that affects most clients. */
+/** The worst failure. Of equal ones that of a played client, or else the first that affects most clients. */
 const exampleOf = (failures: readonly Failure[]): Failure =>
   failures.reduce((best, each) => {
-    const order = Number(!each.cell) - Number(!best.cell) || severityOf(each) - severityOf(best);
+    const order = severityOf(each) - severityOf(best) || Number(!each.cell) - Number(!best.cell);
     return (order || best.clients.length - each.clients.length) < 0 ? each : best;
   });
 

@@ -15,7 +15,7 @@ export function notRunNotice({ notRun }: Summary, subject: Header['subject']): N
   const cases = notRun.cases === 1 ? '1 case was' : `${notRun.cases} cases were`;
   const text = `${cases} not run: ${notRun.reason}.`;
   // A subject that the runner started is started again; one that it only talks to is not.
-  if (subject.kind !== 'attached' || !notRun.reason.includes('did not come back')) return { text };
+  if (subject.kind !== 'attached' || notRun.cause !== 'subject-gone') return { text };
   return {
     text: `${text} With the command that starts the subject under "launch" in a subject file, the run goes on after a crash:`,
     command: asTyped(`ktck run ${quoted(subject.address)} --subject FILE`),

@@ -12,6 +12,7 @@ import type { CaseResult, ClientCell, Summary, Verdict } from '../runner/result.
 import { Tally } from '../runner/tally.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { harmless, harmlessLines } from '../wire/harmless.ts';
+import { frequencyText, repeatedPasses, repeatedTitle } from './attempts-text.ts';
 import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';
 import { linesOf, timesText } from './finding-text.ts';
 import { type Findable, type Finding, findingsOf } from './findings.ts';
@@ -91,6 +92,7 @@ export class Progress {
       this.#clear();
       this.#screen.write(this.#failure(result));
     }
+    for (const { text } of repeatedPasses([result])) this.note(`${repeatedTitle}: ${text}`);
   }
 
   /** Ends the open line. */
@@ -113,7 +115,9 @@ export class Progress {
   }
 
   #failure(result: CaseResult): string {
-    const head = `${paint(this.#screen, colourOf(result.verdict), result.verdict)} ${caseName(result.caseId, result.axes)}`;
+    const frequency = frequencyText(result);
+    const name = `${caseName(result.caseId, result.axes)}${frequency ? ` in ${frequency}` : ''}`;
+    const head = `${paint(this.#screen, colourOf(result.verdict), result.verdict)} ${name}`;
     const broken = result.checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');
     const all = broken.map((check) => `  ${check.req}: ${harmlessLines(check.message)}\n`);
     const lines = [...new Set(all)].slice(0, 4);
@@ -213,16 +217,21 @@ function findingText(finding: Finding, at: number, screen: Screen): string {
   const times = timesText(finding);
   const name = harmless([requirement, title, times && `(${times})`].filter(Boolean).join(' '));
   const lines = linesOf(finding).map(({ label, text }) =>
-    paragraph(harmless(text), screen, `    ${label.padEnd(9)}`, ['Effect', 'Change'].includes(label) ? 5 : 2),
+    paragraph(
+      harmless(text),
+      screen,
+      `    ${label.padEnd(9)}`,
+      ['Found', 'Effect', 'Change'].includes(label) ? 5 : 2,
+    ),
   );
   const word = paint(screen, verdict === 'breaks' ? 'red' : colourOf(verdict), verdict);
   return `${String(at + 1).padStart(2)}. ${word}${requirement ? '' : ':'} ${name}\n${lines.join('')}`;
 }
 
-/** The ranked list of what is wrong; nothing for a single failure, which was printed while the run went on. */
+/** The ranked list of what is wrong. */
 export function findingsText(report: Findable, screen: Screen): string {
   const findings = findingsOf(report);
-  if (findings.length < 2 && !findings[0]?.isBlocking && !findings[0]?.cells.length) return '';
+  if (findings.length === 0) return '';
   const lines = findings.slice(0, shownFindings).map((finding, at) => findingText(finding, at, screen));
   const rest = findings.length - shownFindings;
   const more = rest > 0 ? `  … and ${rest} more in the report\n` : '';

@@ -1,4 +1,5 @@
 /** Builds the `CaseResult` of a case for the reports. */
+
 import type { CaseFacts } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
@@ -7,6 +8,7 @@ import { knownFaultOf } from './known-faults.ts';
 import { type AxisValues, levelOf, type Refusal } from './plan.ts';
 import type { CaseResult, CheckResult, Evidence } from './result.ts';
 import type { RunOptions } from './run-options.ts';
+import { isOwnCase } from './suite.ts';
 import type { Judgement } from './verdicts.ts';
 
 /** Everything that the result of one execution contains. */
@@ -35,7 +37,7 @@ export function caseResult({
   counters,
   run,
 }: Known): CaseResult {
-  const { verdict, attribution, checks, reason, claimedNotExercised, exchange } = judgement;
+  const { verdict, attribution, checks, reason, claimedNotExercised, exchange, ending } = judgement;
   const { address, knownAs = address } = run.subject;
   const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, knownAs);
   const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
@@ -55,17 +57,32 @@ export function caseResult({
     repro: { command: reproCommand(definition, axis, run), env: {} },
     attribution,
     ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
+    ...(ending && { ending: { ...ending, ...(ending.exit && { exit: withoutSecrets(ending.exit) }) } }),
+    ...(definition.isDrawn && !isOwnCase(definition.id) && { isDrawn: true }),
     ...(exchange && { exchange }),
     ...(claimedNotExercised ? { claimedNotExercised } : {}),
     ...(knownFault === undefined ? {} : { knownFault }),
   };
 }
 
-const checkWithoutSecrets = ({ message, expected, actual, ...check }: CheckResult): CheckResult => ({
+const checkWithoutSecrets = ({
+  message,
+  expected,
+  actual,
+  difference,
+  ...check
+}: CheckResult): CheckResult => ({
   ...check,
   message: withoutSecrets(message),
   ...(expected !== undefined && { expected: withoutSecrets(expected) }),
   ...(actual !== undefined && { actual: withoutSecrets(actual) }),
+  ...(difference && {
+    difference: {
+      ...difference,
+      actual: withoutSecrets(difference.actual),
+      expected: withoutSecrets(difference.expected),
+    },
+  }),
 });
 
 /** The result of a case that was not run, with the reason. */
@@ -82,6 +99,7 @@ export function refusedResult(
     attribution: 'environment',
     checks: [],
     reason,
+    ...(cause && { ending: { cause } }),
     ...(cause === 'subject-gone' ? { claimedNotExercised: true } : {}),
   };
   const timing = { startedAt, durationMs: 0, attempt: 1 };

@@ -30,7 +30,12 @@ export class CaseSubject {
   constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
     this.#down = new Set(notStarted);
     const call: Subject['call'] = async (operation, args) => {
-      if (!this.#isOpen) throw new CaseEnded({ kind: 'inconclusive', reason: 'the case has already ended' });
+      if (!this.#isOpen)
+        throw new CaseEnded({
+          kind: 'inconclusive',
+          cause: 'dismissed',
+          reason: 'the case has already ended',
+        });
       const lost = operation === 'time.advance' ? loss?.() : undefined;
       if (lost) throw new CaseEnded(lost);
       const node = (args as { readonly node?: number }).node;
@@ -41,7 +46,7 @@ export class CaseSubject {
       const answer = await subject.call(operation, args);
       if (isControl) this.#restartMs += performance.now() - beganMs;
       if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
-        this.#undoneStop = { kind: 'inconclusive', reason: answer.error.message };
+        this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
       // Also after a failed start: from now on it is the subject's fault that the node is down.
       if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
       return answer;

@@ -69,6 +69,7 @@ function earned(trace: Trace, { unreached }: RunningClient): Trace {
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
     return withoutVerdict(trace, {
       kind: 'inconclusive',
+      cause: 'not-reached',
       reason: `a broker behind the proxy failed: ${ending.message}`,
     });
   const isComplete = fault === undefined && (ending === undefined || ending.kind === 'stopped');

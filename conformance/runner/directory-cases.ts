@@ -4,14 +4,16 @@
  * Shape   a requirement is checked if the directory has a file that it is about. An error is a violation, a warning a `warn`; notes are
  *         ordinary states and do not count.
  */
+
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
 import type { Inspection } from '../inspect/check-directory.ts';
 import type { Finding } from '../inspect/finding.ts';
 import { caseResult, type RunFacts } from './case-result.ts';
+import { specUrlOf } from './checks.ts';
 import { mechanismOfRequirement } from './mechanisms.ts';
 import type { CaseResult, CheckResult, Evidence } from './result.ts';
-import { isEnforced, type Judgement, specUrlOf } from './verdicts.ts';
+import { isEnforced, type Judgement } from './verdicts.ts';
 
 const log = /\.log$/;
 const snapshot = /(^|\/)\d{20}-\d{10}\.checkpoint$/;

@@ -1,24 +1,27 @@
 /**
  * What was sent and what came back, in one line each, for the checks that failed.
  *
- * Shape   a check has the newest exchange before it that shows its value, or else the last one. Fields that say nothing are left out.
+ * Shape   fields that say nothing are left out, except the one that is wrong.
  */
+
+import { apiName } from '../../spec/protocol/api-keys.ts';
 import { errorName } from '../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../spec/requirements/index.ts';
 import { writtenVersion } from '../driver/connection.ts';
 import { apisWithCredentials } from '../driver/credentials.ts';
-import { show } from '../driver/expectations.ts';
+import type { Cause } from '../driver/endings.ts';
+import type { Observation } from '../driver/expectations.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import type { RecentExchanges, TranscriptFrame } from '../driver/transcript.ts';
+import { show } from '../driver/values.ts';
 import { readBatches } from '../wire/batch.ts';
 import { decodeRequest, decodeResponse } from '../wire/request.ts';
+import type { TraceNode } from '../wire/trace.ts';
 import type { Tree, Value } from '../wire/tree.ts';
-import type { Executed } from './execute.ts';
-import type { CheckResult, Exchange } from './result.ts';
-import type { Judgement } from './verdicts.ts';
+import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
+import type { Exchange } from './result.ts';
 
 const longestLine = 300;
-/** How many responses before a check are searched for its value. */
-const searched = 12;
 const unimportant = /^(throttleTimeMs|timeoutMs|unknownTags|replicaId|errorMessage|.*AuthorizedOperations)$/;
 
 function leavesOf(value: Value | undefined, key = ''): (readonly [key: string, value: Value | undefined])[] {
@@ -76,11 +79,20 @@ function bodyOf(frame: TranscriptFrame | undefined): Tree | undefined {
   }
 }
 
+/** The API and version of a request, also of one that a case has encoded itself. */
+function headerOf(frame: TranscriptFrame | undefined): Pick<TranscriptFrame, 'api' | 'version'> {
+  if (frame?.what !== 'frame' || frame.api !== undefined || frame.isBeforeLogin || frame.bytes.length < 4)
+    return frame ?? {};
+  const view = new DataView(frame.bytes.buffer, frame.bytes.byteOffset);
+  const api = apiName(view.getInt16(0));
+  return api === undefined ? {} : { api, version: view.getInt16(2) };
+}
+
 /** A request and its response; nothing for raw bytes. */
-export function exchangeOf(frames: readonly TranscriptFrame[]): Exchange | undefined {
+export function exchangeOf(frames: readonly TranscriptFrame[] = [], field?: TraceNode): Exchange | undefined {
   const sent = frames.find(({ direction }) => direction === 'sent');
   const received = frames.find(({ direction }) => direction === 'received');
-  const { api, version } = received ?? sent ?? {};
+  const { api, version } = received?.api === undefined ? headerOf(sent) : received;
   if (api === undefined || version === undefined) return undefined;
   const request = sent?.api === api ? bodyOf(sent) : undefined;
   const response = bodyOf(received);
@@ -91,39 +103,37 @@ export function exchangeOf(frames: readonly TranscriptFrame[]): Exchange | undef
     version,
     ...(request && { request: line(brief(request)) }),
     ...(response && { response: line(brief(response)) }),
+    ...(response &&
+      field?.value !== undefined && { field: line(`${field.path}: ${brief(field.value, nameOf(field))}`) }),
     ...(error !== undefined && { error: errorName(error) ?? String(error) }),
     ...(typeof said === 'string' && { errorMessage: line(said) }),
   };
 }
 
-/** A case may send further requests before it checks a response. */
-function exchangeFor(check: CheckResult, { transcript }: Executed, position: number): Exchange | undefined {
-  const responses = transcript.frames
-    .filter(({ ordinal, direction }) => ordinal < position && direction === 'received')
-    .slice(-searched);
-  const named = responses.filter(({ api }) => api !== undefined && check.message.includes(api));
-  const inVersion = named.filter(({ api, version }) => check.message.includes(`${api} v${version} `));
-  const candidates = [inVersion, named].find(({ length }) => length > 0) ?? responses;
-  const code = Number(/^(-?\d+) [A-Z_]+$/.exec(check.actual ?? '')?.[1]);
-  const showing = code
-    ? candidates.findLast((frame) => errorsIn(bodyOf(frame) ?? {}).includes(code))
-    : undefined;
-  const chosen = showing ?? candidates.at(-1);
-  return exchangeOf(transcript.exchangeBefore(chosen ? chosen.ordinal + 1 : position));
+/** The exchange of a failed check, and the requirement that defines the offset that it has compared. */
+export function sourceOf(observation: Observation): {
+  exchange?: Exchange | undefined;
+  definedBy?: RequirementId | undefined;
+} {
+  const frames = checkedFrames(observation);
+  const exchange = exchangeOf(frames, checkedField(observation, frames));
+  return observation.difference?.kind === 'offset'
+    ? { exchange, definedBy: ruleOfOffsets(frames[0]) }
+    : { exchange };
 }
 
-/** The judgement with the exchange of each failed check, and with the last one of a case that could not be decided. */
-export function withExchanges(judgement: Judgement, executed: Executed): Judgement {
-  const { trace, positions, endPosition, transcript } = executed;
-  const failed = [...trace.observations.entries()].filter(([, { passed }]) => !passed);
-  const checks = judgement.checks.map((check) => {
-    if (check.verdict !== 'fail' && check.verdict !== 'warn') return check;
-    const at = failed.findIndex(([, { requirement }]) => requirement === check.req);
-    const isEnding = check.checkId.endsWith('#unexpected');
-    const position = isEnding || at < 0 ? endPosition : positions[failed.splice(at, 1)[0]![0]]!;
-    const exchange = exchangeFor(check, executed, position);
-    return exchange ? { ...check, exchange } : check;
-  });
-  const last = judgement.verdict === 'inconclusive' && exchangeOf(transcript.exchangeBefore(endPosition));
-  return { ...judgement, checks, ...(last && { exchange: last }) };
+function ruleOfOffsets(sent: TranscriptFrame | undefined): RequirementId | undefined {
+  if (sent?.api === 'Produce') return 'PRD-007';
+  if (sent?.api === 'OffsetFetch') return 'GOF-004';
+  if (sent?.api !== 'ListOffsets') return undefined;
+  const { timestamp, isolationLevel } = Object.fromEntries(leavesOf(bodyOf(sent)));
+  if (timestamp === -1n) return isolationLevel === 1 ? 'MARK-003' : 'LOF-001';
+  if (timestamp === -2n) return 'LOF-002';
+  return Number(timestamp) >= 0 ? 'LOF-003' : undefined;
+}
+
+/** The exchange at which a case ended. Requests on other connections may have been answered after it. */
+export function exchangeOfEnding(cause: Cause, after: RecentExchanges = []): Exchange | undefined {
+  const event = cause === 'no-answer' ? 'timeout' : cause;
+  return exchangeOf(after.find((frames) => frames.at(-1)?.what === event) ?? after[0]);
 }

@@ -21,9 +21,10 @@ import { SubjectUnavailable } from '../driver/operations.ts';
 import { removeSecurityChanges } from '../driver/remove-security-changes.ts';
 import type { Restrictions } from '../driver/restrictions.ts';
 import { CaseSecurity } from '../driver/security.ts';
-import { absence, outage, probeAll, type Session } from '../driver/session.ts';
+import { absence, goneEnding, outage, probeAll, type Session } from '../driver/session.ts';
 import { Transcript, type TranscriptFrame } from '../driver/transcript.ts';
 import { WireError } from '../wire/wire-error.ts';
+import { excusedObservations } from './attempts.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { AxisValues } from './plan.ts';
 import { isOwnCase } from './suite.ts';
@@ -82,7 +83,11 @@ export async function execute(execution: Execution): Promise<Executed> {
   const record = (observation: Observation): void => {
     const { passed, requirement } = observation;
     client.waits.hasFailed ||= !passed && enforces(requirement) && requirements[requirement].level === 'MUST';
-    observations.push(observation);
+    observations.push(
+      passed
+        ? observation
+        : { after: transcript.recent(), isAfterFault: caseSubject.hasDisturbed, ...observation },
+    );
     positions.push(transcript.position);
   };
   const context: CaseContext = {
@@ -100,14 +105,17 @@ export async function execute(execution: Execution): Promise<Executed> {
     offers: (capability) => subject.capabilities.has(capability),
     enforces,
     keepScenario: (scenario) => void scenarios.push(scenario),
+    recentExchanges: () => transcript.recent(),
     atTimeLimit: (action) => {
       conclude = action;
     },
-    untestable: (reason) => untestable('declined', withErrorNames(reason)),
+    untestable: (reason) =>
+      untestable('declined', isOwnCase(definition.id) ? withErrorNames(reason) : reason),
   };
   const probed = { session: watched, caseSubject, restrictions: client.restrictions };
   const outcome = await bounded(started(definition, context), execution.limitMs, probed, () => conclude());
   const endPosition = transcript.position;
+  const atEnd = { after: transcript.recent(), isAfterFault: caseSubject.hasDisturbed };
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const ranThrough = outcome.fault === undefined && (outcome.ending?.kind ?? 'stopped') === 'stopped';
   const hasFailed = observations.some(({ passed }) => !passed);
@@ -115,16 +123,16 @@ export async function execute(execution: Execution): Promise<Executed> {
   const ending = crash ?? (ranThrough && !hasFailed ? client.waits.unchecked : undefined);
   const undone = await caseSubject.undoneStop();
   const seen = undone
-    ? { observations: [], counters, ending: undone }
+    ? { observations: allExcused(observations), counters, ending: undone }
     : { observations, counters, ...outcome, ...(ending && { ending }) };
   const mayBeOutage = !definition.destructive && lacksResponse(seen, transcript);
-  const trace = excused((mayBeOutage && (await outageTrace(probed))) || seen, client.restrictions.excuse);
+  const trace = excused((mayBeOutage && (await outageTrace(seen, probed))) || seen, client.restrictions);
   await removeSecurityChanges(session, client).catch(() => undefined);
   const leftovers = execution.tidy ? await tidyUp(session, client, names.given) : [];
   await client.dispose().catch(() => undefined);
   caseSubject.close();
   return {
-    trace,
+    trace: { ...trace, ...atEnd },
     positions,
     endPosition,
     frames: transcript.frames,
@@ -134,6 +142,10 @@ export async function execute(execution: Execution): Promise<Executed> {
   };
 }
 
+/** The case has judged a situation that did not exist. */
+const allExcused = (observations: readonly Observation[]): Observation[] =>
+  observations.filter(({ passed }) => !passed).map((each) => ({ ...each, isExcused: true }));
+
 /** Whether the case went wrong, and a response timed out or a connection was closed. */
 function lacksResponse({ observations, ending }: Trace, { frames }: Transcript): boolean {
   const hasFailed = ending?.kind !== 'gone' && observations.some(({ passed }) => !passed);
@@ -141,21 +153,30 @@ function lacksResponse({ observations, ending }: Trace, { frames }: Transcript):
   return wentWrong && frames.some(({ what }) => what === 'timeout' || what === 'closed');
 }
 
-/** If the cluster has stopped serving, the checks of the case say nothing about their requirements. */
-async function outageTrace({ session, caseSubject, restrictions }: Probed): Promise<Trace | undefined> {
+/** If the cluster has stopped serving, most checks of the case say nothing about their requirements. */
+async function outageTrace(
+  { observations }: Trace,
+  { session, caseSubject, restrictions }: Probed,
+): Promise<Trace | undefined> {
   if (caseSubject.hasDisturbed || restrictions.throttledMs > 0) return undefined;
   const message = await outage(session);
   if (message === undefined) return undefined;
-  return { observations: [], counters: {}, ending: { kind: 'gone', how: 'timeout', message } };
+  const ending: Ending = { kind: 'gone', how: 'timeout', cause: 'stopped-serving', message };
+  return { observations: excusedObservations(observations), counters: {}, ending };
 }
 
 /** A case that has not passed gets no verdict where a restriction of its account may be the cause. A broker that has ended still counts. */
-function excused(trace: Trace, excuse: Ending | undefined): Trace {
+function excused(trace: Trace, { excuse, isAheadOfReplicas }: Restrictions): Trace {
   const { observations, counters, ending, fault } = trace;
   const isUnclear = ending?.kind === 'unexpected' || ending?.kind === 'inconclusive' || fault?.of === 'kit';
   const hasFailed = observations.some(({ passed }) => !passed);
   if (excuse === undefined || ending?.kind === 'gone' || !(isUnclear || hasFailed)) return trace;
-  return { observations: [], counters, ending: excuse };
+  const isLoss = ending?.kind === 'unexpected' && ending.consequence === 'lost';
+  return {
+    observations: excusedObservations(observations, isAheadOfReplicas),
+    counters,
+    ending: isLoss ? ending : excuse,
+  };
 }
 
 /** A case that is not an async function may throw at once. */
@@ -205,21 +226,23 @@ async function afterTheLimit(probed: Probed, limitMs: number): Promise<Ending> {
   const how = probed.caseSubject.hasStoppedNode()
     ? '; the runner was stopping or starting a node'
     : ', although the subject answers';
-  return (await goneEnding(probed)) ?? { kind: 'inconclusive', reason: `${late}${how}` };
+  return (
+    (await silenceEnding(probed)) ?? { kind: 'inconclusive', cause: 'time-limit', reason: `${late}${how}` }
+  );
 }
 
 /** The ending `gone` if a node does not answer that the runner did not stop. */
-async function goneEnding({ session }: Probed, before?: string): Promise<Ending | undefined> {
+async function silenceEnding({ session }: Probed, before?: string): Promise<Ending | undefined> {
   const liveness = await probeAll(session).catch(() => undefined);
   if (!liveness || liveness.alive) return undefined;
   const message = before === undefined ? liveness.message : `${before}; ${liveness.message}`;
-  return { kind: 'gone', how: liveness.how, message, node: liveness.node };
+  return goneEnding(liveness, message);
 }
 
 /** The ending `crash` if a process has ended, or no longer listens, that the runner did not stop. */
 async function crashEnding({ session }: Probed): Promise<Ending | undefined> {
-  const message = await absence(session);
-  return message === undefined ? undefined : { kind: 'gone', how: 'crash', message };
+  const gone = await absence(session);
+  return gone && goneEnding(gone, gone.message);
 }
 
 async function explained(error: unknown, probed: Probed): Promise<Outcome> {
@@ -228,15 +251,21 @@ async function explained(error: unknown, probed: Probed): Promise<Outcome> {
     const { ending } = error;
     if (ending.kind === 'gone' && ending.node !== undefined && probed.caseSubject.isStopped(ending.node)) {
       const reason = `${ending.message}; the runner had stopped a node`;
-      return { ending: { kind: 'inconclusive', reason } };
+      return { ending: { kind: 'inconclusive', cause: 'not-reached', reason } };
     }
     // A failure counts against a requirement only if the subject still answers.
     const doubtful = ending.kind === 'unexpected' || ending.kind === 'inconclusive';
-    return { ending: (doubtful ? await goneEnding(probed, error.message) : undefined) ?? ending };
+    return { ending: (doubtful ? await silenceEnding(probed, error.message) : undefined) ?? ending };
   }
   if (error instanceof OperationFailed) return await operationFailed(error, probed);
   if (error instanceof SubjectUnavailable) {
-    return { ending: { kind: 'inconclusive', reason: `a node did not start again: ${error.message}` } };
+    return {
+      ending: {
+        kind: 'inconclusive',
+        cause: 'not-started',
+        reason: `a node did not start again: ${error.message}`,
+      },
+    };
   }
   // An error with a byte offset comes from decoding the subject's bytes; one without comes from encoding in the case.
   if (error instanceof WireError && error.offset >= 0) {
@@ -254,7 +283,7 @@ async function operationFailed(error: OperationFailed, probed: Probed): Promise<
     const message = `a node did not start again: ${error.error.message}`;
     return { ending: { kind: 'gone', how: 'crash', message } };
   }
-  const ending = await goneEnding(probed, error.message);
+  const ending = await silenceEnding(probed, error.message);
   return ending ? { ending } : { fault: { of: 'harness', message: error.message } };
 }
 

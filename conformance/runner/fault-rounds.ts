@@ -1,11 +1,14 @@
 /**
  * Runs destructive cases in rounds with shared faults (shared-faults.ts).
  *
- * Shape   only a pass counts there, and a refusal before the first fault. Any other case runs again, alone on a new cluster.
+ * Shape   a pass is final, and so is a refusal before the first fault. Any other case runs again, alone on a
+ *         new cluster, and attempts.ts decides between its attempts.
  * Units   real milliseconds.
  */
+
+import { besideCrash, isCrowded } from './attempts.ts';
 import type { ClusterHost } from './cluster-host.ts';
-import { isCrowded } from './crowded.ts';
+import { type Suspected, withOneBlamed } from './crashes.ts';
 import type { CaseResult } from './result.ts';
 import type { RunRecord } from './run-record.ts';
 import { FaultRound, type Participant } from './shared-faults.ts';
@@ -20,33 +23,50 @@ export interface RoundParts<Case> {
   readonly record: RunRecord;
   /** The most cases of a round. */
   readonly size: number;
-  runInRound(planned: Case, participant: Participant): Promise<CaseResult>;
+  runInRound(planned: Case, participant: Participant): Promise<Case & Suspected>;
+  runAgain(planned: Case): Promise<Suspected>;
   /** Also records the result. */
-  runAlone(planned: Case, hasFailed: boolean): Promise<void>;
+  runAlone(planned: Case): Promise<void>;
   leaveOut(planned: readonly Case[], why: string): void;
 }
 
 export async function runInRounds<Case>(planned: readonly Case[], parts: RoundParts<Case>): Promise<void> {
   const { host, record, size } = parts;
   const queue = [...planned];
-  const doubtful: Case[] = [];
+  const doubtful: (Case & Suspected)[][] = [];
   let why: string | undefined;
   while (queue.length > 1 && why === undefined && record.mayGoOn()) {
     const round = new FaultRound(host.subject, host.session.deadlines.scaled(barrierMs));
     const { dismissed, failed } = await runRound(round, queue.splice(0, size), parts);
     queue.push(...dismissed);
-    doubtful.push(...failed);
+    doubtful.push(failed);
     if (queue.length > 0 && failed.length > 0) why = await host.replace();
     else if (queue.length > 0 && !round.isRepaired) why = await host.renew();
   }
-  if (queue.length === 1 && why === undefined) await parts.runAlone(queue.pop()!, false);
-  for (const each of doubtful) {
-    if (!record.mayGoOn()) return;
-    why ??= await host.replace();
-    if (why === undefined) await parts.runAlone(each, true);
-    else queue.push(each);
+  if (queue.length === 1 && why === undefined) await parts.runAlone(queue.pop()!);
+  if (why !== undefined) return parts.leaveOut(queue, why);
+  for (const failed of doubtful) await repeatAlone(failed, parts);
+}
+
+/** Repeats the cases that did not pass in one round. Where that is impossible, the record has their first attempts. */
+async function repeatAlone<Case>(
+  failed: readonly (Case & Suspected)[],
+  { host, record, runAgain }: RoundParts<Case>,
+): Promise<void> {
+  const crashed = failed.filter(({ result }) => result.verdict === 'crash');
+  const afterCrash: CaseResult[] = [];
+  for (const each of failed) {
+    if (!record.mayGoOn() || (await host.replace()) !== undefined) return;
+    const { result } = await runAgain(each);
+    if (crashed.includes(each)) afterCrash.push(result);
+    else record.keep(result);
   }
-  if (why !== undefined) parts.leaveOut(queue, why);
+  const isCauseFound = afterCrash.some(({ verdict }) => verdict === 'crash');
+  const first = isCauseFound
+    ? crashed.map(({ result }) => besideCrash(result))
+    : withOneBlamed(crashed, true);
+  for (const result of first) record.hold(result);
+  for (const result of afterCrash) record.keep(result);
 }
 
 /** Records the results that count, and returns the other cases. */
@@ -54,18 +74,20 @@ async function runRound<Case>(
   round: FaultRound,
   cases: readonly Case[],
   { record, runInRound }: RoundParts<Case>,
-): Promise<Record<'dismissed' | 'failed', Case[]>> {
-  const [dismissed, failed]: [Case[], Case[]] = [[], []];
+): Promise<{ dismissed: Case[]; failed: (Case & Suspected)[] }> {
+  const dismissed: Case[] = [];
+  const failed: (Case & Suspected)[] = [];
   const participants = cases.map(() => round.join());
   const run = async (planned: Case, participant: Participant, tries = 1): Promise<void> => {
-    const result = await runInRound(planned, participant);
+    const attempted = await runInRound(planned, participant);
+    const { result } = attempted;
     const next = participant.mayRejoin && tries < mostTries ? round.join() : undefined;
     round.leave(participant);
     if (next) return await run(planned, next, tries + 1);
     const isUnaffected = !participant.hasMetFault && isRefusal(result);
     if (participant.isDismissed) dismissed.push(planned);
     else if (result.verdict === 'pass' || isUnaffected) record.keep(result);
-    else failed.push(planned);
+    else failed.push(attempted);
   };
   await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
   return { dismissed, failed };

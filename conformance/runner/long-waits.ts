@@ -19,7 +19,7 @@ const withoutPass: readonly Verdict[] = ['fail', 'warn', 'inconclusive'];
 /** Few enough for any broker to serve them at the same time. */
 export const mostAtOnce = 32;
 
-export function hasWaitedInVain(definition: CaseDefinition, result: CaseResult, session: Session): boolean {
+export function failedSlowly(definition: CaseDefinition, result: CaseResult, session: Session): boolean {
   const limitMs = session.deadlines.scaled(definition.destructive ? longDestructiveMs : longMs);
   return (
     session.subject.clock === 'real' && withoutPass.includes(result.verdict) && result.durationMs >= limitMs

@@ -5,8 +5,11 @@
  * Units   `…Ms` since the start of the run, plus one wall-clock start in the header.
  */
 
-import type { Level, Mode, Profile } from '../../spec/requirements/define.ts';
+import type { Level, Mode, Profile, Trigger } from '../../spec/requirements/define.ts';
 import type { OwnRequirements } from '../../spec/requirements/own.ts';
+import type { Difference } from '../driver/difference.ts';
+import type { Cause } from '../driver/endings.ts';
+import type { Consequence } from '../driver/meaning.ts';
 
 /** The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not of the subject. */
 export const verdicts = [
@@ -33,6 +36,8 @@ export interface Exchange {
   readonly request?: string;
   /** Absent if none came, or if it cannot be read. */
   readonly response?: string;
+  /** The field of the response that a check has found wrong, with its value. */
+  readonly field?: string;
   /** The name of the first error in the response, and the first `error_message`. */
   readonly error?: string;
   readonly errorMessage?: string;
@@ -53,7 +58,42 @@ export interface CheckResult {
   readonly specUrl: string;
   /** Of a failed check on a broker. */
   readonly exchange?: Exchange;
+  /** This and the following fields say what a failed check means. Reports of earlier releases lack them. */
+  readonly difference?: Difference;
+  readonly consequence?: Consequence;
+  readonly trigger?: Trigger;
+  /** The violated sentence of the requirement; see spec/requirements/clauses.ts. */
+  readonly clause?: number;
+  /** The name by which a known fault refers to it. */
+  readonly key?: string;
+  /** The requirement that defines the compared value, if it is another one. */
+  readonly followsFrom?: string;
 }
+
+/** Why a case did not run to its end. */
+export interface ResultEnding {
+  readonly cause: Cause;
+  /** Of a crash or a timeout: how the process ended, and what it takes to end it. */
+  readonly exit?: string;
+  readonly trigger?: Trigger;
+  /** None of the cases that were running ended the subject when they ran again. */
+  readonly isRace?: true;
+}
+
+/** One run of a case. */
+export type Attempt = Pick<
+  CaseResult,
+  | 'attempt'
+  | 'verdict'
+  | 'attribution'
+  | 'startedAt'
+  | 'durationMs'
+  | 'checks'
+  | 'evidence'
+  | 'reason'
+  | 'ending'
+  | 'exchange'
+>;
 
 /** Evidence for a result. The bytes are in the file `path` below the report's folder. */
 export interface Evidence {
@@ -100,7 +140,13 @@ export interface CaseResult {
   readonly baselineRow?: string;
   /** The recorded fault of the tested release that explains every failed check. */
   readonly knownFault?: KnownFault;
+  /** The number of the attempt that the result shows. */
   readonly attempt: number;
+  readonly otherAttempts?: readonly Attempt[];
+  /** The failure in the report that `--continue` was given. */
+  readonly replaces?: Attempt;
+  /** Its steps depend on the seed. */
+  readonly isDrawn?: true;
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
@@ -113,6 +159,7 @@ export interface CaseResult {
   readonly attribution: Attribution;
   /** Why the case did not run or ended early, in one sentence. */
   readonly reason?: string;
+  readonly ending?: ResultEnding;
   /** The last exchange of an inconclusive case. */
   readonly exchange?: Exchange;
   /** Set if the case could not test something that the subject claims to support. */
@@ -197,6 +244,8 @@ export type RequirementState =
 export interface NotRun {
   readonly cases: number;
   readonly reason: string;
+  /** Absent if the run was stopped. */
+  readonly cause?: 'subject-gone';
 }
 
 /** What a run with a time limit left out. */
@@ -241,7 +290,12 @@ export interface ClientCell {
   readonly state: 'works' | 'breaks' | 'not offered' | 'not tested';
   /** Absent if it works. */
   readonly cause?: string;
+  /** The cause as a code, where a case could end in the same way. */
+  readonly diagnosis?: Cause;
+  /** By default the client stalls or fails. */
+  readonly consequence?: Consequence;
   readonly requirement?: string;
+  readonly clause?: number;
   /** The APIs or versions that the client needs and the broker does not advertise, for example `Fetch v4`. */
   readonly lacks?: readonly string[];
   readonly exchange?: Exchange;
@@ -291,6 +345,3 @@ export interface Report {
   readonly summary: Summary;
   readonly footer: Footer;
 }
-
-/** In the reason of a crash that none of the running cases caused when they were repeated. */
-export const notAlone = 'did not end it alone';

@@ -4,24 +4,25 @@
  * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
  *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
  *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A failure that only a deadline decided
- *         runs again after the other cases, and one in a round with shared faults runs again alone.
+ *         runs again after the other cases, and one in a round with shared faults runs again alone. The record gets every attempt.
  */
 import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
-import { type Session, stoppedServing } from '../driver/session.ts';
+import type { Session } from '../driver/session.ts';
+import { besideCrash, isCrowded, isGone } from './attempts.ts';
 import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
-import { isCrowded } from './crowded.ts';
-import { DeadlineFailures } from './deadline-failures.ts';
+import { isOutage, mostLikely, type Suspected, withOneBlamed } from './crashes.ts';
 import { execute } from './execute.ts';
 import { runInRounds } from './fault-rounds.ts';
 import { Recorder } from './history/recorder.ts';
 import { Job, type Jobs } from './jobs.ts';
-import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
+import { failedSlowly, isOtherVersion, mostAtOnce } from './long-waits.ts';
 import { type AxisValues, isSecured } from './plan.ts';
+import { Repetitions } from './repetitions.ts';
 import { LastRequests, RequestKinds } from './request-kinds.ts';
-import { type CaseResult, notAlone } from './result.ts';
+import type { CaseResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
 import type { Participant } from './shared-faults.ts';
@@ -39,11 +40,7 @@ export interface Planned {
   readonly isAlone?: boolean;
 }
 
-/** A case during which the subject ended. */
-interface Suspect extends Planned {
-  readonly result: CaseResult;
-  /** Whether it has an unanswered request of a kind that the subject had never answered. */
-  readonly askedNewKind: boolean;
+interface Suspect extends Planned, Suspected {
   /** Whether it had passed on its job. */
   readonly hasWaited: boolean;
 }
@@ -51,7 +48,7 @@ interface Suspect extends Planned {
 /** Cases that run again, one at a time, after the others of their cluster. */
 interface Postponed {
   readonly crowded: Planned[];
-  /** Only a deadline has failed them. */
+  /** See repetitions.ts. */
   readonly late: Suspect[];
 }
 
@@ -70,7 +67,7 @@ export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
   readonly #lastRequests = new LastRequests();
-  readonly #deadlines: DeadlineFailures;
+  readonly #repetitions: Repetitions;
   /** How often each case has run with its axis values. */
   readonly #attempts = new Map<string, number>();
   /** Those that no case has used yet. */
@@ -78,7 +75,7 @@ export class CaseRunner {
 
   constructor(parts: RunParts) {
     this.#parts = parts;
-    this.#deadlines = new DeadlineFailures(
+    this.#repetitions = new Repetitions(
       parts.options.jobs > 1 && parts.options.subject.openAnother !== undefined,
     );
     this.#existingTopics = [...new Set(parts.options.existingTopics)];
@@ -100,13 +97,14 @@ export class CaseRunner {
   }
 
   async runWithSharedFaults(host: ClusterHost, planned: readonly Planned[]): Promise<void> {
-    const { record, options } = this.#parts;
+    const { record, options, jobs } = this.#parts;
     await runInRounds(planned, {
       host,
       record,
       size: Math.min(mostAtOnce, casesPerJob * options.jobs),
-      runInRound: async (each, participant) => (await this.#runOnce(host, each, participant)).result,
-      runAlone: async (each, isAlone) => await this.runAll(host, [{ ...each, isAlone }], 1),
+      runInRound: async (each, participant) => await this.#runOnce(host, each, participant),
+      runAgain: async (each) => await jobs.use(async (job) => await this.#runOnce(host, each, job)),
+      runAlone: async (each) => await this.runAll(host, [each], 1),
       leaveOut: (rest, why) => this.#leaveOut(host, rest, why),
     });
   }
@@ -117,24 +115,21 @@ export class CaseRunner {
     let why = gone;
     let open = late;
     while (open.length > 0 && why === undefined && record.mayGoOn()) {
-      const due = this.#deadlines.nextRepetitions(open, isSerial(open[0]!) ? 1 : options.jobs);
+      const due = this.#repetitions.nextRepetitions(open, isSerial(open[0]!) ? 1 : options.jobs);
       if (due.length === 0) break;
       if (due[0]!.definition.destructive) why = await host.replace();
       if (why !== undefined) break;
       const again = await Promise.all(
-        due.map((each) => jobs.use(async (job) => (await this.#runOnce(host, each, job)).result)),
+        due.map((each) => jobs.use(async (job) => await this.#runOnce(host, each, job))),
       );
-      for (const [at, result] of again.entries()) {
-        const first = due[at]!.result;
-        if (result.verdict === 'pass')
-          options.listener.note(
-            `${caseName(result.caseId, result.axes)} missed a deadline, and passed when it ran again.`,
-          );
-        // Any of several cases may have ended the subject.
-        record.keep(this.#deadlines.decide(first, due.length > 1 && isGone(result) ? first : result));
+      const gone = again.filter(({ result }) => isGone(result));
+      const others = again.map(({ result }) => result).filter((result) => !isGone(result));
+      for (const result of [...others, ...withOneBlamed(gone, false)]) {
+        this.#repetitions.note(result);
+        record.keep(result);
       }
       open = open.filter((each) => !due.includes(each));
-      if (again.some(isGone)) why = await host.replace();
+      if (gone.length > 0) why = await host.replace();
     }
     for (const { result } of open) record.keep(result);
     return why;
@@ -157,14 +152,14 @@ export class CaseRunner {
       const mayRepeat = host.subject.clock === 'real' && !planned.isAlone;
       if (isGone(found.result)) suspects.push(found);
       else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
-      else if (mayRepeat && this.#deadlines.needsRepetition(found)) late.push(found);
+      else if (mayRepeat && this.#repetitions.needsRepetition(found)) late.push(found);
       else record.keep(found.result);
       return found;
     };
     const runNext = async (job: Job): Promise<void> => {
       if (!hasNext()) return; // It may have changed during the wait for the job.
       const found = await runAndKeep(queue.shift()!, job);
-      if (hasWaitedInVain(found.definition, found.result, host.session))
+      if (failedSlowly(found.definition, found.result, host.session))
         await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await runAndKeep(each, job)));
       isSpoiled ||= found.definition.destructive === true && mayHaveEndedEarly(found.result);
     };
@@ -172,7 +167,7 @@ export class CaseRunner {
     return suspects;
   }
 
-  /** Takes the other values of a case that has waited in vain out of the queue, and returns those that can run at the same time. */
+  /** Takes the other values of a case that has failed slowly out of the queue, and returns those that can run at the same time. */
   #takeSiblings({ definition, axis }: Planned, queue: Planned[]): Planned[] {
     const isAlone = definition.destructive === true || definition.mayCrash === true;
     const siblings = queue
@@ -206,7 +201,9 @@ export class CaseRunner {
     if (isUnclear && refused === undefined)
       return await this.#repeatAlone(host, suspects, queue, isRepetition ? 1 : undefined);
     const blamed = mostLikely(suspects);
-    record.keep(suspects.length === 1 ? blamed.result : explained(blamed, suspects, 'cannot run again'));
+    const results = withOneBlamed(suspects, false);
+    for (const result of results) record.hold(result);
+    record.keep(results[suspects.indexOf(blamed)]!);
     if (refused === undefined) return undefined;
     const why = `the subject ended during ${caseName(blamed.definition.id, blamed.axis)} and did not come back: ${refused}`;
     const others = suspects.filter((each) => each !== blamed);
@@ -235,19 +232,11 @@ export class CaseRunner {
     });
     queue.unshift(...open);
     const gone = again.filter(({ result }) => isGone(result));
-    if (gone.length > 0) {
-      for (const each of again) if (!gone.includes(each)) record.keep(each.result);
-      return await this.#afterCrash(host, gone, queue, true);
-    }
-    const blamed = mostLikely(suspects);
-    const outcome = isOutage(blamed.result)
-      ? 'did not stop a new cluster, so the cause may be an earlier request'
-      : notAlone;
-    for (const { definition, axis, result } of again) {
-      const isBlamed = definition === blamed.definition && axis === blamed.axis;
-      record.keep(isBlamed ? explained(blamed, suspects, outcome) : result);
-    }
-    return undefined;
+    const first =
+      gone.length > 0 ? suspects.map(({ result }) => besideCrash(result)) : withOneBlamed(suspects, true);
+    for (const result of first) record.hold(result);
+    for (const each of again) if (!gone.includes(each)) record.keep(each.result);
+    return gone.length > 0 ? await this.#afterCrash(host, gone, queue, true) : undefined;
   }
 
   /** Records cases that cannot run because there is no cluster. */
@@ -321,7 +310,9 @@ export class CaseRunner {
       reason: `${result.reason}; the last requests that it answered: ${before}`,
     };
     const hasWaited = place instanceof Job && place.wasPassedOn;
-    return { definition, axis, result: { ...result, ...listed }, askedNewKind, hasWaited };
+    const attempted = { ...result, ...listed };
+    record.hold(attempted);
+    return { definition, axis, result: attempted, askedNewKind, hasWaited };
   }
 
   /** One of the user's topics, if the case ended because the subject did not create one. */
@@ -336,21 +327,6 @@ export class CaseRunner {
 const isSerial = ({ definition }: Planned): boolean =>
   definition.destructive === true || definition.mayCrash === true || isSecured(definition);
 
-const isGone = ({ verdict }: CaseResult): boolean => verdict === 'crash' || verdict === 'timeout';
-
-const isOutage = ({ reason = '' }: CaseResult): boolean => reason.startsWith(stoppedServing);
-
 /** At its end a case has undone what it did to the nodes. */
 const mayHaveEndedEarly = ({ verdict }: CaseResult): boolean =>
   ['fail', 'inconclusive', 'harness-fault', 'kit-fault'].includes(verdict);
-
-/** The most likely cause if repeating the cases does not show it: a case with an unanswered request of a new kind, else the first case. */
-const mostLikely = (suspects: readonly Suspect[]): Suspect =>
-  suspects.find(({ askedNewKind }) => askedNewKind) ?? suspects[0]!;
-
-/** The result of the most likely case, with the names of the other cases that were running. */
-function explained({ result }: Suspect, suspects: readonly Suspect[], outcome: string): CaseResult {
-  const names = suspects.map((each) => caseName(each.definition.id, each.axis)).sort();
-  const reason = `${result.reason ?? 'the subject is gone'}; these cases were running and ${outcome}: ${names.join(', ')}`;
-  return { ...result, reason };
-}

@@ -133,7 +133,7 @@ class ClientRun {
     const { trace, testBed } = attempt;
     if (dependsOnTime(attempt) && wasTooSlow(attempt)) {
       const reason = `the runner itself kept the client waiting for ${seconds(testBed.delay.totalMs)}: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
-      return withoutVerdict(trace, { kind: 'inconclusive', reason });
+      return withoutVerdict(trace, { kind: 'inconclusive', cause: 'not-reached', reason });
     }
     if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
     const whys = await Promise.all(plainUsesFor(definition).map((use) => this.#whyNoPlainUse(use)));
@@ -143,7 +143,11 @@ class ClientRun {
     return {
       ...trace,
       observations,
-      ending: { kind: 'inconclusive', reason: `the client does not work without a fault either: ${why}` },
+      ending: {
+        kind: 'inconclusive',
+        cause: 'not-reached',
+        reason: `the client does not work without a fault either: ${why}`,
+      },
     };
   }
 

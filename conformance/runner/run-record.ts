@@ -3,7 +3,9 @@
  *
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
+
 import type { CaseDefinition } from '../case.ts';
+import { decide, isVoid } from './attempts.ts';
 import { caseName, caseResult, refusedResult } from './case-result.ts';
 import type { AxisValues, Refusal } from './plan.ts';
 import type { CaseResult, NotRun } from './result.ts';
@@ -25,6 +27,8 @@ export class RunRecord {
   #goneReason: string | undefined;
   readonly #leftOut = new Set<string>();
   readonly #names = new Set<string>();
+  /** The attempts of cases that have no result yet, by name and number. */
+  readonly #attempts = new Map<string, Map<number, CaseResult>>();
   #isClosed = false;
 
   constructor(options: RunOptions) {
@@ -45,17 +49,33 @@ export class RunRecord {
     return this.#stoppedEarly === undefined;
   }
 
-  keep(result: CaseResult): void {
+  /** Notes an attempt, or what has become known about it. It counts even if the case never runs again. */
+  hold(attempt: CaseResult): void {
+    const name = caseName(attempt.caseId, attempt.axes);
+    this.#attempts.set(name, (this.#attempts.get(name) ?? new Map()).set(attempt.attempt, attempt));
+  }
+
+  /** Gives the case its result, from this attempt and the others. */
+  keep(attempt: CaseResult): void {
     if (this.#isClosed) return; // The case was still running when the run was interrupted.
+    this.hold(attempt);
+    const name = caseName(attempt.caseId, attempt.axes);
+    const result = decide([...this.#attempts.get(name)!.values()]);
+    this.#attempts.delete(name);
     this.results.push(result);
-    this.#names.add(caseName(result.caseId, result.axes));
+    this.#names.add(name);
     this.#options.listener.judged(result);
     if (this.#options.failFast && failures.includes(result.verdict) && !result.knownFault)
       this.#stoppedEarly ??= 'the first failure (--fail-fast)';
   }
 
   refuse(definition: CaseDefinition, axis: AxisValues, refusal: Refusal): void {
-    this.keep(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));
+    this.#keepWithoutRun(refusedResult(definition, axis, refusal, this.elapsedMs, this.#options));
+  }
+
+  #keepWithoutRun(result: CaseResult): void {
+    const earlier = this.#attempts.get(caseName(result.caseId, result.axes));
+    this.keep({ ...result, attempt: (earlier?.size ?? 0) + 1 });
   }
 
   /** Whether the case has a result with these axis values. */
@@ -83,20 +103,29 @@ export class RunRecord {
   /** Records a case as inconclusive because its cluster did not start. */
   notStarted(definition: CaseDefinition, message: string): void {
     const reason = `the cluster of this case did not start: ${message}`;
-    const trace = { observations: [], counters: {}, ending: { kind: 'inconclusive', reason } } as const;
+    const trace = {
+      observations: [],
+      counters: {},
+      ending: { kind: 'inconclusive', cause: 'not-started', reason },
+    } as const;
     const judgement = judge(definition, trace, this.#options.claims);
     const timing = { startedAt: this.elapsedMs, durationMs: 0, attempt: 1 };
-    this.keep(
+    this.#keepWithoutRun(
       caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run: this.#options }),
     );
   }
 
   /** Ends the record; returns how many cases did not run, and why. */
   close(): NotRun | undefined {
+    for (const attempts of this.#attempts.values()) {
+      const telling = [...attempts.values()].find((each) => !isVoid(each));
+      if (telling) this.keep(telling);
+    }
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;
     const reason = this.#goneReason ?? this.#stoppedEarly;
-    return cases === 0 || reason === undefined ? undefined : { cases, reason };
+    if (cases === 0 || reason === undefined) return undefined;
+    return { cases, reason, ...(this.#goneReason !== undefined && { cause: 'subject-gone' }) };
   }
 }

@@ -77,8 +77,8 @@ async function outcomeOf(
 const verdictsOf = ({ results }: RunOutcome): string[] =>
   results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();
 
-test('names the errors in the reason of an untestable case', async () => {
-  const declines = make('metadata/declines', async ({ untestable }) =>
+test('names the errors in the reason of an untestable case of a user', async () => {
+  const declines = make('own/declines', async ({ untestable }) =>
     untestable('partition 3 got error 3, error -1 and error 999'),
   );
   const { results } = await outcomeOf({ lifecycle: true }, [declines]);

@@ -107,7 +107,7 @@ test('a case that needs the fault at another node tries for that of the others',
   expect(log).toEqual(['cluster', 'kill', 'start']);
 });
 
-test('a failure in a shared round counts only if it is repeated alone', async () => {
+test('a wrong value in a shared round is inconclusive if the case passes alone', async () => {
   const log: string[] = [];
   const outcomes = ['wrong', 'right'];
   const cases = [
@@ -115,7 +115,7 @@ test('a failure in a shared round counts only if it is repeated alone', async ()
     restarts('always', ['kill'], () => 'wrong'),
     restarts('never', ['kill']),
   ];
-  expect(await verdictsOf(noting(log), cases)).toEqual(['always fail', 'never pass', 'once pass']);
+  expect(await verdictsOf(noting(log), cases)).toEqual(['always fail', 'never pass', 'once inconclusive']);
   expect(log.join(' ')).toBe('cluster kill start cluster kill start cluster kill start');
 });
 

@@ -19,7 +19,7 @@ const lasting: readonly OperationName[] = ['node.wipe', 'node.isolate', 'link.se
 const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lasting];
 
 /** An operation for which a case waits at the barrier. */
-interface Wish {
+interface PendingFault {
   readonly key: string;
   /** The key without the node. */
   readonly kind: string;
@@ -30,16 +30,20 @@ interface Wish {
 /** One case in a round. */
 export interface Participant {
   readonly subject: Subject;
-  /** It was ended by the round, so its result says nothing. */
+  /** It was ended by the round. Only checks that had failed before count. */
   isDismissed: boolean;
   /** It needed the first fault of the others at another node. With new names it may get a leader or coordinator on theirs. */
   mayRejoin?: boolean;
   hasMetFault: boolean;
-  readonly wishes: Wish[];
+  readonly pending: PendingFault[];
 }
 
 const dismissal = (): CaseEnded =>
-  new CaseEnded({ kind: 'inconclusive', reason: 'the other cases of the round need another fault' });
+  new CaseEnded({
+    kind: 'inconclusive',
+    cause: 'dismissed',
+    reason: 'the other cases of the round need another fault',
+  });
 
 export class FaultRound {
   readonly #subject: Subject;
@@ -76,12 +80,12 @@ export class FaultRound {
       };
       return (await new Promise<unknown>((settle) => {
         const [key, kind] = [args, { ...args, node: 0 }].map((each) => JSON.stringify([operation, each]));
-        participant.wishes.push({ key: key!, kind: kind!, perform, settle });
+        participant.pending.push({ key: key!, kind: kind!, perform, settle });
         this.#advance();
       })) as never;
     };
     const subject = { ...this.#subject, call };
-    const participant: Participant = { subject, isDismissed: false, hasMetFault: false, wishes: [] };
+    const participant: Participant = { subject, isDismissed: false, hasMetFault: false, pending: [] };
     this.#present.add(participant);
     return participant;
   }
@@ -99,7 +103,7 @@ export class FaultRound {
 
   #advance(): void {
     if (this.#isPerforming) return;
-    const waiting = [...this.#present].filter(({ wishes }) => wishes.length > 0);
+    const waiting = [...this.#present].filter(({ pending }) => pending.length > 0);
     const hasAll = waiting.length === this.#present.size;
     if (waiting.length > 0 && !hasAll) {
       this.#timer ??= setTimeout(() => this.#dismissLate(), this.#patienceMs).unref();
@@ -108,21 +112,21 @@ export class FaultRound {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     if (waiting.length === 0) return;
-    const [most, ...others] = [...grouped(waiting, ({ wishes }) => wishes[0]!.key).values()].sort(
+    const [most, ...others] = [...grouped(waiting, ({ pending }) => pending[0]!.key).values()].sort(
       (a, b) => b.length - a.length,
     );
     if (others.length === 0) void this.#perform(most!);
     for (const participant of others.flat()) {
       participant.isDismissed = true;
       participant.mayRejoin =
-        !participant.hasMetFault && participant.wishes[0]!.kind === most![0]!.wishes[0]!.kind;
-      for (const { settle } of participant.wishes.splice(0)) settle(Promise.reject(dismissal()));
+        !participant.hasMetFault && participant.pending[0]!.kind === most![0]!.pending[0]!.kind;
+      for (const { settle } of participant.pending.splice(0)) settle(Promise.reject(dismissal()));
     }
   }
 
   #dismissLate(): void {
     for (const participant of this.#present) {
-      if (participant.wishes.length > 0 || participant.isDismissed) continue;
+      if (participant.pending.length > 0 || participant.isDismissed) continue;
       participant.isDismissed = true;
       this.#late.add(participant);
     }
@@ -130,11 +134,11 @@ export class FaultRound {
 
   async #perform(participants: readonly Participant[]): Promise<void> {
     this.#isPerforming = true;
-    const answer = participants[0]!.wishes[0]!.perform();
+    const answer = participants[0]!.pending[0]!.perform();
     await answer.catch(() => undefined);
     for (const participant of participants) {
       participant.hasMetFault = true;
-      participant.wishes.shift()!.settle(answer);
+      participant.pending.shift()!.settle(answer);
     }
     this.#isPerforming = false;
     this.#advance();

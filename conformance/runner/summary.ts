@@ -3,6 +3,7 @@
  *
  * Shape   a passed check covers its requirement only if the verdict of the case is `pass`, `fail` or `warn`.
  */
+
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { challengesTo } from './challenges.ts';
@@ -16,6 +17,7 @@ import {
   type Verdict,
   verdicts,
 } from './result.ts';
+import { withUnservedVersions } from './unserved-versions.ts';
 import { type Claims, exitCodeOf, isEnforced } from './verdicts.ts';
 
 type Counts = Partial<Record<Verdict, number>>;
@@ -42,6 +44,7 @@ export function summarise(
     .sort((a, b) => b.durationMs - a.durationMs)
     .slice(0, 10)
     .map(({ caseId, durationMs }) => ({ caseId, durationMs }));
+  const attributed = withUnservedVersions(results);
   const challenges = challengesTo(results);
   const knownFaults = results.filter(({ knownFault }) => knownFault !== undefined).length;
   return {
@@ -52,7 +55,7 @@ export function summarise(
       id,
       level: requirements[id].level,
       profile: requirements[id].profile,
-      state: stateOf(id, results, claims),
+      state: stateOf(id, attributed, claims),
     })),
     slowest,
     leftovers,

@@ -8,7 +8,6 @@ import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { ClusterHost } from './cluster-host.ts';
-import { withExchanges } from './exchanges.ts';
 import { type Executed, execute } from './execute.ts';
 import { missingEntry } from './missing-entries.ts';
 import { type AxisValues, isSecured } from './plan.ts';
@@ -32,30 +31,27 @@ interface Judged {
 /** The verdict of one run of a case. Without a reference every exception is a `kit-fault`. */
 export async function judgeExecution(
   judged: Judged,
-  executed: Executed,
-  openReference: OpenReference | undefined,
-): Promise<Judgement> {
-  return withExchanges(await judgementOf(judged, executed, openReference), executed);
-}
-
-async function judgementOf(
-  judged: Judged,
-  { trace, transcript, endPosition }: Executed,
+  { trace }: Executed,
   openReference: OpenReference | undefined,
 ): Promise<Judgement> {
   const { definition, claims } = judged;
   const judgement = judge(definition, trace, claims);
   if (judgement.verdict !== 'kit-fault' || !openReference) return judgement;
   if (await isFaultyOnReference(judged, openReference)) return judgement;
-  const exchange = transcript.exchangeBefore(endPosition);
+  const [exchange = []] = trace.after ?? [];
   const last = exchange.at(-1);
   const after = last?.api === undefined ? '' : `, the last of them to ${last.api} v${last.version}`;
   const message = missingEntry(exchange);
   const ending: Ending =
     message === undefined
-      ? { kind: 'inconclusive', reason: `${unusableAnswers}${after}: ${judgement.reason}` }
+      ? {
+          kind: 'inconclusive',
+          cause: 'unusable-answers',
+          reason: `${unusableAnswers}${after}: ${judgement.reason}`,
+        }
       : { kind: 'unexpected', diagnosis: 'missing-entry', message };
-  return judge(definition, { observations: trace.observations, counters: trace.counters, ending }, claims);
+  const { fault: _fault, ...seen } = trace;
+  return judge(definition, { ...seen, ending }, claims);
 }
 
 async function isFaultyOnReference(judged: Judged, openReference: OpenReference): Promise<boolean> {

@@ -6,12 +6,17 @@
  */
 
 import type { Mode, Profile, Requirement } from '../../spec/requirements/define.ts';
+import { triggers } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import { appliesTo } from '../driver/releases.ts';
-import type { Attribution, CaseResult, CheckResult, Exchange, Verdict } from './result.ts';
+import type { RecentExchanges } from '../driver/transcript.ts';
+import { showsWrongData } from './attempts.ts';
+import { checksOf, triggerIn } from './checks.ts';
+import { exchangeOfEnding } from './exchanges.ts';
+import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from './result.ts';
 
 /** The profiles and the release that the subject claims. They decide which requirements are enforced. */
 export interface Claims {
@@ -27,6 +32,10 @@ export interface Trace {
   readonly counters: Readonly<Record<string, number>>;
   /** How the case ended early; absent if it ran to its end. */
   readonly ending?: Ending;
+  /** The last requests of the case. */
+  readonly after?: RecentExchanges;
+  /** The case has stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
   /** An error of the case or of the adapter, not of the subject. */
   readonly fault?: { readonly of: 'kit' | 'harness'; readonly message: string };
 }
@@ -38,6 +47,7 @@ export interface Judgement {
   readonly checks: readonly CheckResult[];
   readonly reason?: string;
   readonly claimedNotExercised?: boolean;
+  readonly ending?: ResultEnding;
   readonly exchange?: Exchange;
 }
 
@@ -57,9 +67,13 @@ export function isClaimed(profile: Profile, { profiles }: Pick<Claims, 'profiles
 
 /** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
-  const { fault } = trace;
-  const ending = enforcedEnding(trace.ending, claims);
-  const checks = checksOf(definition, { ...trace, ...(ending && { ending }) }, claims);
+  const { fault, observations, isAfterFault } = trace;
+  const ending = enforcedEnding(trace, claims);
+  const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
+  const checks = checksOf({ definition, observations, ending, isAfterFault, enforces });
+  // Records that were lost before an adapter failed are still lost.
+  if (fault?.of === 'harness' && checks.some(showsWrongData))
+    return { verdict: 'fail', attribution: 'subject', checks, reason: fault.message };
   if (fault) {
     const verdict = fault.of === 'kit' ? 'kit-fault' : 'harness-fault';
     return { verdict, attribution: fault.of, checks, reason: fault.message };
@@ -69,7 +83,7 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
     // A violation that was found before the case ended early still counts.
     if (worst === 'fail' && ending.kind !== 'gone')
       return { verdict: 'fail', attribution: 'subject', checks };
-    return { ...endedEarly(ending), checks };
+    return { ...endedEarly(definition, ending, trace), checks };
   }
   // After a failure, an early end or too little evidence the case may rightly have skipped its other checks.
   const lacking = Object.entries(definition.minEvidence ?? {}).filter(
@@ -94,15 +108,13 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
 }
 
 /** A case cannot go on without a state that the subject has not promised, and nothing is known about its remaining checks. */
-function enforcedEnding(ending: Ending | undefined, claims: Claims): Ending | undefined {
-  if (ending?.kind !== 'unexpected' || ending.requirement === undefined) return ending;
-  if (isEnforced(requirements[ending.requirement], claims)) return ending;
+function enforcedEnding({ ending, after = [] }: Trace, claims: Claims): Ending | undefined {
+  if (ending?.kind !== 'unexpected') return ending;
+  if (ending.requirement === undefined || isEnforced(requirements[ending.requirement], claims))
+    return { after, ...ending };
   const reason = `${ending.message}; the subject does not claim ${ending.requirement}, which promises this`;
   return { kind: 'untestable', cause: 'declined', reason };
 }
-
-/** How the reason of a case begins that ran, but saw too little. */
-export const tooLittleEvidence = 'there is too little evidence for a verdict';
 
 /** The judgement of a case that did not reach its minimum evidence: untestable. */
 function tooLittle(
@@ -111,33 +123,63 @@ function tooLittle(
   checks: readonly CheckResult[],
 ): Judgement {
   const named = lacking.map(([name, need]) => `${name} ${trace.counters[name] ?? 0} of ${need}`).join(', ');
-  const reason = `${tooLittleEvidence}: ${named}`;
-  return { verdict: 'untestable', attribution: 'environment', checks, reason, claimedNotExercised: true };
+  const reason = `there is too little evidence for a verdict: ${named}`;
+  const ending = { cause: 'too-little-evidence' } as const;
+  return {
+    verdict: 'untestable',
+    attribution: 'environment',
+    checks,
+    reason,
+    ending,
+    claimedNotExercised: true,
+  };
 }
 
-const reasonOf = (ending: Ending | undefined): { reason?: string } =>
-  ending?.kind === 'unexpected' ? { reason: ending.message } : {};
+const reasonOf = (ending: Ending | undefined): Pick<Judgement, 'reason' | 'ending'> =>
+  ending?.kind === 'unexpected' ? { reason: ending.message, ending: { cause: ending.diagnosis } } : {};
 
 function endedEarly(
+  definition: CaseFacts,
   ending: Exclude<Ending, { kind: 'stopped' } | { kind: 'unexpected' }>,
+  { after, isAfterFault }: Trace,
 ): Omit<Judgement, 'checks'> {
   switch (ending.kind) {
     case 'untestable': {
-      const claimed = ending.cause === 'evidence' || ending.cause === 'subject-gone';
-      const reason = ending.reason;
+      const { cause, reason } = ending;
+      const claimed = cause === 'evidence' || cause === 'throttled' || cause === 'subject-gone';
       return {
         verdict: 'untestable',
         attribution: 'environment',
         reason,
+        ending: { cause },
         ...(claimed ? { claimedNotExercised: true } : {}),
       };
     }
     case 'inapplicable':
       return { verdict: 'inapplicable', attribution: 'environment', reason: ending.reason };
-    case 'inconclusive':
-      return { verdict: 'inconclusive', attribution: 'environment', reason: ending.reason };
-    case 'gone':
-      return { verdict: ending.how, attribution: 'subject', reason: ending.message };
+    case 'inconclusive': {
+      const { cause, reason } = ending;
+      const exchange = exchangeOfEnding(cause, after);
+      return {
+        verdict: 'inconclusive',
+        attribution: 'environment',
+        reason,
+        ending: { cause },
+        ...(exchange && { exchange }),
+      };
+    }
+    case 'gone': {
+      const { how, cause = 'node-gone', message, exit } = ending;
+      // The least common request of the case is the most likely cause.
+      const own = definition.checks.map((id) => triggerIn(definition, id, isAfterFault));
+      const trigger = triggers.findLast((each) => own.includes(each)) ?? 'fault';
+      return {
+        verdict: how,
+        attribution: 'subject',
+        reason: message,
+        ending: { cause, trigger, ...(exit && { exit }) },
+      };
+    }
   }
 }
 
@@ -161,99 +203,6 @@ function worstOf(checks: readonly CheckResult[]): Verdict {
     'inapplicable',
   );
 }
-
-const shownFailures = 20;
-
-/** One check for each failed observation, at most 20 for a requirement, and one for each requirement without failures. */
-function checksOf(definition: CaseFacts, trace: Trace, claims: Claims): CheckResult[] {
-  const checks: CheckResult[] = [];
-  for (const id of definition.checks) {
-    const mine = trace.observations.filter((observation) => observation.requirement === id);
-    const failed = mine.filter((observation) => !observation.passed);
-    for (const [i, observation] of failed.slice(0, shownFailures).entries()) {
-      checks.push(failedCheck(id, `${definition.id}#${id}-${i + 1}`, observation, claims));
-    }
-    if (failed.length === 0 && mine.length > 0) checks.push(heldCheck(definition, id, mine, claims));
-  }
-  if (trace.ending?.kind === 'unexpected')
-    checks.push(unexpectedCheck(definition, trace, trace.ending, claims));
-  return checks;
-}
-
-function failedCheck(
-  id: RequirementId,
-  checkId: string,
-  observation: Observation,
-  claims: Claims,
-): CheckResult {
-  const requirement = requirements[id];
-  const { diagnosis, expected, actual, at, ambiguity } = observation;
-  return {
-    checkId,
-    req: id,
-    verdict: verdictOfFailure(requirement, claims),
-    diag: diagnosis,
-    message: `${at ?? 'the value'} is ${actual}, expected ${expected}`,
-    expected,
-    actual,
-    ...(at === undefined ? {} : { path: at }),
-    ...(ambiguity === undefined ? {} : { ambiguity }),
-    specUrl: specUrlOf(id),
-  };
-}
-
-function verdictOfFailure(requirement: Requirement, claims: Claims): Verdict {
-  if (!isEnforced(requirement, claims)) return 'inapplicable';
-  return requirement.level === 'MUST' ? 'fail' : requirement.level === 'SHOULD' ? 'warn' : 'inapplicable';
-}
-
-function heldCheck(
-  definition: CaseFacts,
-  id: RequirementId,
-  held: readonly Observation[],
-  claims: Claims,
-): CheckResult {
-  const times = held.length === 1 ? 'once' : `${held.length} times`;
-  return {
-    checkId: `${definition.id}#${id}`,
-    req: id,
-    verdict: isEnforced(requirements[id], claims) ? 'pass' : 'inapplicable',
-    diag: 'held',
-    message: `held ${times}`,
-    specUrl: specUrlOf(id),
-  };
-}
-
-/** An unexpected ending is a failure of the requirement that it names, or else of the first declared one that was not checked yet. */
-function unexpectedCheck(
-  definition: CaseFacts,
-  trace: Trace,
-  ending: Extract<Ending, { kind: 'unexpected' }>,
-  claims: Claims,
-): CheckResult {
-  const asserted = new Set(trace.observations.map((observation) => observation.requirement));
-  const open = definition.checks.filter((id) => !asserted.has(id));
-  const candidates = open.length > 0 ? open : definition.checks;
-  const id =
-    ending.requirement ??
-    candidates.find((candidate) => isEnforced(requirements[candidate], claims)) ??
-    candidates[0]!;
-  return {
-    checkId: `${definition.id}#unexpected`,
-    req: id,
-    verdict: verdictOfFailure(requirements[id], claims),
-    diag: ending.diagnosis,
-    message: ending.message,
-    expected: ending.requirement
-      ? 'this state within the timeout'
-      : 'a response with which the case can continue',
-    actual: ending.message,
-    specUrl: specUrlOf(id),
-  };
-}
-
-/** The link to the requirement in the report. */
-export const specUrlOf = (id: string): string => `#/requirements/${id}`;
 
 /** Whether the baseline of the run or a known fault of the release has exactly this failure, so that it does not count. */
 export const isKnownFailure = ({ expectation, baselineRow, knownFault }: CaseResult): boolean =>

@@ -35,7 +35,7 @@ export function requirementOnSite(
   from: string,
 ): string {
   const page = relative(dirname(from), `docs/generated/requirements/${id}.md`);
-  const { level, profile, harm } = requirement;
+  const { level, profile, harm, trigger } = requirement;
   return `<div class="requirement"><a id="${id}"></a>
 
 [**${id}**](${page}) <span class="tag">${level}</span> <span class="tag">${profile}</span> **${flowed(requirement.title)}**
@@ -44,7 +44,7 @@ ${flowed(requirement.text)}
 
 <details><summary>Reason, code, cases and verdicts</summary>
 
-${flowed(requirement.why)} Harm: ${harm}.
+${flowed(requirement.why)} Harm: ${harm}. Trigger: ${trigger}.
 
 ${behind(ledger, id, page)}
 

@@ -28,6 +28,10 @@ export const errorCodes = Object.fromEntries(errorRows.map((row) => [row.name, r
 
 export const errorName = (code: number): ErrorName | undefined => byCode.get(code)?.name;
 
+/** For example `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
+export const errorText = (code: unknown): string =>
+  `${errorName(Number(code)) ?? 'an unknown error'} (${code})`;
+
 export const errorRow = (code: number): ErrorRow | undefined => byCode.get(code);
 
 export const isErrorName = (name: string): name is ErrorName => Object.hasOwn(errorCodes, name);

@@ -19,6 +19,8 @@ export const bat = area('BAT', {
     why: `Producers, brokers, consumers and log directories of all vendors exchange these bytes unchanged.`,
     profile: 'protocol',
     harm: 'data',
+    trigger: 'ordinary',
+    followsFrom: ['VAL-013'],
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -37,6 +39,7 @@ export const bat = area('BAT', {
     why: 'A broker that verifies the wrong range stores damaged batches.',
     profile: 'protocol',
     harm: 'data',
+    trigger: 'invalid',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -53,6 +56,8 @@ export const bat = area('BAT', {
       by time find the wrong record.`,
     profile: 'protocol',
     harm: 'data',
+    trigger: 'ordinary',
+    followsFrom: ['LOF-003'],
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -69,6 +74,7 @@ export const bat = area('BAT', {
     why: 'Compaction leaves gaps and empty batches, and later releases may use the other bits.',
     profile: 'protocol',
     harm: 'client',
+    trigger: 'fault',
     applies: both,
     seenBy: ['mechanism'],
     source: [`${record}/DefaultRecordBatch.java#iterator`, 'KIP-534'],
@@ -85,6 +91,7 @@ export const bat = area('BAT', {
       consumer of the partition.`,
     profile: 'protocol',
     harm: 'data',
+    trigger: 'invalid',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -100,6 +107,7 @@ export const bat = area('BAT', {
     why: 'Tools and other implementations read the file without an index.',
     profile: 'disk',
     harm: 'data',
+    trigger: 'fault',
     applies: both,
     seenBy: ['disk'],
     source: [`${record}/FileRecords.java#append`, `${record}/FileLogInputStream.java#nextBatch`],
@@ -114,6 +122,8 @@ export const bat = area('BAT', {
     why: 'Producers choose the codec, and all consumers have to be able to read it.',
     profile: 'protocol',
     harm: 'client',
+    trigger: 'ordinary',
+    followsFrom: ['VAL-013'],
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -131,6 +141,7 @@ export const bat = area('BAT', {
       occurs.`,
     profile: 'protocol',
     harm: 'client',
+    trigger: 'fault',
     applies: both,
     seenBy: ['mechanism'],
     source: [
@@ -147,6 +158,7 @@ export const bat = area('BAT', {
     why: 'Old segments can be years older than their producers.',
     profile: 'disk',
     harm: 'data',
+    trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '0.10' },
     seenBy: ['mechanism'],
     source: [
@@ -162,6 +174,7 @@ export const bat = area('BAT', {
     why: 'Consumers use the length to find the next record.',
     profile: 'protocol',
     harm: 'other',
+    trigger: 'invalid',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [`${record}/DefaultRecord.java#readPartiallyFrom`],
@@ -179,6 +192,7 @@ export const bat = area('BAT', {
     why: 'Brokers of all releases rebuild their state from these records.',
     profile: 'disk',
     harm: 'data',
+    trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '0.11' },
     seenBy: ['disk'],
     source: [
@@ -202,6 +216,7 @@ export const bat = area('BAT', {
       incomplete.`,
     profile: 'disk',
     harm: 'data',
+    trigger: 'fault',
     applies: { modes: ['kraft'], since: '2.8' },
     seenBy: ['disk'],
     source: [
@@ -220,6 +235,7 @@ export const bat = area('BAT', {
       their output is concatenated. A reader that stops at the first part loses records without an error.`,
     profile: 'protocol',
     harm: 'client',
+    trigger: 'fault',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -237,6 +253,7 @@ export const bat = area('BAT', {
     why: 'A producer may reserve five bytes for a length and fill them in afterwards.',
     profile: 'apache',
     harm: 'client',
+    trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java#readVarint'],

@@ -33,6 +33,7 @@ export const clt = area('CLT', {
       the application.`,
     why: 'Leaders move in every rolling restart. An application that has to create a new consumer each time will not do it right.',
     harm: 'client',
+    trigger: 'fault',
     source: [consumer],
   }),
   'CLT-002': should({
@@ -42,6 +43,7 @@ export const clt = area('CLT', {
       as failed.`,
     why: 'An application that retries a send itself loses order and idempotence.',
     harm: 'client',
+    trigger: 'fault',
     source: [sender, 'KIP-91'],
   }),
   'CLT-003': must({
@@ -51,6 +53,7 @@ export const clt = area('CLT', {
       advertised range.`,
     why: 'A broker closes the connection on such a request, and says nothing else.',
     harm: 'client',
+    trigger: 'fault',
     source: [network, 'KIP-35'],
   }),
   'CLT-004': must({
@@ -60,6 +63,7 @@ export const clt = area('CLT', {
       with a lower version.`,
     why: 'A broker older than the client cannot answer in a form that it does not know.',
     harm: 'client',
+    trigger: 'fault',
     source: [network, 'KIP-511'],
   }),
   'CLT-005': must({
@@ -68,6 +72,7 @@ export const clt = area('CLT', {
     text: `A client MUST NOT send a version to a broker because another broker of the cluster has advertised it.`,
     why: 'In a rolling upgrade the first broker that a client meets may be newer than the leader of its partition.',
     harm: 'client',
+    trigger: 'fault',
     source: [network, 'KIP-35'],
   }),
   'CLT-006': must({
@@ -77,6 +82,7 @@ export const clt = area('CLT', {
       one.`,
     why: 'The list exists so that a client can start while a broker is down.',
     harm: 'client',
+    trigger: 'fault',
     source: [network],
   }),
   'CLT-007': must({
@@ -85,6 +91,7 @@ export const clt = area('CLT', {
     text: `After Metadata that names no broker, a consumer MUST continue with the brokers that it knows.`,
     why: 'A broker that has just started answers this way. A client that forgets all addresses has no broker to ask.',
     harm: 'client',
+    trigger: 'fault',
     source: [network, 'sarama #2672'],
   }),
   'CLT-008': must({
@@ -94,6 +101,7 @@ export const clt = area('CLT', {
       too.`,
     why: 'A consumer that drops the partition looks healthy, and its lag grows forever.',
     harm: 'client',
+    trigger: 'fault',
     source: [metadata, 'sarama #3101'],
   }),
   'CLT-009': should({
@@ -102,6 +110,7 @@ export const clt = area('CLT', {
     text: `While one partition has no leader, a consumer SHOULD deliver the records of its other partitions.`,
     why: 'One lost disk should not stop a whole application.',
     harm: 'client',
+    trigger: 'fault',
     source: [consumer, 'sarama #3101'],
   }),
   'CLT-010': must({
@@ -111,6 +120,7 @@ export const clt = area('CLT', {
       partition, and MUST report results accurately.`,
     why: 'Keys rely on their partition for order and compaction.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-011': must({
@@ -120,6 +130,7 @@ export const clt = area('CLT', {
       port.`,
     why: 'A broker that is started again in a container keeps its id and gets a new address.',
     harm: 'client',
+    trigger: 'fault',
     source: [network],
   }),
   'CLT-012': must({
@@ -129,6 +140,7 @@ export const clt = area('CLT', {
       Metadata.`,
     why: 'A broker lists partitions in the order of a hash map.',
     harm: 'client',
+    trigger: 'fault',
     source: [metadata],
   }),
   'CLT-013': must({
@@ -138,6 +150,7 @@ export const clt = area('CLT', {
       the new one.`,
     why: 'Brokers learn of an election one after the other, so one refresh is not enough.',
     harm: 'client',
+    trigger: 'fault',
     source: [metadata, 'KIP-320'],
   }),
   'CLT-014': should({
@@ -146,6 +159,7 @@ export const clt = area('CLT', {
     text: `A consumer SHOULD ask for Metadata again when the last answer is older than its configured maximum age.`,
     why: 'New partitions and brokers cause no error, so nothing else makes a client ask.',
     harm: 'client',
+    trigger: 'fault',
     source: [metadata],
   }),
   'CLT-015': should({
@@ -154,6 +168,7 @@ export const clt = area('CLT', {
     text: `When partitions are added to its topic, the leader of a group SHOULD begin a rebalance, so that they are read.`,
     why: 'In the classic protocol the coordinator does not watch topics.',
     harm: 'client',
+    trigger: 'fault',
     source: [coordinator, 'sarama f35d2121'],
   }),
   'CLT-016': must({
@@ -162,6 +177,7 @@ export const clt = area('CLT', {
     text: `After its partition has moved to another broker, a producer MUST report results accurately.`,
     why: 'NOT_LEADER_OR_FOLLOWER means that nothing was stored.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-017': must({
@@ -170,6 +186,7 @@ export const clt = area('CLT', {
     text: `After its partition has moved to another broker, a consumer MUST continue there.`,
     why: 'A new leader has the same offsets, so there is no reason to reset the position.',
     harm: 'data',
+    trigger: 'fault',
     source: [collector],
   }),
   'CLT-018': must({
@@ -179,6 +196,7 @@ export const clt = area('CLT', {
       new epoch.`,
     why: 'A client that compares only the leader sends the old epoch forever.',
     harm: 'client',
+    trigger: 'fault',
     source: [collector, 'KIP-320', '@platformatic/kafka #250'],
   }),
   'CLT-019': must({
@@ -187,6 +205,7 @@ export const clt = area('CLT', {
     text: `After a few Fetch responses with a retriable error, a consumer MUST continue.`,
     why: 'Such an answer has a high watermark of −1 and no records; it says nothing about offsets.',
     harm: 'data',
+    trigger: 'fault',
     source: [collector],
   }),
   'CLT-020': must({
@@ -196,6 +215,7 @@ export const clt = area('CLT', {
       from the offset of a later answer.`,
     why: 'The offset that comes with the error is −1, which many libraries use for "the end".',
     harm: 'data',
+    trigger: 'fault',
     source: [offsets],
   }),
   'CLT-021': must({
@@ -204,6 +224,7 @@ export const clt = area('CLT', {
     text: `When the connection of a Fetch is closed without an answer, a consumer MUST continue.`,
     why: 'Brokers close idle connections, and all of them when they stop.',
     harm: 'client',
+    trigger: 'fault',
     source: [network],
   }),
   'CLT-022': must({
@@ -213,6 +234,7 @@ export const clt = area('CLT', {
       coordinator of a later answer.`,
     why: 'The first group of a cluster gets this answer until the offsets topic exists.',
     harm: 'client',
+    trigger: 'fault',
     source: [group],
   }),
   'CLT-023': must({
@@ -222,6 +244,7 @@ export const clt = area('CLT', {
       coordinator, or report an error.`,
     why: 'A consumer that only fetches continues for a while, and all that it reads is read again by the next member.',
     harm: 'client',
+    trigger: 'fault',
     source: [group],
   }),
   'CLT-024': must({
@@ -230,6 +253,7 @@ export const clt = area('CLT', {
     text: `After a few Produce responses with a retriable error, a producer MUST report results accurately.`,
     why: 'NOT_ENOUGH_REPLICAS means that nothing was stored.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-025': should({
@@ -239,6 +263,7 @@ export const clt = area('CLT', {
       backoff on average.`,
     why: 'Without a pause the attempts are used up within milliseconds, and load a cluster that is already in trouble.',
     harm: 'other',
+    trigger: 'fault',
     source: [sender, 'sarama #3557'],
   }),
   'CLT-026': should({
@@ -248,6 +273,7 @@ export const clt = area('CLT', {
       configured backoff, on average.`,
     why: 'All clients of a cluster do this at the same moment.',
     harm: 'other',
+    trigger: 'fault',
     source: [metadata, 'KIP-580'],
   }),
   'CLT-027': must({
@@ -257,6 +283,7 @@ export const clt = area('CLT', {
       as failed.`,
     why: 'Another attempt gets the same answer, and the records after it wait.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-028': must({
@@ -265,6 +292,7 @@ export const clt = area('CLT', {
     text: `When a Produce succeeds for one partition and fails for another, a producer MUST report results accurately.`,
     why: 'The answer has no error of its own that would say so.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-029': must({
@@ -274,6 +302,7 @@ export const clt = area('CLT', {
       configured time or number of attempts.`,
     why: 'Otherwise the application never learns that its records are not stored.',
     harm: 'client',
+    trigger: 'fault',
     source: [sender, 'KIP-91'],
   }),
   'CLT-030': must({
@@ -282,6 +311,7 @@ export const clt = area('CLT', {
     text: `When a Produce gets no answer and its connection stays open, a producer MUST report results accurately.`,
     why: 'A machine that loses power closes no connection.',
     harm: 'client',
+    trigger: 'fault',
     source: [network],
   }),
   'CLT-031': must({
@@ -290,6 +320,7 @@ export const clt = area('CLT', {
     text: `If a producer reports an offset for a record, the record MUST be at this offset.`,
     why: 'The answer has the offset of the first record of a batch only.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-032': must({
@@ -299,6 +330,7 @@ export const clt = area('CLT', {
       results accurately.`,
     why: 'Only the same producer id, epoch and sequence let the broker see that it has the batch.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'KIP-98', 'sarama #1661'],
   }),
   'CLT-033': must({
@@ -308,6 +340,7 @@ export const clt = area('CLT', {
       accurately.`,
     why: 'The broker refuses the later ones with OUT_OF_ORDER_SEQUENCE_NUMBER, and all have to be sent again in order.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'librdkafka #4438', 'kafkajs #1172'],
   }),
   'CLT-034': must({
@@ -317,6 +350,7 @@ export const clt = area('CLT', {
       for the next records.`,
     why: 'With the same epoch and sequence the broker treats them as duplicates: it acknowledges them and stores nothing.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'KIP-360'],
   }),
   'CLT-035': must({
@@ -326,6 +360,7 @@ export const clt = area('CLT', {
       results accurately.`,
     why: 'A producer that forgets the partition begins at sequence 0 again, and the broker drops these records as duplicates.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'librdkafka 1.9.0'],
   }),
   'CLT-036': must({
@@ -335,6 +370,7 @@ export const clt = area('CLT', {
       a batch without a producer id, and MUST report results accurately.`,
     why: 'Such a batch is stored twice when it is sent again.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn],
   }),
   'CLT-037': must({
@@ -344,6 +380,7 @@ export const clt = area('CLT', {
       transaction.`,
     why: 'The application continues as if the records were there, and the coordinator aborts them later.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'librdkafka 1.6.0'],
   }),
   'CLT-038': must({
@@ -353,6 +390,7 @@ export const clt = area('CLT', {
       those of the second transaction only.`,
     why: 'Each transaction has to add its partitions again.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'KIP-98'],
   }),
   'CLT-039': should({
@@ -361,6 +399,7 @@ export const clt = area('CLT', {
     text: `A producer SHOULD report the commit of a transaction in which nothing was sent as done.`,
     why: 'The coordinator knows of no such transaction, and may refuse an EndTxn for it.',
     harm: 'client',
+    trigger: 'fault',
     source: [txn, 'kafkajs #1388', 'librdkafka 1.6.1'],
   }),
   'CLT-040': should({
@@ -369,6 +408,7 @@ export const clt = area('CLT', {
     text: `After a record of a transaction has failed, a producer SHOULD NOT commit the transaction.`,
     why: 'An application that looks only at the result of the commit assumes that all records were stored.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'KIP-98'],
   }),
   'CLT-041': must({
@@ -378,6 +418,7 @@ export const clt = area('CLT', {
       transaction.`,
     why: 'The coordinator has aborted the transaction.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'librdkafka 1.6.0'],
   }),
   'CLT-042': must({
@@ -387,6 +428,7 @@ export const clt = area('CLT', {
       unless the application creates a new producer.`,
     why: 'A producer that asks for a new epoch by itself fences its successor, and both write.',
     harm: 'data',
+    trigger: 'fault',
     source: [txn, 'KIP-588', 'franz-go 65ca0bd'],
   }),
   'CLT-043': must({
@@ -395,6 +437,7 @@ export const clt = area('CLT', {
     text: `When each InitProducerId is answered with an error that is not retriable, a producer MUST report an error.`,
     why: 'No attempt can succeed.',
     harm: 'client',
+    trigger: 'fault',
     source: [txn, 'librdkafka 1.9.0'],
   }),
   'CLT-044': must({
@@ -404,6 +447,7 @@ export const clt = area('CLT', {
       rest.`,
     why: 'A broker cuts the bytes at the limit of the request.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'kafkajs b9afa6dc', 'sarama 1.15.0'],
   }),
   'CLT-045': must({
@@ -412,6 +456,7 @@ export const clt = area('CLT', {
     text: `When a Fetch returns only a batch without records, a consumer MUST continue after the last offset of this batch.`,
     why: 'Compaction keeps the last batch of a producer without its records. The same Fetch gets the same answer.',
     harm: 'client',
+    trigger: 'fault',
     source: [batches, 'franz-go 4979b52'],
   }),
   'CLT-046': must({
@@ -421,6 +466,7 @@ export const clt = area('CLT', {
       MUST deliver the others with their own offsets, and continue after the last offset of the batch.`,
     why: 'The offset after the last record is still inside the batch, so a Fetch from there returns it again.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'sarama 1.16.0', 'franz-go 4979b52'],
   }),
   'CLT-047': must({
@@ -429,6 +475,7 @@ export const clt = area('CLT', {
     text: `When its position is inside a batch, a consumer MUST NOT deliver the records of the batch before it.`,
     why: 'A broker returns whole batches.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches],
   }),
   'CLT-048': must({
@@ -437,6 +484,7 @@ export const clt = area('CLT', {
     text: `When a Fetch returns only a transaction marker, a consumer MUST NOT deliver it, and MUST continue after it.`,
     why: 'A marker has an offset, and no record for the application.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'sarama 1.18.0'],
   }),
   'CLT-049': must({
@@ -446,6 +494,7 @@ export const clt = area('CLT', {
       them, even when a Fetch ends before their marker.`,
     why: 'The broker sends them, with a list of the aborted transactions.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'librdkafka #2993'],
   }),
   'CLT-050': must({
@@ -455,6 +504,7 @@ export const clt = area('CLT', {
       with the committed records and no others.`,
     why: 'The list names a producer and a first offset; only the marker says where the transaction ends.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'librdkafka 1.7.0'],
   }),
   'CLT-051': must({
@@ -463,6 +513,7 @@ export const clt = area('CLT', {
     text: `A consumer MUST continue through batches that are compressed with gzip, snappy, lz4 and zstd.`,
     why: 'The producer chooses the codec. A library that does not support one has to say so.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-110'],
   }),
   'CLT-052': must({
@@ -471,6 +522,7 @@ export const clt = area('CLT', {
     text: `A consumer MUST deliver a null value as null, and an empty value as empty.`,
     why: 'In a compacted topic a null value deletes the key.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches],
   }),
   'CLT-053': should({
@@ -479,6 +531,7 @@ export const clt = area('CLT', {
     text: `A consumer SHOULD NOT deliver records of a batch whose checksum is wrong.`,
     why: 'A broker sends what is on its disk without checking it.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches],
   }),
   'CLT-054': must({
@@ -488,6 +541,7 @@ export const clt = area('CLT', {
       consumer MUST continue at the log start offset.`,
     why: 'A reset to the end skips all that the log still has.',
     harm: 'data',
+    trigger: 'fault',
     source: [collector],
   }),
   'CLT-055': must({
@@ -497,6 +551,7 @@ export const clt = area('CLT', {
       report an error and deliver no record.`,
     why: 'The application has asked to learn that records are gone.',
     harm: 'data',
+    trigger: 'fault',
     source: [collector],
   }),
   'CLT-056': should({
@@ -506,6 +561,7 @@ export const clt = area('CLT', {
       deliver these records or report an error.`,
     why: 'Only the leader epoch shows it: the position is valid in the new log too.',
     harm: 'data',
+    trigger: 'fault',
     source: [offsets, 'KIP-320'],
   }),
   'CLT-057': should({
@@ -514,6 +570,7 @@ export const clt = area('CLT', {
     text: `A consumer that was granted a fetch session SHOULD NOT open another one with each Fetch.`,
     why: 'Each takes a slot of the broker, until other clients get none.',
     harm: 'other',
+    trigger: 'fault',
     source: [session, 'sarama #1644', '@platformatic/kafka #316'],
   }),
   'CLT-058': must({
@@ -523,6 +580,7 @@ export const clt = area('CLT', {
       without this session.`,
     why: 'Each further Fetch in it gets the same error.',
     harm: 'client',
+    trigger: 'fault',
     source: [session, 'KIP-227', 'franz-go 0.6.4'],
   }),
   'CLT-059': must({
@@ -532,6 +590,7 @@ export const clt = area('CLT', {
       partition too.`,
     why: 'In a session, an answer has only what has changed.',
     harm: 'client',
+    trigger: 'fault',
     source: [session, 'KIP-227'],
   }),
   'CLT-060': must({
@@ -540,6 +599,7 @@ export const clt = area('CLT', {
     text: `When its group has a committed offset inside the log, a consumer MUST continue at this offset.`,
     why: 'It is the offset of the next record, not of the last one that was read.',
     harm: 'data',
+    trigger: 'fault',
     source: [coordinator],
   }),
   'CLT-061': must({
@@ -549,6 +609,7 @@ export const clt = area('CLT', {
       committed offset of a later answer.`,
     why: 'The error is at the top of the answer, which lists no partitions. A consumer that resets reads everything again, or skips it.',
     harm: 'data',
+    trigger: 'fault',
     source: [coordinator, 'librdkafka 1.8.0'],
   }),
   'CLT-062': must({
@@ -558,6 +619,7 @@ export const clt = area('CLT', {
       committed offset of a later answer.`,
     why: 'The offset that comes with the error is −1, as for a partition without a commit.',
     harm: 'data',
+    trigger: 'fault',
     source: [coordinator, 'KIP-447'],
   }),
   'CLT-063': must({
@@ -567,6 +629,7 @@ export const clt = area('CLT', {
       and MUST NOT commit a higher one.`,
     why: 'The next member begins there.',
     harm: 'data',
+    trigger: 'fault',
     source: [coordinator],
   }),
   'CLT-064': must({
@@ -576,6 +639,7 @@ export const clt = area('CLT', {
       partition that the other member was assigned.`,
     why: 'Otherwise both process them.',
     harm: 'data',
+    trigger: 'fault',
     source: [group, 'KIP-429'],
   }),
   'CLT-065': must({
@@ -584,6 +648,7 @@ export const clt = area('CLT', {
     text: `After the coordinator has removed it from its group, a consumer MUST eventually join again, or report an error.`,
     why: 'Its member id is refused from then on, and its partitions go to others.',
     harm: 'client',
+    trigger: 'fault',
     source: [group],
   }),
   'CLT-066': must({
@@ -592,6 +657,7 @@ export const clt = area('CLT', {
     text: `When SyncGroup is answered with REBALANCE_IN_PROGRESS, a consumer MUST continue after another JoinGroup.`,
     why: 'The assignment in this answer is empty, and must not be used.',
     harm: 'client',
+    trigger: 'fault',
     source: [group],
   }),
   'CLT-067': must({
@@ -600,6 +666,7 @@ export const clt = area('CLT', {
     text: `When each JoinGroup or each Fetch is answered with an authorization error, a consumer MUST report an error.`,
     why: 'A consumer that only retries looks like one on an empty topic.',
     harm: 'client',
+    trigger: 'fault',
     source: [group, 'sarama #2427'],
   }),
   'CLT-068': must({
@@ -608,6 +675,7 @@ export const clt = area('CLT', {
     text: `When a Fetch is answered with a throttle time and no topics, a consumer MUST continue.`,
     why: 'The broker drops what it has read, so that the answer does not count against the quota.',
     harm: 'client',
+    trigger: 'fault',
     source: [session, 'KIP-219', 'sarama b5630e54', 'kafkajs #1532'],
   }),
   'CLT-069': should({
@@ -617,6 +685,7 @@ export const clt = area('CLT', {
       least half of that time.`,
     why: 'A request that is sent earlier is not read, and may time out.',
     harm: 'other',
+    trigger: 'fault',
     source: [network, 'KIP-219'],
   }),
   'CLT-070': must({
@@ -625,6 +694,7 @@ export const clt = area('CLT', {
     text: `A consumer MUST deliver the key of a record as the log has it, a null key as null and an empty key as empty.`,
     why: 'Applications partition, join and compact by the key.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches],
   }),
   'CLT-071': must({
@@ -633,6 +703,7 @@ export const clt = area('CLT', {
     text: `A consumer MUST deliver each record with its own headers, and with no others.`,
     why: 'Headers carry the schema and the trace of a record.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-82', 'kafkajs #113'],
   }),
   'CLT-072': should({
@@ -641,6 +712,7 @@ export const clt = area('CLT', {
     text: `A client SHOULD keep a header whose value is null, and all headers with the same key in their order.`,
     why: 'Headers are a list. A library that holds them in a map loses some.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-82'],
   }),
   'CLT-073': must({
@@ -649,6 +721,7 @@ export const clt = area('CLT', {
     text: `In a batch with CreateTime, a consumer MUST deliver each record with the base timestamp plus its delta.`,
     why: 'The delta is a signed 64-bit number: a producer may send timestamps in any order.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-32'],
   }),
   'CLT-074': must({
@@ -657,6 +730,7 @@ export const clt = area('CLT', {
     text: `In a batch with LogAppendTime, a consumer MUST deliver each record with the maximum timestamp of the batch.`,
     why: 'The broker changes only the header. The records keep the deltas of the producer.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-32', 'kafkajs #768', 'ruby-kafka #706'],
   }),
   'CLT-075': must({
@@ -665,6 +739,7 @@ export const clt = area('CLT', {
     text: `If a consumer reports the type of a timestamp, it MUST be the type in the attributes of the batch.`,
     why: 'It tells the application whose clock has set the time.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-32'],
   }),
   'CLT-076': must({
@@ -674,6 +749,7 @@ export const clt = area('CLT', {
       headers and timestamps.`,
     why: 'Snappy and lz4 split a large batch into blocks.',
     harm: 'data',
+    trigger: 'fault',
     source: [batches, 'KIP-57'],
   }),
   'CLT-077': must({
@@ -683,6 +759,7 @@ export const clt = area('CLT', {
       empty.`,
     why: 'A compacted topic refuses a null key, and keeps one record for the empty key.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-078': must({
@@ -691,6 +768,7 @@ export const clt = area('CLT', {
     text: `A producer MUST store a null value as null, and an empty value as empty.`,
     why: 'Only a null value deletes its key from a compacted topic.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender],
   }),
   'CLT-079': must({
@@ -699,6 +777,7 @@ export const clt = area('CLT', {
     text: `A producer MUST store a record with the headers that the application has given, and with no others.`,
     why: 'The length of a header key counts bytes of UTF-8, not characters.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender, 'KIP-82'],
   }),
   'CLT-080': must({
@@ -707,6 +786,7 @@ export const clt = area('CLT', {
     text: `In a topic with CreateTime, a producer MUST store a record with the timestamp that the application has given.`,
     why: 'Retention, searches by time and stream processing rely on it.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender, 'KIP-32'],
   }),
   'CLT-081': must({
@@ -716,6 +796,7 @@ export const clt = area('CLT', {
       their keys, values, headers and timestamps.`,
     why: 'The broker and every consumer have to read the framing that the producer writes.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender, 'KIP-57', 'KIP-110'],
   }),
   'CLT-082': must({
@@ -724,6 +805,7 @@ export const clt = area('CLT', {
     text: `If a producer reports a timestamp for a record in a topic with LogAppendTime, it MUST be the one in the log.`,
     why: 'The answer to Produce has the time of the broker, which holds for all records of the batch.',
     harm: 'client',
+    trigger: 'fault',
     source: [sender, 'KIP-32'],
   }),
   'CLT-083': must({
@@ -733,6 +815,7 @@ export const clt = area('CLT', {
       consumer MUST continue at the end of the log.`,
     why: 'The application has asked for new records only.',
     harm: 'data',
+    trigger: 'fault',
     source: [offsets],
   }),
   'CLT-084': must({
@@ -741,6 +824,7 @@ export const clt = area('CLT', {
     text: `When a Fetch fails after a reset to the latest offset, a consumer MUST continue at the offset of this reset.`,
     why: 'A second reset skips the records that have arrived since the first.',
     harm: 'data',
+    trigger: 'fault',
     source: [offsets, 'kafka-go #1319'],
   }),
   'CLT-085': must({
@@ -750,6 +834,7 @@ export const clt = area('CLT', {
       deliver records of the new topic, or report an error.`,
     why: 'The new topic has a different id, and its leader epochs begin at 0 again. A consumer may mistake the shorter log for a truncated one, and continue at its end.',
     harm: 'client',
+    trigger: 'fault',
     source: [metadata, 'KIP-516', 'confluent-kafka-python #1787'],
   }),
   'CLT-086': must({
@@ -758,6 +843,7 @@ export const clt = area('CLT', {
     text: `After its topic was deleted and created again, a producer MUST report results accurately.`,
     why: 'Metadata of the new topic looks outdated to a client that compares only leader epochs.',
     harm: 'data',
+    trigger: 'fault',
     source: [metadata, 'KIP-516'],
   }),
   'CLT-087': must({
@@ -767,6 +853,7 @@ export const clt = area('CLT', {
       records or report an error.`,
     why: 'Otherwise the next member reads everything since the last commit again.',
     harm: 'client',
+    trigger: 'fault',
     source: [coordinator],
   }),
   'CLT-088': must({
@@ -776,6 +863,7 @@ export const clt = area('CLT', {
       again, continue and commit later records, or report an error.`,
     why: 'No commit can succeed before the member has joined again.',
     harm: 'client',
+    trigger: 'fault',
     source: [coordinator, 'librdkafka #2933'],
   }),
   'CLT-089': must({
@@ -785,6 +873,7 @@ export const clt = area('CLT', {
       continue, and MUST eventually commit again or report an error.`,
     why: 'All its connections and its membership are gone, and no answer has said so.',
     harm: 'client',
+    trigger: 'fault',
     source: [network, group],
   }),
   'CLT-090': must({
@@ -794,6 +883,7 @@ export const clt = area('CLT', {
       accurately, also for the records that follow the outage.`,
     why: 'A record that has timed out leaves a gap in the sequences.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender, 'KIP-91', 'KIP-360'],
   }),
   'CLT-091': must({
@@ -804,6 +894,7 @@ export const clt = area('CLT', {
       committed record or deliver any other record.`,
     why: 'A library that handles each fault alone may still fail when a second one comes during its recovery.',
     harm: 'data',
+    trigger: 'fault',
     source: [sender, txn, collector, coordinator],
   }),
   'CLT-092': must({
@@ -813,6 +904,7 @@ export const clt = area('CLT', {
       transaction, and a group MUST eventually deliver all committed records or report an error.`,
     why: 'A client that waits forever looks like one that has nothing to do.',
     harm: 'client',
+    trigger: 'fault',
     source: [sender, txn, consumer, group],
   }),
 });

@@ -19,6 +19,13 @@ export type Profile = (typeof profiles)[number];
  */
 export const harms = ['data', 'client', 'crash', 'other'] as const;
 export type Harm = (typeof harms)[number];
+/**
+ * What it takes to violate it, from the most common: `ordinary` the traffic of correct clients, which may also
+ * end, restart or fall silent; `node-loss` a broker that is stopped, killed or paused; `fault` another fault, a
+ * race, or a setting or request that few applications use; `invalid` input that no correct client sends.
+ */
+export const triggers = ['ordinary', 'node-loss', 'fault', 'invalid'] as const;
+export type Trigger = (typeof triggers)[number];
 export type Mode = 'zk' | 'kraft';
 /** By which means a test can observe the requirement. */
 export type Door = 'wire' | 'disk' | 'lifecycle' | 'time' | 'inspect' | 'mechanism';
@@ -30,6 +37,10 @@ export interface RequirementText {
   readonly why: string;
   readonly profile: Profile;
   readonly harm: Harm;
+  /** Model-labelled. A case or a check may state another one. */
+  readonly trigger: Trigger;
+  /** More basic requirements whose violation makes the cases of this one fail too. */
+  readonly followsFrom?: readonly string[];
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
   /** `kafka@<commit>:path#symbol`, `KIP-nnn`, `KAFKA-nnnnn`. */

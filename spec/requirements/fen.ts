@@ -20,6 +20,7 @@ export const fen = area('FEN', {
     why: 'A broker may have lost its records since. What its former process had fetched must not count.',
     profile: 'internal',
     harm: 'data',
+    trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -34,6 +35,7 @@ export const fen = area('FEN', {
     why: 'A request of a process that was replaced could otherwise change partitions of the new one.',
     profile: 'internal',
     harm: 'data',
+    trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -49,6 +51,7 @@ export const fen = area('FEN', {
     why: 'The sender is no longer the leader, or decided on stale state. With a higher epoch the receiver is an old controller.',
     profile: 'internal',
     harm: 'data',
+    trigger: 'fault',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicationControl}#validateAlterPartitionData`, 'KIP-497', 'KAFKA-14154'],
@@ -60,6 +63,7 @@ export const fen = area('FEN', {
     why: 'The replica may have been started again without its records after its last Fetch.',
     profile: 'internal',
     harm: 'data',
+    trigger: 'fault',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicationControl}#ineligibleReplicasForIsr`, 'KIP-903', 'KAFKA-15221'],

@@ -28,6 +28,7 @@ export const mig = area('MIG', {
     why: 'Each step relies on the ones before: brokers must not get requests before the metadata is copied.',
     ...migrating,
     harm: 'other',
+    trigger: 'fault',
     seenBy: ['mechanism'],
     source: [`${DRIVER}#isValidStateChange`, 'KIP-866'],
   }),
@@ -38,6 +39,7 @@ export const mig = area('MIG', {
     why: 'A controller without the setting would end the migration as soon as it is elected.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${DRIVER}#isControllerQuorumReadyForMigration`, 'KIP-919'],
   }),
   'MIG-003': must({
@@ -47,6 +49,7 @@ export const mig = area('MIG', {
     why: 'A broker that does not know the KRaft controller would be left without a controller.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${DRIVER}#areZkBrokersReadyForMigration`],
   }),
   'MIG-004': must({
@@ -56,6 +59,7 @@ export const mig = area('MIG', {
     why: 'Decisions that it made without the metadata could conflict with it.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${ACTIVATION}#recordsForEmptyLog`, REGISTRATION],
   }),
   'MIG-005': must({
@@ -66,6 +70,7 @@ export const mig = area('MIG', {
       quorum elects another leader, so that no broker becomes controller.`,
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`, 'KIP-866'],
   }),
   'MIG-006': must({
@@ -75,6 +80,7 @@ export const mig = area('MIG', {
     why: 'A controller that was paused may still believe that it leads the quorum.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`],
   }),
   'MIG-007': must({
@@ -84,6 +90,7 @@ export const mig = area('MIG', {
     why: 'A controller that fails in between leaves a transaction that the next one aborts, and not half of a cluster.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${COPY}#readAllMetadata`, 'KIP-866', 'KIP-868'],
   }),
   'MIG-008': must({
@@ -92,6 +99,7 @@ export const mig = area('MIG', {
     why: 'KRaft has no unfinished deletions.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [
       'kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala#iterateTopics',
       'KAFKA-16120',
@@ -104,6 +112,7 @@ export const mig = area('MIG', {
     why: 'Two producers with one id would have their batches treated as duplicates.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${COPY}#migrateProducerId`, 'KAFKA-15552'],
   }),
   'MIG-010': must({
@@ -114,6 +123,7 @@ export const mig = area('MIG', {
     why: 'The cluster can go back to ZooKeeper mode without a loss, and a former controller cannot overwrite newer state.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${CLIENT}#retryMigrationRequestsUntilConnected`, 'KIP-866'],
   }),
   'MIG-011': must({
@@ -123,6 +133,7 @@ export const mig = area('MIG', {
     why: 'Writes that a former controller has sent expect the version before, and fail from then on.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [DRIVER, 'KAFKA-16171', 'KAFKA-16667'],
   }),
   'MIG-012': must({
@@ -132,6 +143,7 @@ export const mig = area('MIG', {
     why: 'An operator sees there whether ZooKeeper is up to date before the cluster goes back.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${CLIENT}#updateMigrationState`],
     observed: [
       '3.9.2: {"version":0,"kraft_metadata_offset":…,"kraft_controller_id":…,"kraft_metadata_epoch":…,"kraft_controller_epoch":…}',
@@ -144,6 +156,7 @@ export const mig = area('MIG', {
     why: 'Its predecessor may have committed changes that it could not write to ZooKeeper any more.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [
       'kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java',
     ],
@@ -156,6 +169,7 @@ export const mig = area('MIG', {
     why: 'The brokers keep serving while they are moved to KRaft mode one after another.',
     ...migrating,
     harm: 'client',
+    trigger: 'fault',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkBrokerEpochManager.scala', 'KIP-866'],
   }),
@@ -167,6 +181,7 @@ export const mig = area('MIG', {
     why: 'These brokers do not read the metadata log.',
     ...migrating,
     harm: 'client',
+    trigger: 'fault',
     source: ['kafka@3.9:core/src/main/scala/kafka/migration/MigrationPropagator.scala', 'KIP-866'],
   }),
   'MIG-016': must({
@@ -177,6 +192,7 @@ export const mig = area('MIG', {
     why: 'Their topics were deleted, or about to be, when the metadata was copied.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     applies: { modes: ['zk'], since: '3.7', until: '4.0' },
     source: [
       'kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower',
@@ -191,6 +207,7 @@ export const mig = area('MIG', {
     why: 'It sends no requests to brokers, and such a broker would never learn of its partitions.',
     ...migrating,
     harm: 'other',
+    trigger: 'fault',
     applies: { modes: ['kraft'], since: '3.4' },
     seenBy: ['wire'],
     source: [REGISTRATION],
@@ -202,6 +219,7 @@ export const mig = area('MIG', {
     why: 'From then on ZooKeeper is outdated, and no controller may continue the migration.',
     ...migrating,
     harm: 'data',
+    trigger: 'fault',
     source: [`${ACTIVATION}#recordsForNonEmptyLog`, 'KIP-866'],
   }),
   'MIG-019': must({
@@ -211,6 +229,7 @@ export const mig = area('MIG', {
     why: 'It would overwrite the metadata in ZooKeeper with that of another cluster.',
     ...migrating,
     harm: 'other',
+    trigger: 'fault',
     source: [`${ACTIVATION}#recordsForNonEmptyLog`],
   }),
   'MIG-020': must({
@@ -221,6 +240,7 @@ export const mig = area('MIG', {
     why: 'This is how an operator rolls the cluster back to ZooKeeper mode.',
     ...migrating,
     harm: 'client',
+    trigger: 'fault',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     seenBy: ['wire'],
     source: [
@@ -235,6 +255,7 @@ export const mig = area('MIG', {
     why: 'Clients of this broker would write to a topic that does not exist, and a new topic of this name would be mistaken for it.',
     ...migrating,
     harm: 'client',
+    trigger: 'fault',
     applies: { modes: ['zk', 'kraft'], since: '3.7', until: '4.0' },
     source: [
       'kafka@3.9:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala#transformKRaftControllerFullMetadataRequest',
@@ -248,6 +269,7 @@ export const mig = area('MIG', {
     why: 'Brokers in ZooKeeper mode read these znodes again only after a notification.',
     ...migrating,
     harm: 'client',
+    trigger: 'fault',
     source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
   'MIG-023': must({
@@ -257,6 +279,7 @@ export const mig = area('MIG', {
     why: 'The operator has no command that would begin it.',
     profile: 'apache',
     harm: 'other',
+    trigger: 'fault',
     applies: migrating.applies,
     seenBy: ['wire'],
     source: [DRIVER, 'KIP-866'],
@@ -268,6 +291,7 @@ export const mig = area('MIG', {
     why: 'The operator restarts one broker after the other, and waits each time until its replicas are in sync.',
     profile: 'apache',
     harm: 'client',
+    trigger: 'fault',
     applies: migrating.applies,
     seenBy: ['wire'],
     source: ['KIP-866'],

@@ -3,7 +3,7 @@
  *
  * Shape   their ids begin with `OWN-`, which no chapter uses. They hold for every subject that claims the profile `protocol`, or for clients.
  */
-import type { Harm, Level, Requirement } from './define.ts';
+import type { Harm, Level, Requirement, Trigger } from './define.ts';
 import { type RequirementId, requirementIds, requirements } from './index.ts';
 
 export type OwnRequirementId = `OWN-${string}`;
@@ -16,6 +16,8 @@ export interface OwnRequirement {
   readonly why: string;
   /** Orders the failures of a report; by default `other`. */
   readonly harm?: Harm;
+  /** Orders them too; by default `fault`. */
+  readonly trigger?: Trigger;
 }
 
 export type OwnRequirements = Readonly<Record<OwnRequirementId, OwnRequirement>>;
@@ -32,6 +34,7 @@ export function addOwnRequirements(own: OwnRequirements, profile: 'protocol' | '
     if (id in requirements) continue;
     const whole: Requirement = {
       harm: 'other',
+      trigger: 'fault',
       ...requirement,
       profile,
       applies: { modes: ['zk', 'kraft'], since: '0.8' },

@@ -25,6 +25,7 @@ export const zkt = area('ZKT', {
     why: 'The czxid of its znode is the broker epoch, which distinguishes two registrations of a broker.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/DataTree.java#createNode`, 'KIP-380'],
   }),
   'ZKT-002': must({
@@ -34,6 +35,7 @@ export const zkt = area('ZKT', {
     why: 'Controllers and brokers change the state of a partition only if nobody else has changed it since they read it.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/PrepRequestProcessor.java#checkAndIncVersion`],
   }),
   'ZKT-003': must({
@@ -44,6 +46,7 @@ export const zkt = area('ZKT', {
     why: 'Of several brokers that create /controller, only one succeeds.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest2TxnCreate`],
   }),
   'ZKT-004': must({
@@ -53,6 +56,7 @@ export const zkt = area('ZKT', {
     why: 'Notifications of changed configurations and ISRs are sequential znodes. A reader remembers the last number.',
     ...ofZooKeeper,
     harm: 'other',
+    trigger: 'fault',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest2TxnCreate`],
   }),
   'ZKT-005': must({
@@ -62,6 +66,7 @@ export const zkt = area('ZKT', {
     why: 'A broker that stops cleanly disappears from /brokers/ids without a delay.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/DataTree.java#killSession`],
   }),
   'ZKT-006': must({
@@ -72,6 +77,7 @@ export const zkt = area('ZKT', {
     why: 'This is how lost brokers and controllers are detected. The server decides, because the client may be paused.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/SessionTrackerImpl.java`, `${SERVER}/ZooKeeperServer.java#finishSessionInit`],
   }),
   'ZKT-007': must({
@@ -81,6 +87,7 @@ export const zkt = area('ZKT', {
     why: 'A short failure of the network must not cost a broker its leaderships.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/ZooKeeperServer.java#reopenSession`],
   }),
   'ZKT-008': must({
@@ -89,6 +96,7 @@ export const zkt = area('ZKT', {
     why: 'Clients read again after an event, and set the next watch with this read.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/watch/WatchManager.java#triggerWatch`],
   }),
   'ZKT-009': must({
@@ -99,6 +107,7 @@ export const zkt = area('ZKT', {
     why: 'Brokers watch /controller, the controller also the lists of brokers and topics.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/DataTree.java#createNode`, `${SERVER}/DataTree.java#deleteNode`],
   }),
   'ZKT-010': must({
@@ -107,6 +116,7 @@ export const zkt = area('ZKT', {
     why: 'A controller that reads a new state without its event would attribute the event to another change.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${SERVER}/FinalRequestProcessor.java#processRequest`],
   }),
   'ZKT-011': must({
@@ -116,6 +126,7 @@ export const zkt = area('ZKT', {
     why: 'Watches end with their connection. Without this a broker could miss that the controller has changed.',
     ...ofZooKeeper,
     harm: 'client',
+    trigger: 'fault',
     source: [`${CLIENT}#primeConnection`, `${SERVER}/DataTree.java#setWatches`],
   }),
   'ZKT-012': must({
@@ -126,6 +137,7 @@ export const zkt = area('ZKT', {
     why: 'Every write of a controller checks /controller_epoch in the same multi, so a former controller cannot write.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest`, `${SERVER}/DataTree.java#processTxn`],
   }),
   'ZKT-013': must({
@@ -135,6 +147,7 @@ export const zkt = area('ZKT', {
     why: 'Topics exist only in ZooKeeper. Sessions that ended with the server would take all brokers out of the cluster.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/SyncRequestProcessor.java`, `${SERVER}/SessionTrackerImpl.java`],
   }),
   'ZKT-014': must({
@@ -144,6 +157,7 @@ export const zkt = area('ZKT', {
     why: 'One faulty client must not stop the cluster.',
     ...ofZooKeeper,
     harm: 'crash',
+    trigger: 'fault',
     source: [`${SERVER}/NIOServerCnxn.java#readLength`, `${SERVER}/PrepRequestProcessor.java#pRequest`],
   }),
   'ZKT-015': must({
@@ -152,6 +166,7 @@ export const zkt = area('ZKT', {
     why: 'The server has lost data, or is a different server. The client would go back in time.',
     ...ofZooKeeper,
     harm: 'data',
+    trigger: 'fault',
     source: [`${SERVER}/ZooKeeperServer.java#processConnectRequest`],
   }),
 });

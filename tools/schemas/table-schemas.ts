@@ -1,4 +1,5 @@
 /** Generates the schema of the tables of spec/: API keys, errors, configurations and requirements. */
+
 import {
   flag,
   list,
@@ -8,7 +9,7 @@ import {
   text,
   whole,
 } from '../../conformance/driver/library/shapes.ts';
-import { harms, profiles } from '../../spec/requirements/define.ts';
+import { harms, profiles, triggers } from '../../spec/requirements/define.ts';
 import {
   fields,
   mapOf,
@@ -131,11 +132,18 @@ const requirement = fields(
     why: text,
     profile: oneOf(...profiles),
     harm: oneOf(...harms),
+    trigger: oneOf(...triggers),
     applies: fields({ modes: some(mode), since: minorRelease }, { until: minorRelease }),
     seenBy: list(oneOf('wire', 'disk', 'lifecycle', 'time', 'inspect', 'mechanism')),
     source: names,
   },
-  { observed: names, ambiguity: text, splitFrom: some(requirementId), status: fields({ withdrawn: text }) },
+  {
+    observed: names,
+    ambiguity: text,
+    followsFrom: some(requirementId),
+    splitFrom: some(requirementId),
+    status: fields({ withdrawn: text }),
+  },
 );
 
 const requirements: Shapes = {

@@ -5,9 +5,9 @@
  */
 import type { Connection } from '../../driver/client.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
-import { show } from '../../driver/expectations.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import type { Session } from '../../driver/session.ts';
+import { show } from '../../driver/values.ts';
 import { mixedOnOneBroker } from '../../properties/models/mixed/mixed.ts';
 import { Replicas } from '../../properties/models/mixed/replicas.ts';
 import { afterLoss, afterRestart } from '../../properties/models/mixed/rules.ts';

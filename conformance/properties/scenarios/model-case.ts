@@ -4,7 +4,9 @@
  * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
  * Units   milliseconds of the subject's clock.
  */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
+import { isAboutData } from '../../driver/consequences.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { drawSteps, shrinkSteps } from './draw.ts';
 import { hasFaults, type Model, type Step, scenarioOf, stepsText } from './model.ts';
@@ -50,15 +52,55 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
-  run: async (context) => judge(context, await playSteps(context, { model, steps, attempt: 0 })),
+  run: async (context) =>
+    await judged(context, model, async (plays) => {
+      await play(plays, { steps, onFailure: plays.add });
+    }),
 });
 
-/** The plays of one case. Each has new topics. */
+/** The plays of one case, and what they have shown so far. Each has new topics. */
 interface Plays {
   readonly context: CaseContext;
   readonly model: Model;
-  attempt: number;
+  count: number;
+  readonly held: RequirementId[];
+  /** The shortest of each cause. */
+  readonly failures: Map<string | undefined, Failure>;
+  /** Notes a failure, unless one with its cause is known. */
+  add(failure: Failure): void;
 }
+
+async function play(plays: Plays, how: Omit<Play, 'model' | 'attempt'>): Promise<Played> {
+  const played = await playSteps(plays.context, { ...how, model: plays.model, attempt: plays.count++ });
+  if (!how.isImpatient) plays.held.push(...played.held);
+  return played;
+}
+
+/** Makes the checks of all failures that the work has seen, however it ends. */
+async function judged(
+  context: CaseContext,
+  model: Model,
+  work: (plays: Plays) => Promise<void>,
+): Promise<void> {
+  const failures: Plays['failures'] = new Map();
+  const add = (failure: Failure): void =>
+    void (failures.has(causeOf(failure)) || failures.set(causeOf(failure), failure));
+  const plays: Plays = { context, model, count: 0, held: [], failures, add };
+  let isJudged = false;
+  const conclude = (): void => {
+    if (isJudged) return;
+    isJudged = true;
+    judge(plays);
+  };
+  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
+  context.atTimeLimit(conclude);
+  await work(plays).finally(conclude);
+}
+
+const counts = ({ context }: Plays, { error }: Failure): boolean =>
+  !(error instanceof Violation) || context.enforces(error.requirement);
+
+const hasEndedBroker = (failure: Failure): boolean => causeOf(failure) === undefined;
 
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
@@ -66,28 +108,12 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
-  const plays = { context, model, attempt: 0 };
-  const played = await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
-  const counts = ({ error }: Failure): boolean =>
-    !(error instanceof Violation) || context.enforces(error.requirement);
-  const counted = played.failures.filter(counts);
-  const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
-  const shortest = [...counted];
-  let isJudged = false;
-  const conclude = (): void => {
-    if (isJudged) return;
-    isJudged = true;
-    for (const failure of shortest) context.keepScenario(scenarioOf(model, failure.steps));
-    judge(context, {
-      ...played,
-      failures: [...played.failures.filter((each) => !counts(each)), ...shortest],
-    });
-  };
-  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
-  context.atTimeLimit(conclude);
-  for (const [at, first] of counted.entries())
-    shortest[at] = await shrunk(plays, first, budget, isLaterThan(lastStepMs));
-  conclude();
+  await judged(context, model, async (plays) => {
+    await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
+    const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
+    const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
+    for (const first of counted) await shrink(plays, first, budget, isLaterThan(lastStepMs));
+  });
 }
 
 /** A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is played on new topics. */
@@ -95,58 +121,59 @@ async function playPastFailures(
   plays: Plays,
   steps: readonly Step[],
   isTimeUp: () => Promise<boolean>,
-): Promise<Played> {
-  const { context, model } = plays;
-  let last: Played | undefined = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
-  const newStarts = model.limits?.newStarts ?? mostNewStarts;
-  const held = [...last.held];
-  const failures = [...last.failures];
-  while (last && last.rest.length > 0 && plays.attempt < newStarts && !(await isTimeUp())) {
-    const play: Play = { model, steps: last.rest, attempt: ++plays.attempt, isTimeUp };
-    // The first failure stands, and it may be the cause of whatever else ends a later play.
-    last = await playSteps(context, play).catch(() => undefined);
-    held.push(...(last?.held ?? []));
-    for (const failure of last?.failures ?? [])
-      if (failure.error instanceof Violation && !failures.some((each) => causeOf(each) === causeOf(failure)))
-        failures.push(failure);
-  }
-  return { held, failures, rest: [] };
+): Promise<void> {
+  let last: Played | undefined = await play(plays, { steps, isTimeUp, onFailure: plays.add });
+  const newStarts = plays.model.limits?.newStarts ?? mostNewStarts;
+  // The first failure may be the cause of a missing response in a later play, and of whatever else ends it.
+  const onFailure = (failure: Failure): void => {
+    if (failure.error instanceof Violation || hasEndedBroker(failure)) plays.add(failure);
+  };
+  while (last && last.rest.length > 0 && plays.count <= newStarts && !(await isTimeUp()))
+    last = await play(plays, { steps: last.rest, isTimeUp, onFailure }).catch(() => undefined);
 }
 
-async function shrunk(
+/** Wrong records and a crash also count if only an attempt to shrink another failure has met them. */
+async function shrink(
   plays: Plays,
   first: Failure,
   budget: number,
   isTimeUp: () => Promise<boolean>,
-): Promise<Failure> {
-  const { context, model } = plays;
+): Promise<void> {
   const beforeStep = async (): Promise<void> => {
-    if (await isTimeUp())
-      throw new CaseEnded({ kind: 'inconclusive', reason: 'the time for shrinking is over' });
+    if ([...plays.failures.values()].some(hasEndedBroker) || (await isTimeUp()))
+      throw new CaseEnded({ kind: 'inconclusive', cause: 'time-limit', reason: 'shrinking has ended' });
   };
-  let shortest = first;
+  const onFailure = (failure: Failure): void => {
+    const { error, isDoubtful } = failure;
+    const isSerious =
+      error instanceof Violation ? isAboutData(error.consequence) && !isDoubtful : hasEndedBroker(failure);
+    if (causeOf(failure) === causeOf(first)) plays.failures.set(causeOf(first), failure);
+    else if (isSerious) plays.add(failure);
+  };
   const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
     await beforeStep();
-    const play = { model, steps, attempt: ++plays.attempt, isImpatient: true, beforeStep };
-    const same = (await playSteps(context, play)).failures.find((each) => causeOf(each) === causeOf(first));
-    shortest = same ?? shortest;
-    return same !== undefined;
+    const { failures } = await play(plays, { steps, isImpatient: true, beforeStep, onFailure });
+    return failures.some((each) => causeOf(each) === causeOf(first));
   };
   // The first failure stands, whatever ends a later attempt.
-  if (causeOf(first) !== undefined)
-    await shrinkSteps(model, first.steps, stillFails, budget).catch(() => undefined);
-  return shortest;
+  await shrinkSteps(plays.model, first.steps, stillFails, budget).catch(() => undefined);
 }
 
-function judge({ expect }: CaseContext, { held, failures }: Played): void {
-  const ending = failures.find(({ error }) => error instanceof CaseEnded)?.error;
+function judge(plays: Plays): void {
+  const { expect, keepScenario } = plays.context;
+  const failures = [...plays.failures.values()];
+  const ended = failures.find(hasEndedBroker) ?? failures.find(({ error }) => error instanceof CaseEnded);
   // The runner counts an unexpected ending against the first requirement of the model that has no check.
-  for (const requirement of ending ? [] : held)
+  for (const requirement of ended ? [] : plays.held)
     expect(requirement, 'as the model', 'the response').equals('as the model');
-  for (const { error, steps } of failures)
-    if (error instanceof Violation)
-      expect(error.requirement, error.actual, `${error.message} after ${stepsText(steps)}`).equals(
-        error.expected,
-      );
-  if (ending) throw ending;
+  for (const failure of failures) {
+    const { error, steps, after } = failure;
+    if (counts(plays, failure)) keepScenario(scenarioOf(plays.model, steps));
+    if (!(error instanceof Violation)) continue;
+    const label = `${error.message} after ${stepsText(steps)}`;
+    expect(error.named, error.actual, label, { ...error.meaning, after }).equals(error.expected);
+  }
+  if (!(ended?.error instanceof CaseEnded)) return;
+  const { ending } = ended.error;
+  throw new CaseEnded(ending.kind === 'unexpected' ? { ...ending, after: ended.after } : ending);
 }

@@ -4,15 +4,24 @@
  * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers with the state through
  *         `stage.check`, and changes the state. A step that the state or the subject does not allow does nothing.
  */
+
+import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
+import type { Compared, Meaning } from '../../driver/meaning.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
-type Check = (requirement: RequirementId, what: string, actual: unknown, expected: unknown) => void;
+type Check = (
+  requirement: WithClause<RequirementId>,
+  what: string,
+  actual: unknown,
+  expected: unknown,
+  meaning?: Meaning | Compared,
+) => void;
 
 /** The context of one play. A model uses `check` in place of `expect`, and its steps in place of `random`. */
 export interface Stage extends CaseContext {
-  /** Ends the play if the two differ, unless `what` begins with "the error code" and both refuse the request. */
+  /** Ends the play if the two differ, unless both are errors that refuse the request. */
   readonly check: Check;
   /** For a SHOULD, or an answer that does not change the state: the play goes on, so that it hides no other failure. */
   readonly advise: Check;
@@ -22,10 +31,11 @@ export interface Stage extends CaseContext {
   eventually<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value>;
   /** Checks a value that a broker may reach with a delay. */
   reaches(
-    requirement: RequirementId,
+    requirement: WithClause<RequirementId>,
     what: string,
     read: () => Promise<unknown>,
     expected: unknown,
+    meaning?: Meaning | Compared,
   ): Promise<void>;
   /** Each step waits for the work that it has begun, so that the answers of two subjects can be compared. */
   readonly avoidsRaces: boolean;

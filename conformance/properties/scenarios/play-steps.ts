@@ -4,12 +4,18 @@
  * Shape   `attempt` is part of all names, so that each attempt has new topics, groups and transactional ids.
  * Units   waits count answered requests, not time, so that a busy machine gets more of it.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { errorRow } from '../../../spec/protocol/errors.ts';
 import * as code from '../../../spec/protocol/generated/error-codes.ts';
-import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { splitClause, type WithClause } from '../../../spec/requirements/clauses.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import { consequenceOf, isAboutData } from '../../driver/consequences.ts';
+import { type Difference, differenceOf } from '../../driver/difference.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { type Consequence, type Meaning, meaningOf } from '../../driver/meaning.ts';
+import type { RecentExchanges } from '../../driver/transcript.ts';
 import { hasFaults, kindsOf, type Model, type Stage, type Step } from './model.ts';
 
 /** An answer that the model does not allow. */
@@ -18,12 +24,22 @@ export class Violation extends Error {
   readonly requirement: RequirementId;
   readonly actual: unknown;
   readonly expected: unknown;
+  /** The requirement with its clause, as the model has named it. */
+  readonly named: WithClause<RequirementId>;
+  readonly meaning: Meaning;
+  readonly difference: Difference;
+  readonly consequence: Consequence;
 
-  constructor(requirement: RequirementId, what: string, actual: unknown, expected: unknown) {
+  constructor(...[named, what, actual, expected, meaning]: Parameters<Stage['check']>) {
     super(what);
-    this.requirement = requirement;
+    this.named = named;
+    this.requirement = splitClause<RequirementId>(named).requirement;
     this.actual = actual;
     this.expected = expected;
+    this.meaning = meaningOf(meaning);
+    this.difference = differenceOf(actual, { values: [expected], text: '' }, this.meaning.compares);
+    this.consequence =
+      this.meaning.consequence ?? consequenceOf(this.difference, requirements[this.requirement].harm);
   }
 }
 
@@ -32,6 +48,10 @@ export interface Failure {
   readonly error: Violation | CaseEnded;
   /** The steps up to the one that failed. */
   readonly steps: readonly Step[];
+  /** The requests before the failure. */
+  readonly after: RecentExchanges;
+  /** An impatient wait had timed out, so the broker may only have been slow. */
+  readonly isDoubtful: boolean;
 }
 
 export interface Play {
@@ -44,6 +64,8 @@ export interface Play {
   readonly isCompared?: boolean;
   /** Asked before each step; the remaining steps are left out, and the last checks are made. */
   readonly isTimeUp?: () => Promise<boolean>;
+  /** Gets each failure at once, so that it counts however the play ends. */
+  readonly onFailure?: (failure: Failure) => void;
   /** Called before each step with its index, and before the last checks with the number of steps. */
   readonly beforeStep?: (index: number) => void | Promise<void>;
 }
@@ -57,9 +79,13 @@ export interface Played {
   readonly rest: readonly Step[];
 }
 
-/** Failures with the same cause count as the same. One that has ended a broker has none, because no attempt can follow it. */
-export function causeOf({ error }: Failure): string | undefined {
-  if (error instanceof Violation) return error.requirement;
+/**
+ * Failures with the same cause count as the same; wrong records are not the same as another wrong value.
+ * One that has ended a broker has none, because no attempt can follow it.
+ */
+export function causeOf({ error }: Pick<Failure, 'error'>): string | undefined {
+  if (error instanceof Violation)
+    return `${error.requirement} ${isAboutData(error.consequence) ? error.consequence : ''}`;
   return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
 }
 
@@ -75,17 +101,17 @@ const noRefusals: readonly unknown[] = [
 ];
 
 /** A request that is refused with the wrong error has changed as little as with the right one. */
-const isOtherRefusal = ({ message, actual, expected }: Violation): boolean =>
-  message.startsWith('the error code') &&
+const isOtherRefusal = ({ difference, actual, expected }: Violation): boolean =>
+  difference.kind === 'error' &&
   [actual, expected].every(
     (each) => typeof each === 'number' && errorRow(each) && !noRefusals.includes(each),
   );
 
 export const comparing =
   (violated: (violation: Violation) => void, holds?: (requirement: RequirementId) => void): Stage['check'] =>
-  (requirement, what, actual, expected) => {
-    if (isDeepStrictEqual(actual, expected)) holds?.(requirement);
-    else violated(new Violation(requirement, what, actual, expected));
+  (requirement, what, actual, expected, meaning) => {
+    if (isDeepStrictEqual(actual, expected)) holds?.(splitClause<RequirementId>(requirement).requirement);
+    else violated(new Violation(requirement, what, actual, expected, meaning));
   };
 
 const timeoutsMs = { patient: 60_000, impatient: 4_000 };
@@ -101,11 +127,17 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
   let begun = 0;
   const failures: Failure[] = [];
   let state: unknown;
+  let isDoubtful = false;
   const note = (error: Failure['error']): void => {
-    const failure = { error, steps: steps.slice(0, begun) };
-    if (!failures.some((each) => causeOf(each) === causeOf(failure))) failures.push(failure);
+    if (failures.some((each) => causeOf(each) === causeOf({ error }))) return;
+    const failure = { error, steps: steps.slice(0, begun), after: context.recentExchanges(), isDoubtful };
+    failures.push(failure);
+    play.onFailure?.(failure);
   };
-  const stage = stageOf(context, play, held, note);
+  const timedOut = (): void => {
+    isDoubtful = play.isImpatient ?? false;
+  };
+  const stage = stageOf(context, play, { held, note, timedOut });
   try {
     state = await model.begin(stage);
     for (const step of steps) {
@@ -119,35 +151,46 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
     return { held, failures, rest: [] };
   } catch (error) {
     if (!isFailure(error)) throw error;
+    note(error);
     // The failure stands even if a broker does not come back.
     if (state !== undefined) await model.restore?.(state).catch(() => undefined);
-    note(error);
-    const goesOn = begun > 0 && (error instanceof Violation || causeOf({ error, steps }) === 'closed');
+    const goesOn = begun > 0 && (error instanceof Violation || causeOf({ error }) === 'closed');
     return { held, failures, rest: goesOn ? steps.slice(begun) : [] };
   }
 }
 
-function stageOf(
-  context: CaseContext,
-  play: Play,
-  held: RequirementId[],
-  note: (violation: Violation) => void,
-): Stage {
+/** Where a stage reports to its play. */
+interface Observer {
+  readonly held: RequirementId[];
+  note(violation: Violation): void;
+  timedOut(): void;
+}
+
+function stageOf(context: CaseContext, play: Play, { held, note, timedOut }: Observer): Stage {
   const { client, topicName } = context;
   const holds = (requirement: RequirementId): void => void held.push(requirement);
   const check = comparing((violation) => {
-    if (!play.isCompared && !isOtherRefusal(violation)) throw violation;
     note(violation);
+    if (!play.isCompared && !isOtherRefusal(violation)) throw violation;
   }, holds);
-  const eventually: Stage['eventually'] = async (read, isDone) =>
-    await client.within(timeoutsMs[play.isImpatient ? 'impatient' : 'patient'], read, isDone);
+  const eventually: Stage['eventually'] = async (read, isDone) => {
+    const value = await client.within(timeoutsMs[play.isImpatient ? 'impatient' : 'patient'], read, isDone);
+    if (!isDone(value)) timedOut();
+    return value;
+  };
   return {
     ...context,
     check,
     advise: comparing(note, holds),
     eventually,
-    async reaches(requirement, what, read, expected) {
-      check(requirement, what, await eventually(read, (now) => isDeepStrictEqual(now, expected)), expected);
+    async reaches(requirement, what, read, expected, meaning) {
+      check(
+        requirement,
+        what,
+        await eventually(read, (now) => isDeepStrictEqual(now, expected)),
+        expected,
+        meaning,
+      );
     },
     topicName: (suffix = 't') => topicName(`${play.attempt}-${suffix}`),
     version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),

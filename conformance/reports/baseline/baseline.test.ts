@@ -3,9 +3,12 @@
  *         the failures that were seen.
  * Method  results made here, compared with baselines that were made from earlier ones.
  */
+
 import { describe, expect, test } from 'vitest';
+import { decide } from '../../runner/attempts.ts';
 import type { CaseResult, Verdict } from '../../runner/result.ts';
-import { exitCodeOf, tooLittleEvidence } from '../../runner/verdicts.ts';
+import { exitCodeOf } from '../../runner/verdicts.ts';
+import { checked, ended } from '../../self/made-results.ts';
 import { type Baseline, changed, linesOf, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 
@@ -36,10 +39,10 @@ const failing = result('fail', [check('PRD-002', 'is-error', '0 NONE')]);
 const otherCode = result('fail', [check('PRD-002', 'is-error', '3 UNKNOWN_TOPIC_OR_PARTITION')]);
 const oneMore = result('fail', [...failing.checks, check('PRD-003', 'equals')]);
 const elsewhere = { ...failing, axes: { version: 9 } };
-const gone = result('untestable', [], { claimedNotExercised: true, reason: 'the subject did not come back' });
+const gone = result('untestable', [], { claimedNotExercised: true, ending: { cause: 'subject-gone' } });
 const vacuous = result('untestable', [], {
   claimedNotExercised: true,
-  reason: `${tooLittleEvidence}: x 0 of 1`,
+  ending: { cause: 'too-little-evidence' },
 });
 
 test.each<[string, CaseResult, CaseResult, CaseResult['expectation'], number]>([
@@ -134,5 +137,47 @@ describe('a baseline from before a requirement moved', () => {
   test('still shows a failure that went away', () => {
     const baseline = record(run('fail', of('FET-009', 'fail')));
     expect(exitCodeOf([marked(baseline, run('pass', held('FET-009'), held('WIRE-021')))], false)).toBe(3);
+  });
+});
+
+describe('is stable', () => {
+  const exitCode = (baseline, now) => exitCodeOf([marked(baseline, now)], false);
+  const drawn = { id: 'properties/x', isDrawn: true };
+  const passes = (more) => checked((it) => it('PRD-009', 1).equals(1), more);
+  const offset = (more, req = 'PRD-009') => checked((it) => it(req, 1n).equals(2n), more);
+  const loss = (more) => checked((it) => it('PRD-009', [], 'x', 'log').equals(['a']), more);
+  const code = (actual, more) => checked((it) => it('PRD-009', [actual], 'x', 'error').equals([0]), more);
+  const named = checked((it) => it('PRD-009', 3).isError('NONE'));
+  const noTopic = (id) => ended({ kind: 'inconclusive', cause: 'no-topic', reason: 'x' }, { id });
+  const update = (baseline, ...results) =>
+    changed(baseline, { results, exists, reason: 'a race', intermittent: true });
+
+  test.each([
+    ['a known requirement fails in a history', offset(), code(3, drawn), 0],
+    ['a history does not meet the fault', offset(drawn), passes(drawn), 0],
+    ['a history violates another requirement', offset(drawn), offset(drawn, 'GOF-004'), 1],
+    ['a history loses records for the first time', offset(drawn), loss(drawn), 1],
+    ['a case loses records for the first time', offset(), loss(), 1],
+    ['a list has another error code', code(3), code(6), 1],
+    ['a check has changed its matcher', code(3), named, 0],
+    [
+      'a row of an earlier release has the former matcher',
+      result('fail', [check('PRD-009', 'equals')]),
+      named,
+      0,
+    ],
+    ['the topic of another case is refused', noTopic('a/b'), noTopic('a/c'), 2],
+    ['a case that failed in one attempt passes', decide([loss(), { ...passes(), attempt: 2 }]), passes(), 0],
+  ])('%s', (_, before, now, wanted) => {
+    expect(exitCode(record(before), now)).toBe(wanted);
+  });
+
+  test('an intermittent row covers a pass and its own failure, also after pruning, and nothing else', () => {
+    const baseline = changed(update(record(offset()), passes(), noTopic('a/c')), {
+      results: [passes()],
+      exists,
+    });
+    const results = [passes(), offset(), noTopic('a/d'), loss(), offset({ id: 'a/d' })];
+    expect(results.map((each) => exitCode(baseline, each))).toEqual([0, 0, 0, 1, 1]);
   });
 });

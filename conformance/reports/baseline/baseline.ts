@@ -1,24 +1,29 @@
 /**
  * Known failures: compares results with a baseline, and changes the baseline to the results.
  *
- * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that fail in this way, so that a
- *         row never covers a failure that nobody has seen.
+ * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that
+ *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { isIntermittent } from '../../runner/attempts.ts';
 import { caseName } from '../../runner/case-result.ts';
-import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
-import { tooLittleEvidence } from '../../runner/verdicts.ts';
-
-/** What failed: the requirement, and a stable code of how. */
-export interface Failure {
-  readonly requirement: string;
-  readonly diagnosis: string;
-}
+import type { CaseResult } from '../../runner/result.ts';
+import {
+  type Failure,
+  type FoundFailure,
+  failuresOf,
+  hasDiagnosis,
+  isOfVerdict,
+  isWorseThan,
+  keyOf,
+} from './diagnoses.ts';
 
 /** One known failure with its cases. */
 export interface BaselineRow extends Failure {
   readonly reason: string;
   readonly issue?: string;
+  /** It occurs only in some runs, so a pass does not show that it is gone. */
+  readonly intermittent?: boolean;
   /** Names with axis values, such as `produce/acks[version=9]`. */
   readonly cases: readonly string[];
 }
@@ -40,26 +45,6 @@ export type Comparison =
       readonly failures: readonly Failure[];
     };
 
-const endings: readonly Verdict[] = ['crash', 'timeout', 'inconclusive'];
-
-/** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck and of adapters. */
-export function failuresOf({ verdict, checks, reqs, reason }: CaseResult): Failure[] {
-  if (verdict === 'fail') {
-    const failed = checks.filter((check) => check.verdict === 'fail');
-    const all = failed.map((check) => ({ requirement: check.req, diagnosis: diagnosisOf(check) }));
-    return [...new Map(all.map((failure) => [keyOf(failure), failure])).values()];
-  }
-  const counts = endings.includes(verdict) || reason?.startsWith(tooLittleEvidence);
-  return counts ? [{ requirement: reqs[0]!, diagnosis: verdict }] : [];
-}
-
-/** Another error code is another cause; other values may differ in every run. */
-const diagnosisOf = ({ diag, actual = '' }: CheckResult): string =>
-  /^-?\d+ [A-Z_]+$/.test(actual) ? `${diag} ${actual}` : diag;
-
-/** One text for a failure. */
-export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
-
 /** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known fault. */
 export function compare(baseline: Baseline, result: CaseResult): Comparison | undefined {
   if (result.knownFault) return undefined;
@@ -67,14 +52,18 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const rows = baseline.failures.filter(({ cases }) => cases.includes(name));
   const failures = failuresOf(result);
   if (failures.length === 0) {
-    const gone = rows.filter((row) => !hasMoved(row, result));
+    const gone = rows.filter((row) => !result.isDrawn && !mayRecur(row, result) && !hasMoved(row, result));
     const isGone = gone.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
     return isGone ? { kind: 'gone', rows: gone } : undefined;
   }
-  const unknown = failures.filter((failure) => !rows.some((row) => covers(row, failure, result)));
-  if (unknown.length === 0) return { kind: 'known', rows };
-  const present = new Set(failures.map(keyOf));
-  const replaced = rows.filter((row) => !present.has(keyOf(row)));
+  const covering = failures.map(
+    (failure) =>
+      rows.find((row) => covers(row, failure)) ??
+      baseline.failures.find((row) => coversByChance(row, failure, result)),
+  );
+  const unknown = failures.filter((_, at) => covering[at] === undefined);
+  if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
+  const replaced = result.isDrawn ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
 }
 
@@ -82,8 +71,9 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
  * Whether the rule of a row no longer counts in this result because the specification has moved it: to a SHOULD, to a profile that is not
  * claimed, or into a requirement of its own. The subject has not changed then, so the run must not fail.
  */
-function hasMoved({ requirement, diagnosis }: Failure, { checks, reqs }: CaseResult): boolean {
-  if ((endings as readonly string[]).includes(diagnosis)) return false;
+function hasMoved(row: Failure, { checks, reqs }: CaseResult): boolean {
+  if (isOfVerdict(row)) return false;
+  const { requirement } = row;
   const own = checks.filter(({ req }) => req === requirement);
   const isUnclaimed = own.length > 0 && own.every(({ verdict }) => verdict === 'inapplicable');
   const isRelaxed = (requirements[requirement as RequirementId]?.level ?? 'MUST') !== 'MUST';
@@ -95,13 +85,41 @@ const wasPartOf = (part: string, whole: string): boolean =>
   requirements[part as RequirementId]?.splitFrom?.includes(whole) ?? false;
 
 /** An early end of a case is counted against one of its requirements, which changes when requirements move. */
-function covers(row: Failure, failure: Failure, result: CaseResult): boolean {
-  if (row.diagnosis !== failure.diagnosis) return false;
-  if (row.requirement === failure.requirement || wasPartOf(failure.requirement, row.requirement)) return true;
-  const isEarlyEnd = ({ checkId, req }: CheckResult): boolean =>
-    req === failure.requirement && checkId.endsWith('#unexpected');
-  return result.verdict !== 'fail' || result.checks.some(isEarlyEnd);
+const covers = (row: Failure, failure: FoundFailure): boolean =>
+  hasDiagnosis(row, failure) && (failure.isEnding || isSameRule(row, failure));
+
+const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
+  row.requirement === requirement || wasPartOf(requirement, row.requirement);
+
+const idOf = (name: string): string => name.split('[', 1)[0]!;
+
+/** Whether the row covers the failure of a case that it does not name. */
+function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseResult): boolean {
+  const { caseId, isDrawn, ending, checks } = result;
+  const isOwnCase = row.cases.some((name) => idOf(name) === caseId);
+  // A race in the creation of topics, or one that ends the broker, hits any case.
+  const hitsAnyCase = isOfVerdict(failure) && (ending?.cause === 'no-topic' || ending?.isRace === true);
+  if (row.intermittent && (isOwnCase || hitsAnyCase) && covers(row, failure)) return true;
+  if (!isDrawn) return false;
+  if (failure.isEnding) return hasDiagnosis(row, failure) && (isOwnCase || !isOfVerdict(failure));
+  // Each history meets a violated requirement in another way.
+  const basic = [
+    ...(requirements[failure.requirement as RequirementId]?.followsFrom ?? []),
+    ...checks.filter(({ req }) => req === failure.requirement).map(({ followsFrom }) => followsFrom),
+  ];
+  return (
+    !isOfVerdict(row) &&
+    !isWorseThan(row, failure) &&
+    (isSameRule(row, failure) || basic.includes(row.requirement))
+  );
 }
+
+/** Whether the row is marked as intermittent, or an attempt that does not count has shown its failure. */
+const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
+  row.intermittent === true ||
+  (result.otherAttempts ?? [])
+    .flatMap((each) => failuresOf({ ...result, ...each }))
+    .some((each) => covers(row, each));
 
 const expectations = { known: 'expected', gone: 'stale', new: 'new', changed: 'unexpected' } as const;
 
@@ -124,35 +142,55 @@ export interface Change {
   readonly exists: (caseId: string) => boolean;
   /** The reason for new failures; without it none is added. */
   readonly reason?: string;
+  /** Marks the new failures, and those that did not occur, as intermittent. */
+  readonly intermittent?: boolean | undefined;
 }
 
 /** Removes failures that went away, and adds new ones if there is a reason for them. Cases that did not run keep their rows. */
-export function changed(baseline: Baseline, { results, exists, reason }: Change): Baseline {
+export function changed(baseline: Baseline, { results, exists, reason, intermittent }: Change): Baseline {
   const decided = new Map(
-    results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), failuresOf(result)]),
+    results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),
   );
-  const stays = (row: BaselineRow, name: string): boolean =>
-    exists(name.split('[', 1)[0]!) &&
-    (decided.get(name)?.some((failure) => keyOf(failure) === keyOf(row)) ?? true);
-  const kept = baseline.failures.map((row) => ({
-    ...row,
-    cases: row.cases.filter((name) => stays(row, name)),
-  }));
-  const covered = new Set(kept.flatMap((row) => row.cases.map((name) => `${name} ${keyOf(row)}`)));
-  const rows = new Map(kept.map((row) => [`${keyOf(row)} ${row.reason} ${row.issue ?? ''}`, row]));
-  for (const [name, failures] of reason === undefined ? [] : decided) {
-    for (const failure of failures.filter((each) => !covered.has(`${name} ${keyOf(each)}`))) {
-      const key = `${keyOf(failure)} ${reason} `;
-      const row = rows.get(key) ?? { ...failure, reason: reason!, cases: [] };
-      rows.set(key, { ...row, cases: [...row.cases, name] });
+  const violated = new Set([...decided.values()].flatMap(failuresOf).map(({ requirement }) => requirement));
+  const stays = (row: BaselineRow, result: CaseResult): boolean =>
+    mayRecur(row, result) ||
+    failuresOf(result).some((failure) => isRowOf(row, failure)) ||
+    // Another seed may meet it again.
+    (result.isDrawn === true && (reason !== undefined || violated.has(row.requirement)));
+  const rows = new Map<string, BaselineRow>();
+  const add = ({ cases: _cases, ...row }: BaselineRow, name: string): void => {
+    const key = `${keyOf(row)} ${row.reason} ${row.issue} ${row.intermittent}`;
+    rows.set(key, { ...row, cases: [...(rows.get(key)?.cases ?? []), name] });
+  };
+  for (const row of baseline.failures)
+    for (const name of row.cases.filter((each) => exists(idOf(each)))) {
+      const result = decided.get(name);
+      if (result === undefined || stays(row, result)) add(row, name);
+      else if (intermittent) add({ ...row, intermittent }, name);
     }
+  for (const [name, result] of reason === undefined ? [] : decided) {
+    const own = baseline.failures.filter(({ cases }) => cases.includes(name));
+    const mark = (intermittent || isIntermittent(result)) && { intermittent: true };
+    for (const failure of failuresOf(result).filter((each) => !own.some((row) => isRowOf(row, each))))
+      add(
+        {
+          requirement: failure.requirement,
+          diagnosis: failure.diagnosis,
+          reason: reason!,
+          ...mark,
+          cases: [],
+        },
+        name,
+      );
   }
   const failures = [...rows.values()]
-    .filter(({ cases }) => cases.length > 0)
     .map((row) => ({ ...row, cases: [...new Set(row.cases)].sort() }))
     .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
   return { schemaVersion: 1, failures };
 }
+
+const isRowOf = (row: Failure, failure: FoundFailure): boolean =>
+  row.requirement === failure.requirement && hasDiagnosis(row, failure);
 
 /** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known fault needs no row. */
 const isDecided = (result: CaseResult): boolean =>
@@ -162,4 +200,6 @@ const isDecided = (result: CaseResult): boolean =>
 
 /** Each case with a failure, as one line: what a change adds or removes. */
 export const linesOf = ({ failures }: Baseline): string[] =>
-  failures.flatMap((row) => row.cases.map((name) => `${keyOf(row)}  ${name}`));
+  failures.flatMap((row) =>
+    row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (intermittent)' : ''}`),
+  );

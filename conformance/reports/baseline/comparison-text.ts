@@ -1,7 +1,9 @@
 /** What the terminal says about a run with a baseline: what is new, what changed and what went away. */
+
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult } from '../../runner/result.ts';
-import { type Baseline, compare, keyOf } from './baseline.ts';
+import { type Baseline, compare } from './baseline.ts';
+import { keyOf } from './diagnoses.ts';
 
 const shownLines = 20;
 const words = { new: 'new', changed: 'changed', gone: 'gone' } as const;

@@ -7,7 +7,13 @@ import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
 import { differencesOf, exitCodeOfDifferences } from './differences.ts';
 import { differencesText } from './differences-text.ts';
 
-const check = (req: string, actual: string) => ({ req, diag: 'is-error', actual, verdict: 'fail' });
+const check = (req: string, actual: string) => ({
+  checkId: 'a/b#1',
+  req,
+  diag: 'is-error',
+  actual,
+  verdict: 'fail',
+});
 const result = (verdict: Verdict, checks: object[] = [], more: object = {}): CaseResult =>
   ({ caseId: 'a/b', axes: {}, reqs: ['PRD-001'], caseDigest: 'x', verdict, checks, ...more }) as never;
 const report = (cases: CaseResult[], subject: object = {}, suite: object = {}): Report => {

@@ -5,7 +5,7 @@
  */
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
-import { failuresOf } from '../baseline/baseline.ts';
+import { type FoundFailure, failuresOf, hasDiagnosis } from '../baseline/diagnoses.ts';
 
 /** `undecided`: the case failed before and has no result now, so the failure may still be there. */
 export type DifferenceKind = 'new' | 'changed' | 'gone' | 'undecided';
@@ -69,8 +69,9 @@ const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
 function compared(name: string, before?: CaseResult, now?: CaseResult): Difference[] {
   const [old, recent] = [causesOf(before), causesOf(now)];
   return requirementsOf(old, recent).flatMap((requirement) => {
-    const [was, is] = [old.of(requirement), recent.of(requirement)];
-    if (was === is) return [];
+    const [some, others] = [old.of(requirement), recent.of(requirement)];
+    if (areAlike(some, others)) return [];
+    const [was, is] = [codesOf(some), codesOf(others)];
     const texts = { ...(was === '' ? {} : { before: was }), ...(is === '' ? {} : { now: is }) };
     const lost = hasResult(now) ? 'gone' : 'undecided';
     const kind = was === '' ? 'new' : is === '' ? lost : 'changed';
@@ -78,29 +79,36 @@ function compared(name: string, before?: CaseResult, now?: CaseResult): Differen
   });
 }
 
+/** Also if the first report is of an earlier release, with shorter diagnoses. */
+const areAlike = (before: readonly FoundFailure[], now: readonly FoundFailure[]): boolean =>
+  before.every((one) => now.some((other) => hasDiagnosis(one, other))) &&
+  now.every((other) => before.some((one) => hasDiagnosis(one, other)));
+
+const codesOf = (failures: readonly FoundFailure[]): string =>
+  failures
+    .map(({ diagnosis }) => diagnosis)
+    .sort()
+    .join(', ');
+
 /** How a case failed. A crash belongs to no requirement, so it stands for whichever it is compared with. */
 interface Causes {
   readonly requirements: readonly string[];
   readonly isEnding: boolean;
-  of(requirement: string): string;
+  of(requirement: string): FoundFailure[];
 }
 
 const faults: readonly Verdict[] = ['harness-fault', 'kit-fault'];
 
 function causesOf(result: CaseResult | undefined): Causes {
-  if (result === undefined) return { requirements: [], isEnding: false, of: () => '' };
+  if (result === undefined) return { requirements: [], isEnding: false, of: () => [] };
   const { verdict, reqs } = result;
   const failures = faults.includes(verdict)
-    ? [{ requirement: reqs[0]!, diagnosis: verdict }]
+    ? [{ requirement: reqs[0]!, diagnosis: verdict, formerDiagnosis: verdict, isEnding: true }]
     : failuresOf(result);
   const isEnding = verdict !== 'fail' && failures.length > 0;
-  const codes = (requirement: string): string =>
-    failures
-      .filter((failure) => isEnding || failure.requirement === requirement)
-      .map(({ diagnosis }) => diagnosis)
-      .sort()
-      .join(', ');
-  return { requirements: failures.map(({ requirement }) => requirement), isEnding, of: codes };
+  const of = (requirement: string): FoundFailure[] =>
+    failures.filter((failure) => isEnding || failure.requirement === requirement);
+  return { requirements: failures.map(({ requirement }) => requirement), isEnding, of };
 }
 
 function requirementsOf(before: Causes, now: Causes): string[] {

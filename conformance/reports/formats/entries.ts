@@ -4,6 +4,7 @@
  * Shape   one entry for each result, and one for the whole run if it is undecided although no entry failed: a report has a failure or an
  *         error exactly if the exit code says so.
  */
+
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { caseName } from '../../runner/case-result.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
@@ -12,6 +13,7 @@ import { evidenceLines, faultTitle } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../runner/result.ts';
 import { isKnownFailure } from '../../runner/verdicts.ts';
+import { otherAttemptLines } from '../attempts-text.ts';
 import { leftOutText } from '../not-run.ts';
 
 /** `failed` and `error` count as failures; an `error` did not come from a violated requirement. */
@@ -27,7 +29,7 @@ export interface Entry {
   readonly isKnown: boolean;
   readonly durationMs: number;
   readonly requirements: readonly string[];
-  /** One sentence; absent for a pass. */
+  /** One sentence; absent for a pass at the first attempt. */
   readonly message?: string;
   /** More lines: each violated requirement with its title, and the command that repeats the case. */
   readonly details: readonly string[];
@@ -114,14 +116,21 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
     isKnown,
     durationMs,
     requirements: reqs,
-    ...(verdict === 'pass' && prefix === ''
+    ...(verdict === 'pass' && prefix === '' && otherAttemptLines(result).length === 0
       ? {}
       : {
           message: `${prefix}${message ?? (verdict === 'pass' ? 'the case passes' : 'no reason was given')}`,
         }),
     details: calm
-      ? []
-      : [...titles, ...messages, ...disputes, ...evidence, `Repeat: ${repeatCommand(repro.command, argv)}`],
+      ? otherAttemptLines(result)
+      : [
+          ...titles,
+          ...messages,
+          ...otherAttemptLines(result),
+          ...disputes,
+          ...evidence,
+          `Repeat: ${repeatCommand(repro.command, argv)}`,
+        ],
   };
 }
 

@@ -4,8 +4,10 @@
  * Shape   the table of clients, totals by mechanism, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
  *         not work. GitHub refuses a summary of more than 1 MiB.
  */
+
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
+import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { claimedPart, unclaimedText } from '../claimed.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { linesOf, timesText } from '../finding-text.ts';
@@ -39,6 +41,7 @@ export function renderMarkdown(report: Report): string {
     ...tableOf(entriesOf(claimed)),
     '',
     ...[unclaimedText(report, claimed)].flatMap((text) => (text === undefined ? [] : [text, ''])),
+    ...repeatedOf(report),
     ...knownFaultsOf(report),
     ...(failures.length > 0 ? ['### Failures', ''] : []),
     ...failures.slice(0, shownFailures).map(failureOf),
@@ -66,6 +69,13 @@ function clientsOf({ summary }: Report): string[] {
     ...(next === undefined ? [] : ['', next]),
     '',
   ];
+}
+
+function repeatedOf({ cases }: Report): string[] {
+  const items = repeatedPasses(cases).map(({ text }) => `- ${code(text)}`);
+  return items.length === 0
+    ? []
+    : [`### ${repeatedTitle} (${items.length})`, '', ...items.slice(0, shownFindings), ''];
 }
 
 function knownFaultsOf({ cases }: Report): string[] {

@@ -1,11 +1,14 @@
 /** The list of cases, and one page for each: its runs, and for every failure the evidence. */
+
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { caseName } from '../../runner/case-result.ts';
 import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
 import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
-import type { CaseResult, Challenge, CheckResult, Report, Verdict } from '../../runner/result.ts';
+import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../runner/result.ts';
+import { frequencyText } from '../attempts-text.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
 import { knownFaultView } from './known-faults.ts';
@@ -54,7 +57,7 @@ export function casePages(
 }
 
 const noteworthy = (run: CaseResult): boolean =>
-  run.verdict !== 'pass' && run.verdict !== 'inapplicable' && run.verdict !== 'untestable';
+  failedChecks(run).length > 0 || !['pass', 'inapplicable', 'untestable'].includes(run.verdict);
 
 function casePage(
   { header, summary }: Report,
@@ -80,9 +83,26 @@ function casePage(
     ...(failing.length > 12
       ? [h('p', {}, `${failing.length - 12} more failing runs are listed below.`)]
       : []),
+    ...otherAttempts(view, frames),
     h('h3', {}, 'Runs'),
     table(`Runs of ${view.id}`, ['axes', 'verdict', 'checks', 'evidence', 'time'], view.runs.map(runRow)),
   ]);
+}
+
+function otherAttempts({ runs }: CaseView, frames: Shown['frames']): VNode[] {
+  const viewOf = (run: CaseResult, attempt: Attempt, name: string): VNode => {
+    const failed = failedChecks(attempt);
+    return h('details', { class: 'failure' }, [
+      h('summary', {}, [badge(attempt.verdict), ` ${caseName(run.caseId, run.axes)}, ${name}`]),
+      ...(attempt.reason ? [h('p', {}, attempt.reason)] : []),
+      ...(failed.length > 0 ? [comparison(failed), ...evidenceView({ ...run, ...attempt }, frames)] : []),
+    ]);
+  };
+  const views = runs.flatMap((run) => [
+    ...(run.replaces ? [viewOf(run, run.replaces, 'before --continue')] : []),
+    ...(run.otherAttempts ?? []).map((each) => viewOf(run, each, `attempt ${each.attempt}`)),
+  ]);
+  return views.length === 0 ? [] : [h('h3', {}, 'Other attempts'), ...views];
 }
 
 const sentence = (id: RequirementId): VNode =>
@@ -104,7 +124,9 @@ function runRow(run: CaseResult): VNode {
   return row([axesText(run), verdict, checks, got.join(', '), `${run.durationMs} ms`]);
 }
 
-const wanted: readonly Verdict[] = ['fail', 'warn'];
+/** Also those that were excused. */
+const failedChecks = ({ checks }: Attempt): CheckResult[] =>
+  checks.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable');
 
 interface Shown {
   readonly frames: ReadonlyMap<string, Uint8Array>;
@@ -115,12 +137,13 @@ interface Shown {
 }
 
 function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VNode {
-  const broken = run.checks.filter((check) => wanted.includes(check.verdict));
+  const broken = failedChecks(run);
+  const frequency = frequencyText(run);
   const disputed = challenges.filter((challenge) =>
     broken.some((check) => isAbout(challenge, run.caseId, check)),
   );
   return h('details', { class: 'failure', open }, [
-    h('summary', {}, [badge(run.verdict), ' ', axesText(run)]),
+    h('summary', {}, [badge(run.verdict), ' ', axesText(run), frequency ? ` (${frequency})` : '']),
     ...(run.reason ? [h('p', {}, run.reason)] : []),
     ...(run.baselineRow ? [h('p', {}, `Baseline (${run.expectation}): ${run.baselineRow}`)] : []),
     ...(run.knownFault ? [knownFaultView(run.knownFault)] : []),
@@ -134,6 +157,17 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
   ]);
 }
 
+/** The part that differs, and then the whole value. */
+function valueView(check: CheckResult, side: 'expected' | 'actual'): VNode[] {
+  const { difference } = check;
+  const marked = (text = ''): VNode => h('code', { class: side === 'expected' ? 'good' : 'bad' }, text);
+  if (difference?.path === undefined) return [marked(check[side])];
+  return [
+    marked(`${difference.path}: ${difference[side]}`),
+    h('p', {}, ['in ', h('code', {}, check[side] ?? '')]),
+  ];
+}
+
 const comparison = (checks: readonly CheckResult[]): VNode =>
   table(
     'Expected and actual',
@@ -142,8 +176,8 @@ const comparison = (checks: readonly CheckResult[]): VNode =>
       row([
         requirementLink(check.req),
         h('code', {}, check.path ?? '—'),
-        h('code', { class: 'good' }, check.expected ?? ''),
-        h('code', { class: 'bad' }, check.actual ?? ''),
+        valueView(check, 'expected'),
+        valueView(check, 'actual'),
         check.diag,
       ]),
     ),

@@ -1,6 +1,6 @@
 /** Frames of a failure: the field tree beside the bytes, with the unexpected field marked in both. */
 import type { ComponentChild, VNode } from 'preact';
-import { traceFrame } from '../../runner/evidence.ts';
+import { traceFrame } from '../../runner/checked-field.ts';
 import type { CaseResult, Evidence } from '../../runner/result.ts';
 import type { Trace, TraceNode } from '../../wire/trace.ts';
 import type { Value } from '../../wire/tree.ts';

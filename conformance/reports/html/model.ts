@@ -60,8 +60,14 @@ export function headline(report: Report): {
   const broken = violated.length;
   const known = violated.filter(({ id }) => isViolatedByKnownFaults(id, report.cases)).length;
   const passed = requirements.filter((requirement) => requirement.state === 'covered-pass').length;
-  if (broken > known)
-    return { tone: 'bad', text: `${broken} of ${broken + passed} checked requirements are violated.` };
+  const warned = requirements.filter((requirement) => requirement.state === 'covered-warn').length;
+  if (broken > known) {
+    const kinds = warned > 0 ? `: ${broken} MUST, ${warned} SHOULD` : '';
+    return {
+      tone: 'bad',
+      text: `${broken + warned} of ${broken + warned + passed} checked requirements are violated${kinds}.`,
+    };
+  }
   if (counts.crash + counts.timeout > 0)
     return { tone: 'bad', text: 'The subject crashed or stopped answering.' };
   if (exitCode === 2)
@@ -70,6 +76,11 @@ export function headline(report: Report): {
     return {
       tone: 'unsure',
       text: `${passed} requirements hold; known faults of this release violate ${known}.`,
+    };
+  if (warned > 0)
+    return {
+      tone: 'good',
+      text: `${passed} of ${passed + warned} checked requirements hold; no MUST is violated.`,
     };
   return { tone: 'good', text: `All ${passed} checked requirements hold.` };
 }

@@ -1,8 +1,10 @@
 /** The first page: the result in one sentence, the table of clients, the numbers, what is wrong, and what was not checked. */
+
 import type { VNode } from 'preact';
 import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
 import type { Report, Verdict } from '../../runner/result.ts';
+import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { claimedPart, unclaimedText } from '../claimed.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { linesOf, timesText } from '../finding-text.ts';
@@ -37,6 +39,7 @@ export function overview(report: Report): VNode {
     ]),
     ...clients(report),
     ...wrongs(report),
+    ...repeated(report),
     ...knownFaults(report),
     h('h3', {}, 'By mechanism'),
     tiles(claimed),
@@ -82,6 +85,13 @@ function notRun({ summary, header }: Report): VNode[] {
   if (notice === undefined) return [];
   const remedy = notice.command === undefined ? [] : [command(notice.command)];
   return [h('div', { class: 'notice' }, [h('p', {}, notice.text), ...remedy])];
+}
+
+function repeated({ cases }: Report): VNode[] {
+  const items = repeatedPasses(cases).map(({ caseId, text }) =>
+    h('li', {}, h('a', { href: `#/cases/${caseId}` }, text)),
+  );
+  return items.length === 0 ? [] : [h('h3', {}, repeatedTitle), h('ul', {}, items)];
 }
 
 function knownFaults({ cases }: Report): VNode[] {

@@ -139,6 +139,7 @@ const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 const joined = (all: readonly NotRun[]): NotRun => ({
   cases: all.reduce((sum, { cases }) => sum + cases, 0),
   reason: [...new Set(all.map(({ reason }) => reason))].join('; '),
+  ...(all.some(({ cause }) => cause) && { cause: 'subject-gone' }),
 });
 
 /** Another shard may have checked a requirement that one has left out. */

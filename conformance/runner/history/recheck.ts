@@ -3,8 +3,10 @@
  *
  * Shape   a new result, or the reason why there can be none.
  */
+
 import type { CaseDefinition } from '../../case.ts';
 import { rememberDefaults } from '../../driver/defaults.ts';
+import { besideCrash, decide, isGone, isVoid } from '../attempts.ts';
 import { caseResult } from '../case-result.ts';
 import { evidenceOf, type FrameStore } from '../evidence.ts';
 import { type Executed, execute } from '../execute.ts';
@@ -25,8 +27,28 @@ export interface RecordedCase {
 /** A record is played at once, so only a case that waits for an answer that never came takes this long. */
 const limitMs = 5_000;
 
-/** Judges the case, and stores its evidence anew. */
-export async function recheck(
+/** Judges each attempt of the case that has a record, stores its evidence anew, and decides between them again. */
+export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
+  const shown = await recheckAttempt(recorded, ...rest);
+  if (typeof shown === 'string') return shown;
+  const { reason: _reason, ending: _ending, exchange: _exchange, knownFault: _fault, ...facts } = shown;
+  const attempts = [withBlameOf(recorded.result, shown)];
+  for (const attempt of recorded.result.otherAttempts ?? []) {
+    const result = { ...facts, ...attempt };
+    // Only the run knew why it ended a case.
+    const again = isVoid(result) ? result : await recheckAttempt({ ...recorded, result }, ...rest);
+    attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
+  }
+  return decide(attempts.sort((a, b) => a.attempt - b.attempt));
+};
+
+/** The record of one case does not show which case has ended the subject. */
+function withBlameOf({ ending }: CaseResult, again: CaseResult): CaseResult {
+  if (ending === undefined || !isGone(again)) return again;
+  return ending.cause === 'neighbour' ? besideCrash(again) : { ...again, ending };
+}
+
+async function recheckAttempt(
   { result, header: ofRun, frames }: RecordedCase,
   definition: CaseDefinition | undefined,
   store: FrameStore,
@@ -127,7 +149,13 @@ const hasRun = ({ verdict, checks }: CaseResult): boolean =>
 /** The result of a case that cannot be judged again. */
 export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
-  const { baselineRow: _row, knownFault: _fault, claimedNotExercised: _claimed, ...rest } = result;
+  const {
+    baselineRow: _row,
+    knownFault: _fault,
+    claimedNotExercised: _claimed,
+    ending: _ending,
+    ...rest
+  } = result;
   const text = `it cannot be judged from the stored evidence: ${reason}`;
   return { ...rest, verdict: 'untestable', attribution: 'environment', checks: [], reason: text };
 }

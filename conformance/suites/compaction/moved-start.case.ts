@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -31,7 +32,7 @@ export default defineCase({
     await writer.end(false);
     await table.send([['k4', 'third']]);
     const { errorCode } = await deleteRecords(client, table.topic, start);
-    if (errorCode !== NONE) untestable(`DeleteRecords returned error ${errorCode}`);
+    if (errorCode !== NONE) untestable(`DeleteRecords returned ${errorText(errorCode)}`);
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);

@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET } from '../../testkit/admin/configs.ts';
 import {
@@ -43,7 +44,7 @@ export default defineCase({
         ],
         { api: 'IncrementalAlterConfigs' },
       );
-      if (code !== 0) untestable(`the settings of the group were refused with error ${code}`);
+      if (code !== 0) untestable(`the settings of the group were refused with ${errorText(code)}`);
       const look = async (): Promise<boolean> => (await member.beat()).heartbeatIntervalMs === heartbeatMs;
       if (!(await client.eventually(look, (isSet) => isSet)))
         untestable('the settings of the group have no effect (CGP-020)');

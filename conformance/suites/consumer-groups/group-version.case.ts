@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
       const featureUpdates = [{ feature: 'group.version', maxVersionLevel, upgradeType }];
       const version = client.version('UpdateFeatures', 2);
       const answer = await client.call('UpdateFeatures', version, { timeoutMs: 30_000, featureUpdates });
-      if (answer.errorCode !== 0) untestable(`UpdateFeatures returned error ${answer.errorCode}`);
+      if (answer.errorCode !== 0) untestable(`UpdateFeatures returned ${errorText(answer.errorCode)}`);
     };
     const join = async (isWanted: (code: unknown) => boolean): Promise<unknown> =>
       await client

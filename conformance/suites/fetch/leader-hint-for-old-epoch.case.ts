@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { FENCED_LEADER_EPOCH, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -38,7 +39,7 @@ export default defineCase({
       ({ errorCode }) => errorCode === NONE,
     );
     const { errorCode, response, partition } = await fetchUnder(before.leaderEpoch);
-    if (errorCode !== FENCED_LEADER_EPOCH) untestable(`the old leader epoch got error ${errorCode}`);
+    if (errorCode !== FENCED_LEADER_EPOCH) untestable(`the old leader epoch got ${errorText(errorCode)}`);
     const hint = { response, partition, from: 'the new leader' };
     await expectLeaderHint(context, { given: 'FET-037', right: 'FET-038' }, hint, state);
   },

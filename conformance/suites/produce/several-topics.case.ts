@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';
@@ -24,7 +25,7 @@ export default defineCase({
         const results = resultsFor(place, answered, responses);
         expect('PRD-008', results.length, `results for ${place.label}`).equals(1).orStop();
         const { errorCode, baseOffset } = results[0]!;
-        if (errorCode !== NONE) untestable(`${place.label} got error ${errorCode}`);
+        if (errorCode !== NONE) untestable(`${place.label} got ${errorText(errorCode)}`);
         expect('PRD-007', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
         const stored = valuesOf(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
         expect('PRD-007', stored, `records of ${place.label} from the base offset on`).equals(

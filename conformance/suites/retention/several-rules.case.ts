@@ -1,3 +1,4 @@
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -71,7 +72,7 @@ export default defineCase({
       if (deletedBelow === undefined) continue;
       const { errorCode } = await deleteRecords(client, topic, deletedBelow);
       if (errorCode !== NONE && (await earliest(context, topic)) < deletedBelow)
-        untestable(`DeleteRecords returned error ${errorCode}`);
+        untestable(`DeleteRecords returned ${errorText(errorCode)}`);
     }
     await afterRetention(context);
     for (const [name, { requirement, start }] of Object.entries(scenarios)) {

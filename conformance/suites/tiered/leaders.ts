@@ -1,5 +1,6 @@
 /** Moves the replicas of a tiered partition, and reads its leader epochs. */
 
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
@@ -20,7 +21,7 @@ export async function moveToNewReplica(
   node: number,
 ): Promise<boolean> {
   const code = await errorOfReassignment(client, name, [node]);
-  if (code !== NONE) untestable(`the reassignment was refused with error ${code}`);
+  if (code !== NONE) untestable(`the reassignment was refused with ${errorText(code)}`);
   const state = await untilPartition(
     client,
     name,

@@ -146,7 +146,7 @@ export async function tryCreateTopic(brokers: Brokers, topic: NewTopic): Promise
 export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<void> {
   const errorCode = await tryCreateTopic(brokers, topic);
   if (errorCode !== errorCodes.NONE)
-    throw new CaseEnded({ kind: 'inconclusive', reason: notCreated(errorCode) });
+    throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
 }
 
 async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {

@@ -8,7 +8,7 @@ import type { Waiter } from '../../driver/waits.ts';
 export function mustSucceed(api: string, errorCode: unknown): void {
   if (errorCode === NONE) return;
   const reason = `${api}, which the case needs, was answered with ${errorName(Number(errorCode)) ?? errorCode}`;
-  throw new CaseEnded({ kind: 'inconclusive', reason });
+  throw new CaseEnded({ kind: 'inconclusive', cause: 'refused', reason });
 }
 
 /** Sends a request until it succeeds, for at most 30 seconds. */

@@ -4,6 +4,7 @@
  * Shape   `BaseLog.write` creates the topic and its batches. `batch(sequence)` continues the producer's sequence or leaves a gap;
  *         `batchWithoutProducer()` has no producer id.
  */
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { createInSmallSegments } from '../files/partition-directory.ts';
@@ -38,7 +39,8 @@ export class BaseLog {
     const log = new BaseLog(topic, [], await client.initProducerId(), await wallClock(client));
     for (let number = 0; number < base.batches; number++) {
       const { errorCode } = await client.produce(topic, 0, log.batch(number * base.recordsEach));
-      if (errorCode !== NONE) untestable(`the log for this case could not be written: error ${errorCode}`);
+      if (errorCode !== NONE)
+        untestable(`the log for this case could not be written: ${errorText(errorCode)}`);
     }
     return new BaseLog(topic, contents(await client.fetchAll(topic, 0)), log.#producer, log.#nowMs);
   }

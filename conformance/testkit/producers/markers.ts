@@ -8,6 +8,7 @@
  * Source  KIP-98; KIP-890: up to Produce v11, a broker without verification accepts the batch.
  */
 
+import { errorText } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, ProduceResult } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -113,7 +114,7 @@ export class Txn {
     const { errorCode, baseOffset } = await this.send(this.#next, { ...options, count });
     if (errorCode !== 0) {
       this.#context.untestable(
-        `the subject rejects a transactional batch without a coordinator, with error ${errorCode}`,
+        `the subject rejects a transactional batch without a coordinator, with ${errorText(errorCode)}`,
       );
     }
     this.#next += count;

@@ -6,6 +6,7 @@
  * Units   offsets and timestamps are bigint; sizes are bytes.
  * Source  spec/text/17-compaction.md.
  */
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -83,7 +84,7 @@ export class Table {
     const bytes = batch(records, spec);
     const answer = await client.produce(this.topic, 0, bytes);
     if (answer.errorCode !== NONE)
-      untestable(`a Produce request was rejected with error ${answer.errorCode}`);
+      untestable(`a Produce request was rejected with ${errorText(answer.errorCode)}`);
     this.noteSent(records, answer.baseOffset);
     return answer.baseOffset;
   }

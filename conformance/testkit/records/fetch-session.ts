@@ -5,6 +5,7 @@
  * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says so.
  */
 
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client, Requester } from '../../driver/client.ts';
@@ -159,7 +160,7 @@ export async function openSession(
   const version = request.version ?? defaultVersion(client);
   const opening = await fetchWith(client, { id: 0, epoch: 0 }, { ...request, version });
   if (opening.errorCode !== NONE)
-    untestable(`the first Fetch of a session returned error ${opening.errorCode}`);
+    untestable(`the first Fetch of a session returned ${errorText(opening.errorCode)}`);
   if (opening.sessionId === 0) untestable('the broker created no fetch session');
   return new ClientSession(client, version, opening);
 }

@@ -4,7 +4,7 @@
  * Units   offsets and timestamps are bigint; timestamps are milliseconds since 1970.
  */
 
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   ListOffsetsResponse,
   MetadataResponse,
@@ -123,9 +123,12 @@ async function isKnown(client: Client, topic: string): Promise<boolean> {
 
 /** Waits until the partition answers after a restart. A timeout fails the requirement that the case is about to check. */
 export async function untilServed(client: Client, topic: string, partition = 0): Promise<void> {
-  const isServed = async (): Promise<boolean> =>
-    (await client.listOffset(topic, partition, special.latest)).errorCode === NONE &&
-    (await isKnown(client, topic));
-  if (!(await client.eventually(isServed, Boolean)))
-    unexpected('timed-out', `timed out waiting for ${topic}-${partition} to be served`);
+  let errorCode: number = NONE;
+  const isServed = async (): Promise<boolean> => {
+    ({ errorCode } = await client.listOffset(topic, partition, special.latest));
+    return errorCode === NONE && (await isKnown(client, topic));
+  };
+  if (await client.eventually(isServed, Boolean)) return;
+  const consequence = errorCode === UNKNOWN_TOPIC_OR_PARTITION ? 'lost' : undefined;
+  unexpected('timed-out', `timed out waiting for ${topic}-${partition} to be served`, consequence);
 }

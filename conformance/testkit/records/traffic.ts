@@ -11,6 +11,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Connection } from '../../driver/client.ts';
+import type { Log, StoredRecord } from '../../driver/expect.ts';
 import { preparation } from '../../driver/waits.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import type { Brokers } from '../cluster/brokers.ts';
@@ -25,13 +26,7 @@ import {
 } from '../cluster/partition-requests.ts';
 import { contents } from './batches.ts';
 
-export interface StoredRecord {
-  readonly offset: bigint;
-  readonly value: string | null;
-}
-
-/** The values of a partition by their offsets. */
-export type Log = ReadonlyMap<bigint, string | null>;
+export type { Log, StoredRecord };
 
 const firstRecords = 3;
 const inFlight = 3;

@@ -196,6 +196,10 @@ export class Acls {
     const { client } = this.#context;
     const codes = valuesAt(await client.request(api, client.version(api), body), `${results}.errorCode`);
     if (codes.length === 0 || codes.some((code) => code !== NONE))
-      throw new CaseEnded({ kind: 'inconclusive', reason: `${api} was answered with [${codes}]` });
+      throw new CaseEnded({
+        kind: 'inconclusive',
+        cause: 'refused',
+        reason: `${api} was answered with [${codes}]`,
+      });
   }
 }

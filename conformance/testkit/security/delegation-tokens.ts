@@ -1,5 +1,6 @@
 /** Delegation tokens of the accounts of a case. They live for at most ten minutes, so that none stays usable after a run. */
 
+import { errorText } from '../../../spec/protocol/errors.ts';
 import {
   DELEGATION_TOKEN_AUTH_DISABLED,
   DELEGATION_TOKEN_NOT_FOUND,
@@ -54,7 +55,8 @@ export async function tokenOf({ security }: Context, owner: Account, changes: Ch
   if (token.errorCode === NONE) return token;
   throw new CaseEnded({
     kind: 'inconclusive',
-    reason: `CreateDelegationToken answered error ${token.errorCode}`,
+    cause: 'refused',
+    reason: `CreateDelegationToken answered ${errorText(token.errorCode)}`,
   });
 }
 

@@ -5,6 +5,7 @@
  *
  * Errors  the case is untestable if the subject refuses a quota that it needs.
  */
+import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   AlterClientQuotasRequest,
@@ -61,7 +62,7 @@ export async function setQuotas(
 ): Promise<void> {
   const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== NONE);
   if (errorCode !== undefined)
-    untestable(`the subject has refused a quota that the case needs, with error ${errorCode}`);
+    untestable(`the subject has refused a quota that the case needs, with ${errorText(errorCode)}`);
 }
 
 /** `matchType` */

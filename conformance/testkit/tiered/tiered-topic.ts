@@ -162,6 +162,7 @@ export class TieredTopic {
     if (before?.content === this.#rows.at(-1)?.content)
       throw new CaseEnded({
         kind: 'inconclusive',
+        cause: 'not-reached',
         reason: 'a Produce had to be repeated, and was stored twice',
       });
   }

@@ -1,14 +1,15 @@
 /**
- * Decides which failures are repeated before they count: those that only a deadline on a real clock decided, which a busy machine can cause.
+ * Chooses the cases that run again after the others: those that a busy machine or a race in the creation of
+ * their topic may have kept from passing. attempts.ts decides what the repetition changes.
  *
  * Shape   each repetition that confirms a failure waits for the deadline again. So a case is confirmed once for all its axis values, and
  *         after five confirmed cases the subject's failures count at once.
  */
+import { isLate } from './attempts.ts';
 import { grouped } from './grouped.ts';
 import type { CaseResult } from './result.ts';
 
 const mostConfirmed = 5;
-const ofDeadlines: readonly string[] = ['no-answer', 'timed-out'];
 
 interface Failure {
   readonly definition: { readonly destructive?: boolean };
@@ -16,7 +17,7 @@ interface Failure {
 }
 
 /** The failures of one run. */
-export class DeadlineFailures {
+export class Repetitions {
   readonly #confirmed = new Set<string>();
 
   readonly #hasSeveralClusters: boolean;
@@ -26,13 +27,14 @@ export class DeadlineFailures {
     this.#hasSeveralClusters = hasSeveralClusters;
   }
 
-  needsRepetition({ definition, result: { caseId, verdict, checks } }: Failure): boolean {
-    const isLate =
-      verdict === 'fail' &&
-      checks.every((check) => check.verdict !== 'fail' || ofDeadlines.includes(check.diag));
+  needsRepetition({ definition, result }: Failure): boolean {
+    const { caseId, verdict, ending } = result;
     const isDisturbed =
-      this.#hasSeveralClusters && verdict === 'inconclusive' && definition.destructive === true;
-    return (isLate || isDisturbed) && !this.#confirmed.has(caseId) && this.#confirmed.size < mostConfirmed;
+      verdict === 'inconclusive' &&
+      (ending?.cause === 'no-topic' || (this.#hasSeveralClusters && definition.destructive === true));
+    return (
+      (isLate(result) || isDisturbed) && !this.#confirmed.has(caseId) && this.#confirmed.size < mostConfirmed
+    );
   }
 
   /** At most so many of the failures that need a repetition, each of another case. They can wait at the same time. */
@@ -42,9 +44,7 @@ export class DeadlineFailures {
     return ofEachCase.slice(0, Math.min(most, mostConfirmed - this.#confirmed.size));
   }
 
-  /** The result that counts: that of the repetition, unless it has decided nothing. */
-  decide(first: CaseResult, again: CaseResult): CaseResult {
-    if (again.verdict !== 'pass') this.#confirmed.add(first.caseId);
-    return again.attribution === 'subject' ? again : first;
+  note({ caseId, verdict }: CaseResult): void {
+    if (verdict !== 'pass') this.#confirmed.add(caseId);
   }
 }

@@ -1,0 +1,70 @@
+/**
+ * What a check says about itself besides its label. Verdicts and reports use this, and never the label.
+ *
+ * Shape   the fourth argument of `expect`: a `Meaning`, or only what it compares.
+ */
+import type { Trigger } from '../../spec/requirements/define.ts';
+import type { RecentExchanges } from './transcript.ts';
+
+/** What a compared value is. */
+export type Quantity =
+  /** Error codes. */
+  | 'error'
+  /** All records that a partition must have, as a list or as their number. Missing ones are lost. */
+  | 'log'
+  /** The same after compaction or retention. Additional ones have not been removed. */
+  | 'cleaned-log'
+  /** Any difference means that acknowledged records are lost. */
+  | 'lost-records'
+  /** The records of a response, or a value that decides which ones a consumer gets. */
+  | 'records'
+  | 'offset'
+  /** The log start offset. A higher one has lost records. */
+  | 'log-start'
+  /** A timestamp. */
+  | 'time'
+  /** Elapsed time, which a busy machine makes longer. */
+  | 'duration'
+  /** A value on which applications rarely depend. */
+  | 'detail'
+  | 'other';
+
+/** A list has one quantity for each position of a compared list. */
+export type Compared = Quantity | readonly Quantity[];
+
+/** What a failure means for an application, from the worst. The last three harm none. */
+export const consequences = [
+  'lost',
+  'records',
+  'crash',
+  'stall',
+  'error',
+  'offset',
+  'kept',
+  'state',
+  'accepted',
+  'timing',
+  'detail',
+  'code',
+] as const;
+export type Consequence = (typeof consequences)[number];
+
+export interface Meaning {
+  /** By default the values decide; see difference.ts. */
+  readonly compares?: Compared;
+  /** By default it follows from the difference and from the harm of the requirement. */
+  readonly consequence?: Consequence;
+  /** In place of the trigger of the case or the requirement. */
+  readonly trigger?: Trigger;
+  /** A stable name of the check, by which a known fault refers to it. */
+  readonly key?: string;
+  /** The API of the response that is checked, if requests of other APIs have followed it. */
+  readonly api?: string;
+  /** The field of the response that is checked, if the compared value is derived from it. */
+  readonly field?: string;
+  /** For a check that is made later: `recentExchanges()` from the time when the value was read. */
+  readonly after?: RecentExchanges;
+}
+
+export const meaningOf = (stated: Meaning | Compared = {}): Meaning =>
+  typeof stated === 'string' || 'length' in stated ? { compares: stated } : stated;

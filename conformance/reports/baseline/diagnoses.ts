@@ -1,0 +1,100 @@
+/**
+ * The codes by which baselines and `ktck diff` recognize a failure in another run.
+ *
+ * Shape   pure functions. A diagnosis has two parts: the matcher or the way in which the case ended, and what
+ *         differed, such as `equals 3 UNKNOWN_TOPIC_OR_PARTITION`, `equals lost` or `closed Fetch`. It has no
+ *         other values, because these may differ in every run.
+ */
+import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
+import { isAboutData } from '../../driver/consequences.ts';
+import { isCutShort } from '../../runner/checks.ts';
+import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
+
+export interface Failure {
+  readonly requirement: string;
+  readonly diagnosis: string;
+}
+
+/** A failure of a result. */
+export interface FoundFailure extends Failure {
+  /** As earlier releases wrote it: mostly the first part alone. */
+  readonly formerDiagnosis: string;
+  /** The case ended early, so any of its requirements may stand here. */
+  readonly isEnding: boolean;
+}
+
+/** One text for a failure. */
+export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
+
+const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
+
+/** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck and of adapters. */
+export function failuresOf(result: CaseResult): FoundFailure[] {
+  const { verdict, checks, reqs, ending } = result;
+  const isOfChecks = verdict === 'fail' || ending?.cause === 'not-repeated';
+  const failed = checks.filter((check) =>
+    isOfChecks
+      ? check.verdict === verdict
+      : endings.includes(verdict) && check.verdict === 'fail' && isAboutData(check.consequence),
+  );
+  const found = [...new Map(failed.map(failureOf).map((failure) => [keyOf(failure), failure])).values()];
+  if ((isOfChecks && found.length > 0) || !(endings.includes(verdict) || lacksEvidence(result))) return found;
+  const diagnosis = verdict === 'inconclusive' && ending ? `${verdict} ${ending.cause}` : verdict;
+  const whole = { requirement: reqs[0]!, diagnosis, formerDiagnosis: verdict, isEnding: true };
+  return [whole, ...found];
+}
+
+/** Reports of earlier releases have no cause, but the counters. */
+function lacksEvidence({ ending, claimedNotExercised, durationMs, vacuity }: CaseResult): boolean {
+  if (ending !== undefined) return ending.cause === 'too-little-evidence';
+  const isLacking = ([name, need]: [string, number]): boolean => (vacuity.got[name] ?? 0) < need;
+  return claimedNotExercised === true && durationMs > 0 && Object.entries(vacuity.need).some(isLacking);
+}
+
+function failureOf(check: CheckResult): FoundFailure {
+  const { req: requirement, diag, actual, consequence, difference } = check;
+  const hasCode =
+    (diag === 'is-error' || diag === 'is-one-of-errors') &&
+    (difference ? isErrorName(difference.actual) : actual !== 'undefined');
+  const diagnosis =
+    consequence === undefined ? `${diag}${hasCode ? ` ${actual}` : ''}` : `${diag} ${whatDiffered(check)}`;
+  return { requirement, diagnosis, formerDiagnosis: hasCode ? diagnosis : diag, isEnding: isCutShort(check) };
+}
+
+/** From the worst. A row with one of these also covers the milder ones. */
+const grades: readonly string[] = ['lost', 'records', 'value'];
+
+function whatDiffered(check: CheckResult): string {
+  const { diag, consequence, difference, exchange } = check;
+  if (difference?.kind === 'error' && isErrorName(difference.actual))
+    return `${errorCodes[difference.actual]} ${difference.actual}`;
+  if (consequence === 'lost' || consequence === 'records') return consequence;
+  return isCutShort(check) && diag !== 'timed-out' && exchange ? exchange.api : 'value';
+}
+
+function partsOf({ diagnosis }: Failure): { how: string; what: string } {
+  const [how = '', ...rest] = diagnosis.split(' ');
+  return { how, what: rest.join(' ') };
+}
+
+/** Whether the row has the diagnosis of the failure. A check may change its matcher. */
+export function hasDiagnosis(row: Failure, failure: FoundFailure): boolean {
+  if (row.diagnosis === failure.diagnosis || row.diagnosis === failure.formerDiagnosis) return true;
+  const [known, found] = [partsOf(row), partsOf(failure)];
+  // Earlier releases compared many error codes with `equals`.
+  if (row.diagnosis === 'equals') return found.how === 'is-error';
+  if (failure.isEnding || known.what === '') return false;
+  return (
+    known.what === found.what ||
+    (grades.includes(known.what) && grades.indexOf(found.what) > grades.indexOf(known.what))
+  );
+}
+
+/** Whether the failure has lost or wrong records that the row does not mention. Rows of earlier releases do not tell. */
+export function isWorseThan(row: Failure, failure: Failure): boolean {
+  const [known, found] = [partsOf(row).what, partsOf(failure).what];
+  return known !== '' && known !== 'lost' && known !== found && (found === 'lost' || found === 'records');
+}
+
+/** Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case. */
+export const isOfVerdict = (row: Failure): boolean => [...endings, 'untestable'].includes(partsOf(row).how);

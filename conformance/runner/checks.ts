@@ -1,0 +1,161 @@
+/**
+ * Makes the checks of a result from the observations of a case, each failed one with what it means.
+ *
+ * Shape   pure functions. The readers at the end also take checks of earlier releases, which have only texts.
+ */
+import { clausesOf } from '../../spec/requirements/clauses.ts';
+import type { Harm, Trigger } from '../../spec/requirements/define.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import type { CaseFacts } from '../case.ts';
+import { consequenceOf } from '../driver/consequences.ts';
+import type { Ending } from '../driver/endings.ts';
+import type { Observation } from '../driver/expectations.ts';
+import { type Consequence, consequences } from '../driver/meaning.ts';
+import { exchangeOfEnding, sourceOf } from './exchanges.ts';
+import type { CheckResult, Verdict } from './result.ts';
+
+type Unexpected = Extract<Ending, { kind: 'unexpected' }>;
+
+/** One run of a case. */
+interface Checked {
+  readonly definition: CaseFacts;
+  readonly observations: readonly Observation[];
+  readonly ending: Ending | undefined;
+  readonly isAfterFault: boolean | undefined;
+  /** Whether a violation counts against the subject. */
+  enforces(id: RequirementId): boolean;
+}
+
+const shownFailures = 20;
+
+/** One check for each failed observation, and one for each requirement without failures. */
+export function checksOf(checked: Checked): CheckResult[] {
+  const { definition, observations, ending } = checked;
+  const checks = definition.checks.flatMap((id) => {
+    const mine = observations.filter(({ requirement }) => requirement === id);
+    const failed = mine.filter(({ passed }) => !passed);
+    if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine.length)] : [];
+    return shownOf(failed).map((observation, at) => failedCheck(checked, observation, at + 1));
+  });
+  return ending?.kind === 'unexpected' ? [...checks, unexpectedCheck(checked, ending)] : checks;
+}
+
+export const consequenceOfObservation = ({
+  consequence,
+  difference,
+  requirement,
+}: Observation): Consequence => consequence ?? consequenceOf(difference, requirements[requirement].harm);
+
+/** The first twenty, and the first of each consequence among the others. */
+function shownOf(failed: readonly Observation[]): Observation[] {
+  const all = failed.map(consequenceOfObservation);
+  const firsts = consequences.map((each) => all.indexOf(each));
+  return failed.filter((_, at) => at < shownFailures || firsts.includes(at));
+}
+
+function failedCheck(checked: Checked, observation: Observation, number: number): CheckResult {
+  const { requirement: id, diagnosis, expected, actual, at, ambiguity, difference, key } = observation;
+  const clause = observation.clause ?? impliedClause(id, difference?.errors);
+  const { exchange, definedBy } = sourceOf(observation);
+  return {
+    checkId: `${checked.definition.id}#${id}-${number}`,
+    req: id,
+    verdict: observation.isExcused ? 'inconclusive' : verdictOfFailure(checked, id),
+    diag: diagnosis,
+    message: `${at ?? 'the value'} is ${actual}, expected ${expected}${hiddenDifference(observation)}`,
+    expected,
+    actual,
+    ...(at !== undefined && { path: at }),
+    ...(ambiguity !== undefined && { ambiguity }),
+    ...(key !== undefined && { key }),
+    ...(clause !== undefined && { clause }),
+    ...(difference && { difference }),
+    ...(exchange && { exchange }),
+    ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
+    consequence: consequenceOfObservation(observation),
+    trigger: observation.trigger ?? triggerIn(checked.definition, id, observation.isAfterFault),
+    specUrl: specUrlOf(id),
+  };
+}
+
+/** Longer values are hard to compare by eye, and may be cut before they differ. */
+const comparableLength = 100;
+
+function hiddenDifference({ difference, actual }: Observation): string {
+  if (difference?.path === undefined || actual.length <= comparableLength) return '';
+  return `; ${difference.path} is ${difference.actual}, expected ${difference.expected}`;
+}
+
+/** The only clause, or the only one that names an expected error. */
+function impliedClause(id: RequirementId, errors: readonly string[] = []): number | undefined {
+  const clauses = clausesOf(requirements[id]);
+  const fitting = clauses.filter(
+    (text) => clauses.length === 1 || errors.some((name) => text.includes(name)),
+  );
+  return fitting.length === 1 ? clauses.indexOf(fitting[0]!) + 1 : undefined;
+}
+
+/** A rule for ordinary traffic is also checked after faults, and in random histories, which have races. */
+export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, isAfterFault = false): Trigger {
+  const own = requirements[id].trigger;
+  if (trigger !== undefined || own !== 'ordinary') return trigger ?? own;
+  if (isDrawn) return 'fault';
+  return isAfterFault ? 'node-loss' : own;
+}
+
+function verdictOfFailure({ enforces }: Checked, id: RequirementId): Verdict {
+  const byLevel = { MUST: 'fail', SHOULD: 'warn', MAY: 'inapplicable' } as const;
+  return enforces(id) ? byLevel[requirements[id].level] : 'inapplicable';
+}
+
+const heldCheck = ({ definition, enforces }: Checked, id: RequirementId, times: number): CheckResult => ({
+  checkId: `${definition.id}#${id}`,
+  req: id,
+  verdict: enforces(id) ? 'pass' : 'inapplicable',
+  diag: 'held',
+  message: `held ${times === 1 ? 'once' : `${times} times`}`,
+  specUrl: specUrlOf(id),
+});
+
+/** An unexpected ending is a failure of the requirement that it names, or else of the first declared one that was not checked yet. */
+function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
+  const { definition, observations, enforces, isAfterFault } = checked;
+  const asserted = new Set(observations.map((observation) => observation.requirement));
+  const open = definition.checks.filter((id) => !asserted.has(id));
+  const candidates = open.length > 0 ? open : definition.checks;
+  const id = ending.requirement ?? candidates.find(enforces) ?? candidates[0]!;
+  const exchange = exchangeOfEnding(ending.diagnosis, ending.after);
+  // Consumers fetch again if a response lacks their partition.
+  const isTolerated = ending.diagnosis === 'missing-partition' && exchange?.api === 'Fetch';
+  return {
+    checkId: `${definition.id}#unexpected`,
+    req: id,
+    verdict: verdictOfFailure(checked, id),
+    diag: ending.diagnosis,
+    message: ending.message,
+    expected: ending.requirement
+      ? 'this state within the timeout'
+      : 'a response with which the case can continue',
+    actual: ending.message,
+    ...(exchange && { exchange }),
+    consequence: ending.consequence ?? (isTolerated ? 'detail' : 'stall'),
+    trigger: triggerIn(definition, id, isAfterFault),
+    specUrl: specUrlOf(id),
+  };
+}
+
+/** The link to the requirement in the report. */
+export const specUrlOf = (id: string): string => `#/requirements/${id}`;
+
+export const isViolation = ({ verdict }: CheckResult): boolean => verdict === 'fail' || verdict === 'warn';
+
+/** Whether the case ended for want of a usable response, whichever requirement it was about to check. Then `diag` is the cause. */
+export const isCutShort = ({ checkId }: CheckResult): boolean => checkId.endsWith('#unexpected');
+
+export const harmOf = ({ req }: CheckResult): Harm => requirements[req as RequirementId]?.harm ?? 'other';
+
+export const consequenceOfCheck = (check: CheckResult): Consequence =>
+  check.consequence ?? (isCutShort(check) ? 'stall' : consequenceOf(check.difference, harmOf(check)));
+
+export const triggerOfCheck = ({ trigger, req }: CheckResult): Trigger =>
+  trigger ?? requirements[req as RequirementId]?.trigger ?? 'fault';

@@ -1,0 +1,19 @@
+/**
+ * The clauses of a requirement: the sentences of its text that have its level, such as MUST.
+ *
+ * Shape   they count from 1. A check names the second clause of GRP-007 as `GRP-007.2`.
+ */
+import type { Requirement } from './define.ts';
+
+export type WithClause<Id> = Id | `${Id & string}.${1 | 2 | 3 | 4}`;
+
+export const clausesOf = ({ text, level }: Pick<Requirement, 'text' | 'level'>): string[] =>
+  text
+    .replace(/\s+/g, ' ')
+    .split(/(?<=\.) (?=[A-Z])/)
+    .filter((sentence) => sentence.includes(level));
+
+export function splitClause<Id>(named: WithClause<Id>): { requirement: Id; clause: number | undefined } {
+  const [requirement, clause] = String(named).split('.');
+  return { requirement: requirement as Id, clause: clause === undefined ? undefined : Number(clause) };
+}
