@@ -1,7 +1,7 @@
 /**
  * Compares the codec of the reference broker with those of two clients, in one thread.
  *
- *     node bench/codec.bench.ts [--quick] [--json FILE]
+ *     npm run bench -- codec [--quick] [--json FILE]
  *
  * Shape   three comparisons: encoding batches of 100-byte records; decoding batches of 1 KiB records, with the CRC and
  *         every record; encoding and decoding messages.
@@ -25,7 +25,7 @@ import { type Contestant, race, type Speed } from './lib/measure.ts';
 import { machine, machineLine, speedTable } from './lib/report.ts';
 
 const RECORDS = 1_000;
-const help = `node bench/codec.bench.ts [--quick] [--json FILE]
+const help = `npm run bench -- codec [--quick] [--json FILE]
 The reference's codec beside those of two clients; --json leaves the numbers in a file.`;
 const { values: flags } = flagsOf(help, {
   options: { quick: { type: 'boolean' }, json: { type: 'string' } },

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:embedded [-- --write]`: how long `startCluster()` takes until a client can connect.
+ * `npm run bench -- embedded [--write]`: how long `startCluster()` takes until a client can connect.
  *
  * Shape   each first start has a process of its own; the others follow in the same process, as in a suite of tests.
  * Units   milliseconds of the clock, and of the processor, which other load on the machine changes less.
@@ -11,7 +11,7 @@ import { flagsOf } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 
-const help = `npm run bench:embedded [-- --write]
+const help = `npm run bench -- embedded [--write]
 The time of startCluster().
   --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
@@ -68,5 +68,5 @@ else {
     ),
     '',
   ].join('\n');
-  publish('bench:embedded', [{ title: 'Start of the embedded broker', text }], flags.write);
+  publish('embedded', [{ title: 'Start of the embedded broker', text }], flags.write);
 }

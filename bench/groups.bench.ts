@@ -1,5 +1,5 @@
 /**
- * `npm run bench:groups [-- --write] [--only reference]`: rebalances, commits and the memory of groups, on the reference broker, Apache
+ * `npm run bench -- groups [--write] [--only reference]`: rebalances, commits and the memory of groups, on the reference broker, Apache
  * Kafka 4.3.1 and kfake, with the same client.
  *
  * Shape   one broker after the other; medians of the rebalances. `--write` writes its sections of docs/generated/bench.md.
@@ -21,7 +21,7 @@ import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 import { cpuSeconds, residentMb } from './lib/process-cost.ts';
 
-const help = `npm run bench:groups [-- --write] [--only NAME]
+const help = `npm run bench -- groups [--write] [--only NAME]
 Groups of the reference broker beside Apache Kafka 4.3.1 and kfake.
   --write       renews its sections of docs/generated/bench.md
   --only NAME   reference, apache or kfake`;
@@ -160,5 +160,5 @@ await conclude(async () => {
       await broker.stop();
     }
   }
-  publish('bench:groups', [{ title: 'Consumer groups', text: page(results) }], flags.write);
+  publish('groups', [{ title: 'Consumer groups', text: page(results) }], flags.write);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:metadata [-- --quick] [--write]`: failovers of the active controller, single changes, and loading snapshots, by the size of
+ * `npm run bench -- metadata [--quick] [--write]`: failovers of the active controller, single changes, and loading snapshots, by the size of
  * the cluster, the reference beside Apache Kafka.
  *
  * Shape   three controllers of Apache Kafka, then three of the reference, each alone on the machine. `--write` writes
@@ -16,7 +16,7 @@ import { changes, events, type Measured, measureSizes } from './metadata/failove
 import { loads, measureLoads } from './metadata/snapshot-loads.ts';
 
 const parts = ['quorum', 'snapshots'] as const;
-const help = `npm run bench:metadata [-- --quick] [--only PART] [--write]
+const help = `npm run bench -- metadata [--quick] [--only PART] [--write]
 Failovers of the active controller, single changes, and loading snapshots, the reference beside Apache Kafka 4.3.1.
   --quick   1,000 and 10,000 partitions, one round
   --only    one of ${parts.join(', ')}
@@ -121,5 +121,5 @@ ${table(['partitions', 'records', 'Apache Kafka 4.3.1', 'reference', 'ratio'], r
 await conclude(async () => {
   const sections: Section[] = isWanted('quorum') ? await quorumSections() : [];
   if (isWanted('snapshots')) sections.push({ title: 'Loading a snapshot', text: snapshotText() });
-  publish('bench:metadata', sections, flags.write);
+  publish('metadata', sections, flags.write);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:replication [-- --quick] [--write]`: three brokers that replicate, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- replication [--quick] [--write]`: three brokers that replicate, the reference beside Apache Kafka 4.3.1.
  *
  * Shape   both clusters run at the same time and do the same work in turns, after a warm-up. `--write` writes
  *         its sections of docs/generated/bench.md.
@@ -27,7 +27,7 @@ import { publish } from './lib/page.ts';
 import { cpuSeconds } from './lib/process-cost.ts';
 import { comparison } from './lib/rows.ts';
 
-const help = `npm run bench:replication [-- --quick] [--write]
+const help = `npm run bench -- replication [--quick] [--write]
 Three brokers of the reference beside three of Apache Kafka 4.3.1.
   --quick   a tenth of the records, two rounds
   --write   renews its sections of docs/generated/bench.md`;
@@ -194,7 +194,7 @@ await conclude(async () => {
     clusters.push(await startApacheCluster(), await startReferenceCluster());
     const results = await measure(clients, clusters);
     const text = page(results.get(clusters[0]!)!, results.get(clusters[1]!)!);
-    publish('bench:replication', [{ title: 'Replication', text }], flags.write);
+    publish('replication', [{ title: 'Replication', text }], flags.write);
   } finally {
     for (const cluster of clusters) await cluster.stop();
     rmSync(clients.folder, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:runs`: the times of whole runs of ktck, from their reports, and that of `npm start`.
+ * `npm run bench -- runs`: the times of whole runs of ktck, from their reports, and that of `npm start`.
  *
  * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay.
  */
@@ -14,9 +14,9 @@ import { table } from './lib/report.ts';
 const help = `Records how long whole runs have taken on this machine. Make their reports first, with default options and nothing else running.
 Subjects whose runs mostly wait may run side by side: name their reports in one call, and the table says so.
 
-  npm run bench:runs -- .ktck/apache-kafka-4.3.1             prints the row of this report
-  npm run bench:runs -- --start                              measures npm start
-  npm run bench:runs -- --write --start REPORT REPORT        also puts these rows into docs/generated/bench.md
+  npm run bench -- runs .ktck/apache-kafka-4.3.1             prints the row of this report
+  npm run bench -- runs --start                              measures npm start
+  npm run bench -- runs --write --start REPORT REPORT        also puts these rows into docs/generated/bench.md
 `;
 const { values: flags, positionals: paths } = flagsOf(help, {
   options: { start: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
@@ -77,4 +77,4 @@ const text = `\`ktck run\` with all cases and default options, from the first an
 of its process. Results are those of cases that ran, one for each value of their axes. A report can be older than the commit below.
 
 ${table(['subject (profiles)', 'date', 'results', 'jobs', 'other runs at the same time', 'minutes:seconds'], rows)}`;
-publish('bench:runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);
+publish('runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);

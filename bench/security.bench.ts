@@ -1,5 +1,5 @@
 /**
- * `npm run bench:security [-- --write]`: what TLS, a login and ACLs cost a broker, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- security [--write]`: what TLS, a login and ACLs cost a broker, the reference beside Apache Kafka 4.3.1.
  *
  * Shape   both brokers run at the same time and work in turns. For the cost of ACLs each runs a second time, without an authorizer.
  * Units   in each row.
@@ -18,7 +18,7 @@ import { aclTopic, addAcls, produceCpuUs } from './security/acls.ts';
 import { addScramUser, loginCpuUs, loginKinds } from './security/logins.ts';
 import { type TlsCost, tlsCost } from './security/tls.ts';
 
-const help = `npm run bench:security [-- --write]
+const help = `npm run bench -- security [--write]
 Broker CPU for records over TLS, for logins, and for a Produce among 10,000 ACLs: the reference beside Apache Kafka 4.3.1.
   --only    some of tls, logins, acls; scram is one of the logins
   --tiny    a hundredth of the work, to try the benchmark
@@ -136,7 +136,7 @@ await conclude(async () => {
         ...(await tlsRows({ ...clients, authority: settings['ssl.truststore.location']! }, secured)),
       );
     publish(
-      'bench:security',
+      'security',
       [
         {
           title: 'Security',

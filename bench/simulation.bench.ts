@@ -1,5 +1,5 @@
 /**
- * `npm run bench:simulation [-- --quick] [--write]`: the speed of the simulator and of the model, and what replicated partitions cost a broker
+ * `npm run bench -- simulation [--quick] [--write]`: the speed of the simulator and of the model, and what replicated partitions cost a broker
  * that has nothing to do.
  *
  * Shape   one process, one thread; each part first runs once without being counted. `--write` writes its sections of docs/generated/bench.md.
@@ -20,7 +20,7 @@ import { publish, type Section } from './lib/page.ts';
 import { table } from './lib/report.ts';
 
 const parts = ['simulator', 'model', 'idle'] as const;
-const help = `npm run bench:simulation [-- --quick] [--only PART] [--write]
+const help = `npm run bench -- simulation [--quick] [--only PART] [--write]
 The speed of the simulator and of the model, and the cost of idle partitions.
   --quick   a minute of virtual time, 1,000 partitions
   --only    one of ${parts.join(', ')}
@@ -121,5 +121,5 @@ await conclude(async () => {
   if (isWanted('simulator')) sections.push({ title: 'Simulator', text: simulatorText() });
   if (isWanted('model')) sections.push({ title: 'Model', text: modelText() });
   if (isWanted('idle')) sections.push({ title: 'Idle partitions', text: idleText() });
-  publish('bench:simulation', sections, flags.write);
+  publish('simulation', sections, flags.write);
 });

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:storage [-- --quick] [--write] [--only append,read,clean,load,lookup,memory,copies]`: compares the log
+ * `npm run bench -- storage [--quick] [--write] [--only append,read,clean,load,lookup,memory,copies]`: compares the log
  * of the reference broker with Apache Kafka 4.3.1's own storage classes, on the same bytes and directories.
  *
  * Shape   each measurement runs in its own process, in turns for both; medians are printed. `--write` writes
@@ -30,7 +30,7 @@ import { copies } from './storage/copies.ts';
 
 const root = join(import.meta.dirname, '..');
 const parts = ['append', 'read', 'clean', 'load', 'lookup', 'memory', 'copies'];
-const help = `npm run bench:storage [-- --quick] [--write] [--only PART,PART]
+const help = `npm run bench -- storage [--quick] [--write] [--only PART,PART]
 The reference's log beside Apache Kafka 4.3.1's own storage classes.
   --write            renews its sections of docs/generated/bench.md and the curves beside it
   --only PART,PART   ${parts.join(', ')}`;
@@ -312,7 +312,7 @@ async function main(): Promise<void> {
     rows.length > 0 ? [{ title: 'Storage', text: storageText(rows), isPartial }] : [];
   if (points.length > 0)
     sections.push({ title: 'Lookups against the number of segments', text: lookupText(points) });
-  publish('bench:storage', sections, flags.write);
+  publish('storage', sections, flags.write);
   if (!flags.write) return;
   const line = (name: string, ns: (point: Point) => number) => ({
     name,

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:tiered [-- --write]`: what tiered storage costs a broker, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- tiered [--write]`: what tiered storage costs a broker, the reference beside Apache Kafka 4.3.1.
  *
  * Shape   both brokers run at the same time, each with a remote directory on the same disk, and work in turns.
  * Units   in each row.
@@ -18,7 +18,7 @@ import { apacheLookups, type LookupCost, referenceLookups } from './tiered/looku
 import { latencyOf, prepareSlowReads, slowableEnvironment } from './tiered/slow-reads.ts';
 import { transferCost } from './tiered/transfers.ts';
 
-const help = `npm run bench:tiered [-- --write]
+const help = `npm run bench -- tiered [--write]
 Copying to a remote directory, reading from it, local requests beside slow remote reads, and lookups among many remote segments:
 the reference beside Apache Kafka 4.3.1. It takes about three minutes and 3 GB of the temporary directory.
   --only      some of transfers, latency, lookups
@@ -158,7 +158,7 @@ await conclude(async () => {
     const rows = isChosen('transfers') || isChosen('latency') ? await brokerRows(clients) : [];
     rows.push(...lookups);
     publish(
-      'bench:tiered',
+      'tiered',
       [{ title: 'Tiered storage', text: `${introduction}\n\n${comparison(rows)}` }],
       flags.write,
     );

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:transactions [-- --write]`: committed transactions per second, the reference beside Apache Kafka 4.3.1.
+ * `npm run bench -- transactions [--write]`: committed transactions per second, the reference beside Apache Kafka 4.3.1.
  *
  * Shape   a transaction is one Produce with one record and one EndTxn, as with `transaction.version` 2. Each producer has its own connection
  *         and begins the next transaction as soon as the broker lets it. Both brokers run at the same time and work in turns.
@@ -16,7 +16,7 @@ import { cpuSeconds } from './lib/process-cost.ts';
 import { comparison, type Measured } from './lib/rows.ts';
 import { commitRecord, startProducer } from './lib/transactional-producer.ts';
 
-const help = `npm run bench:transactions [-- --write]
+const help = `npm run bench -- transactions [--write]
 Transactions of 1 and of 50 producers, the reference beside Apache Kafka 4.3.1.
   --write   renews its section of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, { options: { write: { type: 'boolean', default: false } } });
@@ -86,7 +86,7 @@ await conclude(async () => {
 because its last transaction is still being completed. Both warmed for ${warmSeconds} s, then ${rounds} alternating rounds. Medians, with minimum and maximum.
 
 ${comparison(rows)}`;
-    publish('bench:transactions', [{ title: 'Transactions', text }], flags.write);
+    publish('transactions', [{ title: 'Transactions', text }], flags.write);
   } finally {
     for (const broker of brokers) await broker.stop();
   }

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:zookeeper [-- --quick] [--requests] [--write]`: how long partitions are without a leader in ZooKeeper mode, the reference beside Apache
+ * `npm run bench -- zookeeper [--quick] [--requests] [--write]`: how long partitions are without a leader in ZooKeeper mode, the reference beside Apache
  * Kafka 3.9.2 on one ZooKeeper server.
  *
  * Shape   for each number of partitions a broker stops, a broker is killed, and the controller is killed. Then the controller's requests for
@@ -15,7 +15,7 @@ import { table } from './lib/report.ts';
 import { sessionTimeoutMs, withRecordedCluster, withZkClusters } from './lib/zk-clusters.ts';
 import { countRequests, events, grow, measure } from './lib/zk-elections.ts';
 
-const help = `npm run bench:zookeeper [-- --quick] [--requests] [--write]
+const help = `npm run bench -- zookeeper [--quick] [--requests] [--write]
 Elections in ZooKeeper mode, the reference beside Apache Kafka 3.9.2.
   --quick      without 10,000 partitions
   --requests   only the requests for one failure
@@ -107,5 +107,5 @@ await conclude(async () => {
     sections.push({ title: 'Elections in ZooKeeper mode', text: elections(await measureElections()) });
   if (isBoth || flags.requests)
     sections.push({ title: 'Requests for one failure', text: requests(await requestCounts()) });
-  publish('bench:zookeeper', sections, flags.write);
+  publish('zookeeper', sections, flags.write);
 });

@@ -89,8 +89,8 @@ export function withRows(section: string, partial: string, how: string): string 
 }
 
 /** Prints the sections, and with `--write` puts them into the page. */
-export function publish(script: string, sections: readonly Section[], write: boolean): void {
-  const command = ['npm run', script, '--', ...process.argv.slice(2)].join(' ');
+export function publish(name: string, sections: readonly Section[], write: boolean): void {
+  const command = ['npm run bench --', name, ...process.argv.slice(2)].join(' ');
   const how = `${machineLine()}; load average before the run: ${loadBefore.toFixed(1)}. Made by \`${command}\`.`;
   const texts = sections.map(({ title, text }) => withCommit(`## ${title}\n${text.trim()}\n\n${how}`));
   process.stdout.write(texts.join('\n'));
