@@ -1,4 +1,6 @@
+import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 /** They replace a module of Node.js, which only Vite's module runner can do. */
@@ -18,6 +20,18 @@ const long = [
   'tests/replication/replication.test.ts',
   'tests/subjects/{clients,leftovers,library,mutants,several-brokers}.test.ts',
 ];
+
+/** Their tests run whole clusters, campaigns or exhaustive searches. */
+const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns,model,self}/**'];
+
+const usesProcessesOrSockets = (path: string): boolean =>
+  /'node:(child_process|net|tls|worker_threads)'/.test(readFileSync(join(import.meta.dirname, path), 'utf8'));
+
+/** `npm run test:unit`, a part of `npm test`: the tests beside specification, reference and runner. */
+const unit = globSync('{spec,reference,conformance}/**/*.test.ts', {
+  cwd: import.meta.dirname,
+  exclude: [...wholeSystems, ...long],
+}).filter((path) => !usesProcessesOrSockets(path));
 
 /** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
@@ -39,10 +53,11 @@ export default defineConfig({
         test: {
           name: 'native',
           include: ['{spec,reference,conformance,adapters,cli,tools,bench,docs,tests}/**/*.test.ts'],
-          exclude: [...withMocks, ...long, '**/node_modules/**'],
+          exclude: [...withMocks, ...long, ...unit, '**/node_modules/**'],
           ...native,
         },
       },
+      { extends: true, test: { name: 'unit', include: unit, ...native } },
       { extends: true, test: { name: 'long', include: long, ...native } },
       { extends: true, test: { name: 'mocks', include: withMocks } },
     ],

@@ -20,7 +20,7 @@ const args = [vitest, 'run', ...reporters, ...(isChosen ? [] : ['--project=!long
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 
 const others = `
-Not run here: seeded campaigns, changed mutants and the packed package (npm run test:long); kcat, the librdkafka mock,
+Not run here: seeded campaigns, some mutants and the packed package (npm run test:long); kcat, the librdkafka mock,
 Apache Kafka and the fixture generators (npm run test:external); all mutants (npm run mutants); the benchmarks (npm run bench).
 `;
 if (!isChosen) process.stdout.write(others);
