@@ -1,8 +1,10 @@
 /**
  * Finds in a request a change to something that the run has not created. Such a request is not sent to a cluster that ktck has not started.
  *
- * Shape   pure functions. A name that no topic can have belongs to nobody.
+ * Shape   pure functions. A name that no topic can have belongs to nobody. An API that is neither listed as
+ *         harmless nor examined here counts as a foreign change.
  */
+import type { ApiName } from '../../spec/protocol/api-keys.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import { rowsOf } from './destinations.ts';
 
@@ -16,13 +18,65 @@ export interface Ownership {
   maySetScram(name: string, mechanism: number): boolean;
 }
 
+/** A node id that no cluster is expected to have. Requests about this node change nothing. */
+export const noNode = 987_654;
+
+const harmlessApis: ReadonlySet<string> = new Set<ApiName>([
+  // They only read.
+  'ApiVersions',
+  'Metadata',
+  'Fetch',
+  'ListOffsets',
+  'OffsetForLeaderEpoch',
+  'OffsetFetch',
+  'FindCoordinator',
+  'ConsumerGroupDescribe',
+  'DescribeAcls',
+  'DescribeClientQuotas',
+  'DescribeCluster',
+  'DescribeConfigs',
+  'DescribeDelegationToken',
+  'DescribeGroups',
+  'DescribeLogDirs',
+  'DescribeProducers',
+  'DescribeQuorum',
+  'DescribeTopicPartitions',
+  'DescribeTransactions',
+  'DescribeUserScramCredentials',
+  'ListConfigResources',
+  'ListGroups',
+  'ListPartitionReassignments',
+  'ListTransactions',
+  'GetTelemetrySubscriptions',
+  // Logins, and tokens, which a request names by their secret.
+  'SaslHandshake',
+  'SaslAuthenticate',
+  'CreateDelegationToken',
+  'RenewDelegationToken',
+  'ExpireDelegationToken',
+  // The requests of any application. Their names are not examined: cases also send invalid and internal ones.
+  'CreateTopics',
+  'Produce',
+  'InitProducerId',
+  'AddPartitionsToTxn',
+  'AddOffsetsToTxn',
+  'TxnOffsetCommit',
+  'EndTxn',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'LeaveGroup',
+  'ConsumerGroupHeartbeat',
+  'OffsetCommit',
+]);
+
 const [topicResource, brokerResource, groupResource] = [2, 4, 32];
 const canBeTopic = (name: string): boolean => /^[\w.-]{1,249}$/.test(name) && !/^\.\.?$/.test(name);
 const textIn = (value: Value | undefined): string => (typeof value === 'string' ? value : '');
 
 /** What it would change, such as `the topic orders`. */
 export function foreignChangeIn(api: string, body: Tree, own: Ownership): string | undefined {
-  if (body.validateOnly === true) return undefined;
+  if (harmlessApis.has(api) || body.validateOnly === true) return undefined;
   const ofNames = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
     const found = names.map(textIn).find((name) => canBeTopic(name) && !own.isOwnName(name));
     return found && `the ${kind} ${found}`;
@@ -35,7 +89,22 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
     case 'DeleteTopics':
     case 'DeleteRecords':
     case 'CreatePartitions':
+    case 'AlterPartitionReassignments':
       return ofNames('topic', [...rowsOf(body.topicNames), ...rowsOf(body.topics).map(({ name }) => name)]);
+    case 'AlterReplicaLogDirs':
+    case 'WriteTxnMarkers': {
+      const topics = rowsOf(body.dirs ?? body.markers).flatMap((each) => rowsOf(each.topics));
+      return ofNames(
+        'topic',
+        topics.map(({ name }) => name),
+      );
+    }
+    case 'ElectLeaders':
+      if (body.topicPartitions === null) return 'the leaders of all topics';
+      return ofNames(
+        'topic',
+        rowsOf(body.topicPartitions).map(({ topic }) => topic),
+      );
     case 'DeleteGroups':
     case 'OffsetDelete':
       return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
@@ -76,8 +145,20 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       )
         ? undefined
         : 'a SCRAM credential';
+    case 'UnregisterBroker':
+    case 'ControlledShutdown':
+    case 'AlterPartition':
+    case 'AllocateProducerIds':
+    case 'AddRaftVoter':
+    case 'RemoveRaftVoter':
+      return (body.brokerId ?? body.voterId) === noNode ? undefined : `the cluster with ${api}`;
+    case 'LeaderAndIsr':
+    case 'StopReplica':
+    case 'UpdateMetadata':
+      // Every broker rejects this epoch as stale.
+      return body.controllerEpoch === -1 ? undefined : `the cluster with ${api}`;
     default:
-      return undefined;
+      return `the cluster with ${api}`;
   }
 
   /** The pattern type 2, "match", also finds the wildcard and shorter prefixes. */

@@ -6,6 +6,7 @@
  * Source  observed on Apache Kafka 4.3.1 and 3.9.2
  */
 
+import { noNode } from '../../driver/foreign-changes.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import {
@@ -54,7 +55,6 @@ const inPartitions = 'topics.partitions.errorCode';
 const noProducer = { producerId: 987_654_321n, producerEpoch: 0 };
 const noMember = { memberId: 'no-member' };
 const noPartition = 99;
-const noNode = 987_654;
 const onCluster = (operation: Operation): readonly Permission[] => [[operation, 'Cluster']];
 
 const produced = ({ topic: name, topicId, nowMs }: Resources, spec = {}): Tree => ({
