@@ -9,6 +9,8 @@ export const anomalies = {
   'changed-record': 'an offset has two different values (inconsistent-offsets)',
   'duplicate-record': 'the value of an idempotent producer is at two offsets (duplicate)',
   'aborted-read': 'a process reads a value whose send failed, or whose transaction was aborted (G1a)',
+  'torn-transaction': 'of a transaction with an unknown end, one record is read and another is missing',
+  'uncommitted-read': 'a process reads a record of an open transaction with read_committed',
   'own-uncommitted-read': 'a transaction reads its own records with read_committed (precommitted-read)',
   'circular-read': 'transactions have read records from each other (G1c)',
   'unreplicated-read': 'a response has a record at or above its high watermark',

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { type AnomalyKind, anomalies } from './anomalies.ts';
 import { HistoryChecker } from './check-history.ts';
-import type { Operation, Poll, Send } from './operations.ts';
+import type { End, Operation, Poll, Send } from './operations.ts';
 
 const place = { topic: 't', partition: 0 };
-const send = (offset: number, value: string, more: Partial<Send> = {}): Send => ({
+const send = (offset: number | undefined, value: string, more: Partial<Send> = {}): Send => ({
   op: 'send',
   process: 'p',
   ...place,
@@ -23,7 +23,7 @@ const poll = (records: string, more: Partial<Poll> = {}): Poll => ({
 });
 const committed = { isolation: 'read_committed' } as const;
 const inT1 = { transaction: 't1' };
-const end = (transaction: string, result: 'committed' | 'aborted'): Operation => ({
+const end = (transaction: string, result: End['result']): Operation => ({
   op: 'end',
   transaction,
   result,
@@ -79,6 +79,14 @@ const histories: Readonly<
   'aborted-read': {
     has: [send(0, 'a', inT1), end('t1', 'aborted'), poll('0a', committed)],
     lacks: [send(0, 'a', inT1), end('t1', 'aborted'), poll('0a')],
+  },
+  'torn-transaction': {
+    has: [send(0, 'a', inT1), send(1, 'b', inT1), send(2, 'c'), poll('0a 2c', committed)],
+    lacks: [send(0, 'a', inT1), send(1, 'b', inT1), send(2, 'c'), poll('0a', committed)],
+  },
+  'uncommitted-read': {
+    has: [send(0, 'a', inT1), poll('0a', committed), send(1, 'b', inT1), end('t1', 'committed')],
+    lacks: [send(0, 'a', inT1), send(1, 'b', inT1), poll('0a', committed), end('t1', 'committed')],
   },
   'own-uncommitted-read': {
     has: [send(0, 'a', inT1), poll('0a', { ...committed, ...inT1 })],
@@ -159,4 +167,66 @@ test('counts all anomalies of a kind and keeps the first', () => {
   for (let offset = 100; offset > 0; offset--) checker.take(send(offset, String(offset)));
   const { counts, anomalies: kept } = checker.end();
   expect([counts['send-order'], kept.length, kept[0]!.line]).toEqual([99, 10, 2]);
+});
+
+const fromStart = (partition = 0): Operation => ({
+  op: 'seek',
+  process: 'c',
+  ...place,
+  partition,
+  offset: 0,
+});
+const withoutOffset = (value: string, more: Partial<Send> = {}): Send => send(undefined, value, more);
+const final = { final: true };
+
+test('one visible record proves the commit of a transaction whose end is unknown', () => {
+  const read = (first: string, second: string): string[] =>
+    kindsIn([
+      send(0, 'a', inT1),
+      send(0, 'b', { ...inT1, partition: 1 }),
+      end('t1', 'unknown'),
+      fromStart(0),
+      fromStart(1),
+      poll(first, { ...committed, ...final }),
+      poll(second, { ...committed, ...final, partition: 1 }),
+    ]);
+  expect([read('0a', ''), read('0a', '0b'), read('', '')]).toEqual([['torn-transaction'], [], []]);
+});
+
+describe('a record that was acknowledged without an offset, and never read,', () => {
+  const deleted = (before: number): Operation => ({ op: 'delete', ...place, before });
+  test.each([
+    ['after a final read', [withoutOffset('a'), withoutOffset('b'), poll('0a', final)]],
+    ['in an empty log', [withoutOffset('a'), fromStart(), poll('', final)]],
+    ['when a later one of its process was read', [withoutOffset('a'), withoutOffset('b'), poll('0b')]],
+    ['after the deleted ones', [send(1, 'a'), withoutOffset('b'), deleted(1), poll('1a', final)]],
+  ])('is lost %s', (_, operations) => expect(kindsIn(operations)).toEqual(['lost-record']));
+
+  test.each([
+    ['late', [withoutOffset('a'), withoutOffset('b'), poll('0a')]],
+    ['before the first offset that was read', [withoutOffset('a'), withoutOffset('b'), poll('1b', final)]],
+    ['deleted', [withoutOffset('a'), deleted(1), fromStart(), poll('', final)]],
+    ['sent after the final read', [fromStart(), poll('', final), withoutOffset('a')]],
+    ['unreplicated', [withoutOffset('a', { acks: 'leader' }), fromStart(), poll('', final)]],
+  ])('may be %s', (_, operations) => expect(kindsIn(operations)).toEqual([]));
+});
+
+test('a duplicate is found if it is read before its send completes', () => {
+  expect(kindsIn([poll('0a 1a'), send(0, 'a', { idempotent: true })])).toEqual(['duplicate-record']);
+});
+
+test('sends without offsets are ordered by their first copies', () => {
+  const sends = [withoutOffset('a'), withoutOffset('b')];
+  expect(kindsIn([...sends, poll('0b 1a')])).toEqual(['send-order']);
+  expect(kindsIn([...sends, poll('0a 1b 2a')])).toEqual([]);
+  expect(kindsIn([...sends, poll('1b 2a')])).toEqual([]);
+});
+
+test('a new leader may reuse an offset that only the old leader acknowledged', () => {
+  expect(kindsIn([send(0, 'a', { acks: 'leader' }), send(0, 'b'), poll('0b', final)])).toEqual([]);
+});
+
+test('a commit without a response may take effect late, or never', () => {
+  expect(kindsIn([commit(3, 'unknown'), commit(5), found(3)])).toEqual([]);
+  expect(kindsIn([commit(3, 'unknown'), found(1)])).toEqual([]);
 });

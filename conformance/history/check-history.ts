@@ -37,6 +37,8 @@ export class HistoryChecker {
   readonly #positions = new ProcessPositions(this.#report);
   readonly #transactions = new Transactions(this.#report);
   readonly #groups = new Groups(this.#report);
+  /** The polls with read_committed. They are judged at the end, because a send may complete after them. */
+  readonly #committedPolls: [poll: Poll, line: number][] = [];
   readonly #records = { sent: 0, acknowledged: 0, read: 0 };
   #operations = 0;
   #hasFinalRead = false;
@@ -48,7 +50,7 @@ export class HistoryChecker {
       case 'send':
         this.#records.sent += operation.values.length;
         if (operation.result === 'ok') this.#records.acknowledged += operation.values.length;
-        this.#positions.sent(operation, line);
+        if (operation.result === 'ok') this.#transactions.wasOpen(operation.transaction, line);
         this.#partition(placeOf(operation)).sent(operation, line);
         break;
       case 'poll':
@@ -75,6 +77,13 @@ export class HistoryChecker {
   }
 
   end(): HistoryVerdict {
+    for (const [poll, line] of this.#committedPolls) {
+      const partition = this.#partition(placeOf(poll));
+      for (const [, value] of poll.records) {
+        const writer = partition.transactionOf(value);
+        if (writer !== undefined) this.#transactions.read(writer, { value, poll, line });
+      }
+    }
     for (const partition of this.#partitions.values()) partition.end(this.#transactions.endOf);
     this.#transactions.end();
     return {
@@ -87,24 +96,12 @@ export class HistoryChecker {
   }
 
   #poll(poll: Poll, line: number): void {
-    const partition = this.#partition(placeOf(poll));
     this.#records.read += poll.records.length;
-    for (const { from, to } of this.#positions.read(poll, line)) {
-      partition.passed({ from, to, line }, poll.isolation);
-      this.#hasFinalRead ||= to === Number.POSITIVE_INFINITY;
-    }
-    for (const [offset, value] of poll.records) {
-      const writer = partition.read(offset, value, poll, line);
-      if (writer === undefined || poll.transaction === undefined || poll.isolation !== 'read_committed')
-        continue;
-      if (writer !== poll.transaction) this.#transactions.read(poll.transaction, writer, line);
-      else
-        this.#report(
-          'own-uncommitted-read',
-          line,
-          `transaction ${writer} reads "${value}" of ${placeOf(poll)}, which it has written itself`,
-        );
-    }
+    const progress = this.#positions.read(poll, line);
+    this.#hasFinalRead ||= progress.covered?.to === Number.POSITIVE_INFINITY;
+    this.#partition(placeOf(poll)).read(poll, progress, line);
+    this.#transactions.wasOpen(poll.transaction, line);
+    if (poll.isolation === 'read_committed') this.#committedPolls.push([poll, line]);
   }
 
   #partition(name: string): PartitionRecords {

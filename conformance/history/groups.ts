@@ -4,8 +4,9 @@ import { type Commit, type Committed, type Own, placeOf } from './operations.ts'
 
 interface Commits {
   readonly process: string;
-  /** The offsets that may be the committed one: the last acknowledged, and those whose fate is unknown since. */
-  possible: number[];
+  acknowledged?: number;
+  /** The offsets of commits without a response. Each may take effect at any time, also after a later commit. */
+  readonly unknown: Set<number>;
   /** Several processes commit: their order is not known. */
   isShared: boolean;
 }
@@ -35,22 +36,22 @@ export class Groups {
   commit(commit: Commit): void {
     const { process, offset, result } = commit;
     const key = `${commit.group} ${placeOf(commit)}`;
-    const known = this.#commits.get(key) ?? { process, possible: [], isShared: false };
+    const known: Commits = this.#commits.get(key) ?? { process, unknown: new Set(), isShared: false };
     this.#commits.set(key, known);
     known.isShared ||= known.process !== process;
-    if (result === 'ok') known.possible = [offset];
-    else if (result === 'unknown') known.possible.push(offset);
+    if (result === 'ok') known.acknowledged = offset;
+    else if (result === 'unknown') known.unknown.add(offset);
   }
 
   committed(committed: Committed, line: number): void {
     const { group, process, offset } = committed;
     const known = this.#commits.get(`${group} ${placeOf(committed)}`);
-    if (known === undefined || known.isShared || known.process !== process) return;
-    if (!known.possible.includes(offset))
+    if (known?.acknowledged === undefined || known.isShared || known.process !== process) return;
+    if (offset !== known.acknowledged && !known.unknown.has(offset))
       this.#report(
         'lost-commit',
         line,
-        `${group} has committed offset ${known.possible[0]} of ${placeOf(committed)}, but the broker returns ${offset}`,
+        `${group} has committed offset ${known.acknowledged} of ${placeOf(committed)}, but the broker returns ${offset}`,
       );
   }
 }

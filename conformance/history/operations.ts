@@ -83,3 +83,10 @@ export interface Committed extends Place {
 export type Operation = Send | Poll | Seek | End | Delete | Own | Commit | Committed;
 
 export const placeOf = ({ topic, partition }: Place): string => `${topic}-${partition}`;
+
+/** Other records may be truncated by a new leader, which then uses their offsets again. */
+export const isDurable = ({ result, acks = 'all' }: Send): boolean => result === 'ok' && acks === 'all';
+
+/** Every transactional producer is idempotent. */
+export const isIdempotent = ({ idempotent, transaction }: Send): boolean =>
+  idempotent ?? transaction !== undefined;

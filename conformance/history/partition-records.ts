@@ -4,11 +4,16 @@
  * Shape   takes every operation once, and finds at the end what needs the whole history. Time and memory grow with the number of records.
  */
 import type { Report } from './anomalies.ts';
-import type { Poll, Send } from './operations.ts';
+import { coverageOf, type OffsetRange } from './offset-ranges.ts';
+import { isDurable, isIdempotent, type Poll, type Send } from './operations.ts';
+import type { Progress } from './process-positions.ts';
+import { type Acknowledged, checkSends, type KnownLog } from './process-sends.ts';
+import type { EndOf } from './transactions.ts';
 
 /** One value. A line of 0 means never. */
 interface KnownRecord {
   readonly value: string;
+  /** The lowest, if the value is at several. */
   offset: number | undefined;
   send: Send | undefined;
   readLine: number;
@@ -16,13 +21,13 @@ interface KnownRecord {
 }
 
 /** Offsets that a process has read past. */
-interface Gap {
-  readonly from: number;
-  readonly to: number;
+interface Gap extends OffsetRange {
   readonly line: number;
 }
 
-export type EndOf = (transaction: string) => 'committed' | 'aborted' | 'unknown';
+/** Whether readers with read_committed get the records of the send, if they were written. */
+const isForAllReaders = ({ transaction }: Send, endOf: EndOf): boolean =>
+  transaction === undefined || ['committed', 'visible'].includes(endOf(transaction));
 
 export class PartitionRecords {
   readonly #name: string;
@@ -30,7 +35,12 @@ export class PartitionRecords {
   readonly #byValue = new Map<string, KnownRecord>();
   readonly #byOffset = new Map<number, KnownRecord>();
   readonly #gaps = { read_committed: [] as Gap[], read_uncommitted: [] as Gap[] };
+  readonly #covered: OffsetRange[] = [];
+  readonly #sendsByProcess = new Map<string, Acknowledged[]>();
+  /** The values at several offsets. Whether that is allowed depends on a send that may complete later. */
+  readonly #copies = new Map<KnownRecord, { readonly offsets: string; readonly line: number }>();
   #deletedBefore = 0;
+  #finalLine = 0;
 
   constructor(name: string, report: Report) {
     this.#name = name;
@@ -41,21 +51,28 @@ export class PartitionRecords {
     send.values.forEach((value, at) => {
       const known = this.#of(value);
       known.send = send;
-      if (send.result === 'ok' && send.offset !== undefined) this.#isAt(known, send.offset + at, line);
+      if (isDurable(send) && send.offset !== undefined) this.#isAt(known, send.offset + at, line);
     });
+    if (send.result !== 'ok') return;
+    const sends = this.#sendsByProcess.get(send.process) ?? [];
+    this.#sendsByProcess.set(send.process, sends);
+    sends.push({ send, line });
   }
 
-  /** Returns the transaction that has written the value. */
-  read(offset: number, value: string, { isolation }: Poll, line: number): string | undefined {
-    const known = this.#of(value);
-    known.readLine ||= line;
-    if (isolation === 'read_committed') known.committedReadLine ||= line;
-    this.#isAt(known, offset, line);
-    return known.send?.transaction;
+  read({ records, isolation = 'read_uncommitted' }: Poll, { covered, passed }: Progress, line: number): void {
+    for (const [offset, value] of records) {
+      const known = this.#of(value);
+      known.readLine ||= line;
+      if (isolation === 'read_committed') known.committedReadLine ||= line;
+      this.#isAt(known, offset, line);
+    }
+    for (const { from, to } of passed) this.#gaps[isolation].push({ from, to, line });
+    if (covered !== undefined) this.#covered.push(covered);
+    if (covered?.to === Number.POSITIVE_INFINITY) this.#finalLine = line;
   }
 
-  passed(gap: Gap, isolation: Poll['isolation'] = 'read_uncommitted'): void {
-    this.#gaps[isolation].push(gap);
+  transactionOf(value: string): string | undefined {
+    return this.#byValue.get(value)?.send?.transaction;
   }
 
   deleted(before: number): void {
@@ -64,6 +81,10 @@ export class PartitionRecords {
 
   end(endOf: EndOf): void {
     for (const known of this.#byValue.values()) this.#checkAborted(known, endOf);
+    for (const [{ value, send }, { offsets, line }] of this.#copies)
+      if (send !== undefined && isIdempotent(send))
+        this.#report('duplicate-record', line, `${this.#name} has "${value}" at offsets ${offsets}`);
+    this.#checkSends(endOf);
     const sorted = [...this.#byOffset.keys()].sort((one, other) => one - other);
     const missing = new Set<number>();
     for (const isolation of ['read_uncommitted', 'read_committed'] as const)
@@ -89,13 +110,40 @@ export class PartitionRecords {
         line,
         `${this.#name} has "${there.value}" and "${value}" at offset ${offset}`,
       );
-    if (known.offset === undefined) known.offset = offset;
-    else if (known.offset !== offset && known.send?.idempotent)
+    known.offset ??= offset;
+    if (known.offset !== offset && !this.#copies.has(known))
+      this.#copies.set(known, { offsets: `${known.offset} and ${offset}`, line });
+    known.offset = Math.min(known.offset, offset);
+  }
+
+  #checkSends(endOf: EndOf): void {
+    const covers = coverageOf(this.#covered);
+    const log: KnownLog = {
+      offsetOf: (value) => this.#of(value).offset,
+      wasRead: (from, to) => from >= this.#deletedBefore && covers(from, to),
+      finalLine: this.#finalLine,
+    };
+    for (const sends of this.#sendsByProcess.values())
+      for (const { value, send, line } of checkSends(sends, log, this.#report))
+        if (isForAllReaders(send, endOf)) this.#reportMissing(this.#of(value), `"${value}"`, line, endOf);
+  }
+
+  #reportMissing(
+    { send, readLine, committedReadLine }: KnownRecord,
+    name: string,
+    line: number,
+    endOf: EndOf,
+  ): void {
+    const missing = `${name} of ${this.#name} is missing`;
+    const transaction = send?.transaction;
+    if (transaction !== undefined && endOf(transaction) === 'visible' && committedReadLine === 0)
       this.#report(
-        'duplicate-record',
+        'torn-transaction',
         line,
-        `${this.#name} has "${value}" at offsets ${known.offset} and ${offset}`,
+        `${missing}: another record of transaction ${transaction} was read with read_committed`,
       );
+    else if (readLine > 0) this.#report('skipped-record', line, `${missing}: others have read it`);
+    else this.#report('lost-record', line, `${missing}: it was acknowledged, and nobody has read it`);
   }
 
   #checkAborted({ value, send, readLine, committedReadLine }: KnownRecord, endOf: EndOf): void {
@@ -126,10 +174,7 @@ export class PartitionRecords {
         if (offset < this.#deletedBefore || missing.has(offset)) continue;
         if (!this.#mustBeSeen(known, isolation === 'read_committed', endOf)) continue;
         missing.add(offset);
-        const isRead = known.readLine > 0;
-        const why = isRead ? 'others have read it' : 'it was acknowledged, and nobody has read it';
-        const kind = isRead ? 'skipped-record' : 'lost-record';
-        this.#report(kind, line, `"${known.value}" at offset ${offset} of ${this.#name} is missing: ${why}`);
+        this.#reportMissing(known, `"${known.value}" at offset ${offset}`, line, endOf);
       }
     }
   }
@@ -141,9 +186,9 @@ export class PartitionRecords {
   ): boolean {
     if (isCommitted) {
       if (committedReadLine > 0) return true;
-      if (send?.transaction !== undefined && endOf(send.transaction) !== 'committed') return false;
       if (send === undefined) return false; // It may belong to an aborted transaction.
+      if (!isForAllReaders(send, endOf)) return false;
     }
-    return readLine > 0 || (send?.result === 'ok' && (send.acks ?? 'all') === 'all');
+    return readLine > 0 || (send !== undefined && isDurable(send));
   }
 }

@@ -1,10 +1,11 @@
 /**
- * Where each process is in each partition: what it sends and reads has to go forward.
+ * Where each process is in each partition: what it reads has to go forward.
  *
  * Shape   checks a poll against the one before it, and names the offsets that it has passed.
  */
 import type { Report } from './anomalies.ts';
-import { type Poll, placeOf, type Seek, type Send } from './operations.ts';
+import type { OffsetRange } from './offset-ranges.ts';
+import { type Poll, placeOf, type Seek } from './operations.ts';
 
 interface Position {
   /** `undefined`: anywhere. */
@@ -13,42 +14,29 @@ interface Position {
   highWatermark: number;
 }
 
-export interface Passed {
-  readonly from: number;
-  readonly to: number;
+export interface Progress {
+  /** From the position before the poll to the one after it, if they are known. */
+  readonly covered: OffsetRange | undefined;
+  /** The offsets in that range for which the poll has no record. */
+  readonly passed: readonly OffsetRange[];
 }
 
 export class ProcessPositions {
   readonly #report: Report;
-  readonly #sent = new Map<string, number>();
   readonly #read = new Map<string, Position>();
 
   constructor(report: Report) {
     this.#report = report;
   }
 
-  sent(send: Send, line: number): void {
-    const { process, offset, result, values } = send;
-    if (result !== 'ok' || offset === undefined) return;
-    const key = `${process} ${placeOf(send)}`;
-    const last = this.#sent.get(key) ?? -1;
-    if (offset <= last)
-      this.#report(
-        'send-order',
-        line,
-        `${process} has sent to offset ${offset} of ${placeOf(send)} after ${last}`,
-      );
-    this.#sent.set(key, Math.max(last, offset + values.length - 1));
-  }
-
   sought(seek: Seek): void {
     this.#of(seek).next = seek.offset;
   }
 
-  /** Returns the offsets that the process has read past. */
-  read(poll: Poll, line: number): Passed[] {
+  read(poll: Poll, line: number): Progress {
     const position = this.#of(poll);
-    const passed: Passed[] = [];
+    const from = position.next ?? poll.records[0]?.[0];
+    const passed: OffsetRange[] = [];
     this.#checkWatermarks(poll, position, line);
     for (const [offset] of poll.records) {
       const next = position.next ?? offset;
@@ -61,9 +49,10 @@ export class ProcessPositions {
       if (offset > next) passed.push({ from: next, to: offset });
       position.next = Math.max(next, offset + 1);
     }
-    if (poll.final && position.next !== undefined)
-      passed.push({ from: position.next, to: Number.POSITIVE_INFINITY });
-    return passed;
+    if (from === undefined) return { covered: undefined, passed };
+    const to = poll.final ? Number.POSITIVE_INFINITY : position.next!;
+    if (poll.final) passed.push({ from: position.next!, to });
+    return { covered: { from, to }, passed };
   }
 
   #of(operation: Poll | Seek): Position {

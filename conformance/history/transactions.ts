@@ -1,10 +1,24 @@
 /** How transactions ended, and what they have read of each other. */
 import type { Report } from './anomalies.ts';
-import type { End } from './operations.ts';
+import { type End, type Poll, placeOf } from './operations.ts';
+
+/** `visible`: the end is unknown, but a record was read with read_committed, which proves the commit. */
+export type EndOf = (transaction: string) => End['result'] | 'visible';
+
+/** Of one record with read_committed. */
+interface Read {
+  readonly value: string;
+  readonly poll: Poll;
+  readonly line: number;
+}
 
 export class Transactions {
   readonly #report: Report;
   readonly #ends = new Map<string, End['result']>();
+  /** The line of the last acknowledged send or poll of each transaction. Its commit began after that. */
+  readonly #openUntil = new Map<string, number>();
+  /** Writer → the first read of its records from outside. */
+  readonly #firstReads = new Map<string, Read>();
   /** Reader → the transactions whose records it has read, with the line. */
   readonly #sources = new Map<string, Map<string, number>>();
 
@@ -16,16 +30,47 @@ export class Transactions {
     this.#ends.set(transaction, result);
   }
 
-  readonly endOf = (transaction: string): End['result'] => this.#ends.get(transaction) ?? 'unknown';
+  wasOpen(transaction: string | undefined, line: number): void {
+    if (transaction !== undefined) this.#openUntil.set(transaction, line);
+  }
 
-  read(reader: string, writer: string, line: number): void {
+  readonly endOf: EndOf = (transaction) => {
+    const end = this.#ends.get(transaction) ?? 'unknown';
+    return end === 'unknown' && this.#firstReads.has(transaction) ? 'visible' : end;
+  };
+
+  read(writer: string, read: Read): void {
+    const { value, poll, line } = read;
+    const reader = poll.transaction;
+    if (reader === writer) {
+      const message = `transaction ${writer} reads "${value}" of ${placeOf(poll)}, which it has written itself`;
+      this.#report('own-uncommitted-read', line, message);
+      return;
+    }
+    if (!this.#firstReads.has(writer)) this.#firstReads.set(writer, read);
+    if (reader === undefined) return;
     const sources = this.#sources.get(reader) ?? new Map<string, number>();
     this.#sources.set(reader, sources);
     if (!sources.has(writer)) sources.set(writer, line);
   }
 
-  /** Removes each transaction that has read from none of the others, until only circles are left. */
   end(): void {
+    const inCircle = this.#inCircles();
+    for (const [writer, { value, poll, line }] of this.#firstReads) {
+      const openUntil = this.#openUntil.get(writer) ?? 0;
+      // A circle and an aborted read are reported as such.
+      if (line < openUntil && !inCircle.has(writer) && this.endOf(writer) !== 'aborted')
+        this.#report(
+          'uncommitted-read',
+          line,
+          `${poll.process} reads "${value}" of ${placeOf(poll)}, but transaction ${writer} is still open in line ${openUntil}`,
+        );
+    }
+    for (const first of inCircle) if (inCircle.has(first)) this.#reportCircle(first, inCircle);
+  }
+
+  /** Removes each transaction that has read from none of the others, until only circles are left. */
+  #inCircles(): Set<string> {
     const readers = new Map<string, string[]>();
     const open = new Map<string, number>();
     for (const [reader, sources] of this.#sources) {
@@ -42,8 +87,7 @@ export class Transactions {
         open.set(reader, left);
         if (left === 0) done.push(reader);
       }
-    const inCircle = new Set([...open].filter(([, left]) => left > 0).map(([name]) => name));
-    for (const first of inCircle) if (inCircle.has(first)) this.#reportCircle(first, inCircle);
+    return new Set([...open].filter(([, left]) => left > 0).map(([name]) => name));
   }
 
   /** Follows the sources until a transaction comes again. */

@@ -25,7 +25,6 @@ export class CoordinatorLoad {
   readonly #committers: readonly Committer[];
   readonly #transactor: Transactor | undefined;
   readonly #readers: readonly PartitionReader[];
-  readonly #history: History;
   readonly #client: EnduringClient;
 
   constructor({ session, history, newClient, topic: offsetsOf, random }: CoordinatorLoadParts) {
@@ -33,7 +32,6 @@ export class CoordinatorLoad {
     const partitions = [...history.acknowledged.keys()];
     const topic = `${offsetsOf}-transactions`;
     const hasTransactions = offers(transactorApis);
-    this.#history = history;
     this.#client = newClient();
     this.topics = hasTransactions ? [topic] : [];
     this.#committers = (offers(committerApis) ? partitions : []).map(
@@ -56,8 +54,7 @@ export class CoordinatorLoad {
   async runUntil(isOver: () => boolean): Promise<void> {
     const follow = async (reader: PartitionReader): Promise<void> => {
       while (!isOver()) {
-        const { errorCode, records } = await reader.poll();
-        this.#settle(records.map(([, value]) => value));
+        const { errorCode } = await reader.poll();
         // The next Fetch should wait at the broker when a transaction begins.
         await this.#client.pause(errorCode === 0 ? 1 : undefined);
       }
@@ -71,20 +68,11 @@ export class CoordinatorLoad {
 
   /** After all faults: reads the committed offsets and the rest of the transactions. */
   async readBack(): Promise<void> {
-    const read = new Set<string>();
     await Promise.all([
       ...this.#committers.map(async (committer) => await committer.readBack()),
       ...this.#readers.map(async (reader, partition) => {
-        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n, (value) => read.add(value));
+        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n);
       }),
     ]);
-    this.#settle(read);
-  }
-
-  /** A transaction of which one record was read is committed, so all of its records must be read. */
-  #settle(values: Iterable<string>): void {
-    for (const transaction of values)
-      if (this.#transactor!.inDoubt.delete(transaction))
-        this.#history.record({ op: 'end', transaction, result: 'committed' });
   }
 }

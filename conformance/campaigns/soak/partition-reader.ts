@@ -59,15 +59,14 @@ export class PartitionReader {
     return { errorCode: 0, highWatermark, records };
   }
 
-  /** After all faults: reads to the end, which should not be below this offset. `take` gets each value. */
-  async readToEnd(endOffset: bigint, take: (value: string) => void = () => undefined): Promise<void> {
+  /** After all faults: reads to the end, which should not be below this offset. */
+  async readToEnd(endOffset: bigint): Promise<void> {
     const { topic, partition } = this.#reading;
     let looks = 0;
     await this.#client.until(`${topic}-${partition} cannot be read`, async () => {
       for (;;) {
         const before = this.#next;
-        const { highWatermark, records } = await this.poll();
-        for (const [, value] of records) take(value);
+        const { highWatermark } = await this.poll();
         if (highWatermark === undefined) return undefined;
         if (this.#next >= endOffset && this.#next >= highWatermark) return true;
         if (this.#next <= before) return ++looks === mostLooksAtEnd || undefined;

@@ -28,8 +28,6 @@ export interface TransactorParts {
 export class Transactor {
   /** For each partition the offset after the last acknowledged record. */
   readonly endOffsets = new Map<number, bigint>();
-  /** Transactions whose commit was sent and not acknowledged. A transaction's records have its name as their value. */
-  readonly inDoubt = new Set<string>();
   readonly #parts: TransactorParts;
   readonly #producer: TransactionalProducer;
   #count = 0;
@@ -75,7 +73,6 @@ export class Transactor {
     const committed = isWritten && random(2) > 0;
     const hasEnded = isWritten && (await this.#ask(this.#producer.endRequest(committed))).errorCode === 0;
     if (hasEnded) history.transactions++;
-    else if (committed) this.inDoubt.add(transaction);
     history.record({
       op: 'end',
       transaction,
