@@ -11,6 +11,8 @@ const both = { modes: ['zk', 'kraft'], since: '1.1' } as const;
 const kraft = { modes: ['kraft'], since: '3.9' } as const;
 const manager = 'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala';
 const replicas = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const controller =
+  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
 const ensemble =
   'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/properties/MetaPropertiesEnsemble.java#verify';
 
@@ -309,5 +311,60 @@ export const dir = area('DIR', {
       'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs',
       'KIP-112',
     ],
+  }),
+  'DIR-027': must({
+    title: 'The partitions of a failed log directory fail over to their other replicas',
+    text: `When a log directory of a running broker goes offline, each replica in it MUST leave an ISR that has other
+      members. One of these MUST lead the partition, with every acknowledged record. The replicas in the other
+      directories of the broker MUST remain in sync.`,
+    why: 'The broker keeps its session. Its partitions would be unavailable although another broker has their records.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire', 'disk'],
+    source: [`${replicas}#handleLogDirFailure`, `${controller}#handleDirectoriesOffline`, 'KIP-858'],
+    observed: [
+      '4.3.1: after an offline follower has left the ISR, writes with acks=−1 still time out while it counts as caught up (replica.lag.time.max.ms)',
+    ],
+  }),
+  'DIR-028': must({
+    title: 'A replica in an offline log directory is listed as offline and is not elected',
+    text: `Metadata MUST list a replica in an offline log directory in offline_replicas. The replica MUST NOT be
+      elected, even after a restart of its broker: a partition without another replica has leader −1. When the
+      broker starts with the repaired directory, the replica MUST be online again and rejoin the ISR of its leader.`,
+    why: 'As leader it could only return errors. Operators find the affected partitions by this list.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [
+      `${controller}#LeaderAcceptor`,
+      'kafka@1eb7644:core/src/main/scala/kafka/server/metadata/KRaftMetadataCache.scala#getOfflineReplicas',
+    ],
+  }),
+  'DIR-029': must({
+    title: 'AssignReplicasToDirs returns a result for each partition',
+    text: `The controller MUST answer AssignReplicasToDirs with STALE_BROKER_EPOCH (77) for an earlier broker epoch.
+      For the current one it MUST return each partition under its directory and topic: with UNKNOWN_TOPIC_ID (100) or
+      UNKNOWN_TOPIC_OR_PARTITION (3) if it does not exist, with NOT_LEADER_OR_FOLLOWER (6) if the broker has no
+      replica of it, and otherwise without an error.`,
+    why: 'A topic can be deleted or reassigned while the request is on its way.',
+    profile: 'internal',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${controller}#handleAssignReplicasToDirs`, 'KIP-858'],
+  }),
+  'DIR-030': must({
+    title: 'The controller replaces the leaders in a directory that a heartbeat reports as offline',
+    text: `When offline_log_dirs of a BrokerHeartbeat names a directory, the controller MUST remove each leader that is
+      assigned to it from the ISR and elect another in-sync replica, if there is one. It MUST do the same for a
+      leader that is assigned to this directory later, and MUST keep the leaders in other directories.`,
+    why: 'A directory can fail before the broker has reported the replicas in it.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${controller}#handleDirectoriesOffline`, `${controller}#handleAssignReplicasToDirs`, 'KIP-858'],
   }),
 });

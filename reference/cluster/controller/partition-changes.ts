@@ -10,6 +10,7 @@ import type { MetadataImage, PartitionImage } from '../metadata/image.ts';
 import { partitionRecordVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
+import { isInOnlineDirectory } from '../metadata/replica-directories.ts';
 import type { ClusterView, PartitionOfTopic } from './cluster-view.ts';
 import { directoryOf } from './partition-record.ts';
 
@@ -34,7 +35,7 @@ export function partitionChange(
   const minIsr = view.minIsrOf(topic.name);
   const change = changePartition(partition, wanted, {
     kind,
-    isAcceptableLeader,
+    isAcceptableLeader: (id) => isAcceptableLeader(id) && isInOnlineDirectory(view.image, partition, id), // DIR-028
     minIsr,
     keepsEligibleLeaders,
     isBefore4,

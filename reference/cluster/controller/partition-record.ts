@@ -7,11 +7,11 @@
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#buildPartitionRegistration
  */
 import { assert } from '../../core/base/assert.ts';
-import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { partitionRecordVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
+import { UNASSIGNED_DIRECTORY } from '../metadata/replica-directories.ts';
 import { isActive } from './assignment.ts';
 
 /** @requirement TOP-030 */
@@ -44,5 +44,5 @@ export function partitionRecord(
 export function directoryOf(brokerId: number, image: MetadataImage): string {
   const directories = image.brokers.get(brokerId)?.logDirs ?? [];
   const [only] = directories;
-  return directories.length === 1 && only !== undefined ? only : `${ZERO_UUID.slice(0, 31)}1`;
+  return directories.length === 1 && only !== undefined ? only : UNASSIGNED_DIRECTORY;
 }

@@ -8,7 +8,7 @@
  *         the last known leader is elected only if it is fit to lead (KAFKA-19522).
  */
 
-/** Registered, not fenced and not in controlled shutdown. */
+/** Registered, not fenced, not in controlled shutdown, and with the replica in an online log directory. */
 export type IsAcceptableLeader = (broker: number) => boolean;
 
 /** `online`: keeps the leader if possible. `preferred`: the first replica if possible. `unclean`: any live replica if none is in sync. */

@@ -13,6 +13,7 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { ClusterView } from '../controller/cluster-view.ts';
 import type { Controller } from '../controller/controller.ts';
+import { offlineDirectoryRecords } from '../controller/log-directories.ts';
 import type { BrokerImage } from '../metadata/image.ts';
 import { decideHeartbeat, type HeartbeatAnswer, type HeartbeatRequest } from './heartbeat.ts';
 import { decideRegistration, type Registered, type RegistrationRequest } from './register-broker.ts';
@@ -78,6 +79,12 @@ export class Membership implements Actor {
 
   heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
     const { brokerId, currentMetadataOffset } = request;
+    // Decided first, so that a broker that this heartbeat unfences is not elected for its offline replicas.
+    if (request.offlineLogDirs.length > 0)
+      this.#options.controller.submit(
+        (view) => ({ result: undefined, records: offlineDirectoryRecords(request, view) }),
+        () => undefined,
+      );
     this.#options.controller.submit((view, now, nextOffset) => {
       this.#noteShutdown(view.image.brokers.get(brokerId), nextOffset);
       const { result, records } = decideHeartbeat(request, view, this.#othersKnow(brokerId, view));

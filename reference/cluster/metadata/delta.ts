@@ -13,10 +13,7 @@ import type { TopicImage } from './image.ts';
 export const PARTITIONS_PER_TURN = 100;
 
 export class MetadataDelta {
-  /**
-   * Topics that are gone, as they were last. Deletions come before everything else (PRP-03 of KRaft's
-   * publishing order).
-   */
+  /** Deleted topics, as they were last. They are published first: a new topic may have the same name. */
   readonly deletedTopics: TopicImage[] = [];
   /** Changed or new partitions: topic id → partition numbers. */
   readonly changedPartitions = new Map<string, Set<number>>();

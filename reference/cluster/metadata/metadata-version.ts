@@ -43,6 +43,10 @@ const levelOf = (image: MetadataImage): number =>
 export const hasControllerRegistrations = ({ features }: MetadataImage): boolean =>
   (features.get(METADATA_VERSION) ?? 0) >= CONTROLLER_REGISTRATION;
 
+/** Whether the metadata contain the log directories of brokers and replicas (KIP-858). */
+export const hasDirectoryAssignment = (image: MetadataImage): boolean =>
+  levelOf(image) >= DIRECTORY_ASSIGNMENT;
+
 /** Of PartitionRecord and PartitionChangeRecord. @requirement FEA-006 */
 export function partitionRecordVersion(image: MetadataImage): number {
   const level = levelOf(image);

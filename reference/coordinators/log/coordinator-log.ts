@@ -109,7 +109,17 @@ export class CoordinatorLog<State extends CoordinatorState> {
   load(now: Now): void {
     const led = this.#loading[0];
     if (led === undefined) return;
-    const next = replayFrom(led.partition.log, led.writer.end, this.#options.ports.compression, led.state);
+    const unreadable = (): void =>
+      this.#options.replicas.logs.warn(
+        `${led.partition.log.directory} has records that cannot be read. Its coordinator continues without them: check the log`,
+      );
+    const next = replayFrom(
+      led.partition.log,
+      led.writer.end,
+      this.#options.ports.compression,
+      led.state,
+      unreadable,
+    );
     if (led.partition.log.logDir.offline) {
       // An incomplete state would return outdated offsets and producer epochs.
       this.#resign(led.number, now);

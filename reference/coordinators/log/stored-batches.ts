@@ -47,6 +47,7 @@ export function replayFrom(
   from: Offset,
   compression: Compression,
   replay: Replay,
+  unreadable?: () => void,
 ): Offset | undefined {
   const limits = { maxBytes: PIECE_BYTES, minOneBatch: true, upperBoundOffset: log.logEndOffset };
   const read = log.read(from, limits);
@@ -59,36 +60,41 @@ export function replayFrom(
   let next: Offset | undefined;
   let at = 0;
   for (let size = batchSizeAt(bytes, at); size >= 0; size = batchSizeAt(bytes, at)) {
-    replayBatch(bytes.subarray(at, at + size), compression, replay);
+    if (!replayBatch(bytes.subarray(at, at + size), compression, replay)) unreadable?.();
     next = offset(nextOffset(bytes, at));
     at += size;
   }
   return next;
 }
 
-function replayBatch(batch: Uint8Array, compression: Compression, replay: Replay): void {
+/** False if records were left out because they cannot be read. */
+function replayBatch(batch: Uint8Array, compression: Compression, replay: Replay): boolean {
   if (isControlBatch(batch, 0)) {
     const marker = readMarker(batch);
     if (marker !== undefined) replay.transactionEnded(exactProducerId(batch, 0), marker.committed);
-    return;
+    return true;
   }
   const transaction = isTransactional(batch, 0) ? exactProducerId(batch, 0) : undefined;
-  for (const record of recordsOf(batch, compression)) {
+  const records = recordsOf(batch, compression);
+  let isComplete = records !== undefined;
+  for (const record of records ?? []) {
     if (record.key === null) continue;
     try {
       replay.record({ key: record.key, value: record.value, offset: record.offset, transaction });
     } catch (error) {
       if (!(error instanceof MalformedMessage)) throw error;
+      isComplete = false;
     }
   }
+  return isComplete;
 }
 
-function recordsOf(batch: Uint8Array, compression: Compression): readonly StoredRecord[] {
-  if (magic(batch, 0) !== 2) return []; // Coordinators have written format 2 since it exists.
+function recordsOf(batch: Uint8Array, compression: Compression): readonly StoredRecord[] | undefined {
+  if (magic(batch, 0) !== 2) return undefined; // Coordinators have written format 2 since it exists.
   try {
     return readRecords(batch, 0, batch.length, compression).records;
   } catch (error) {
-    if (error instanceof DecompressionFailed) return [];
+    if (error instanceof DecompressionFailed) return undefined;
     throw error;
   }
 }

@@ -52,7 +52,7 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   // Options of the command take their place.
   /^(zookeeper\.connect|controller\.quorum\.voters|control\.plane\.listener\.name|early\.start\.listeners)$/,
   /^(controller\.quorum\.auto\.join\.enable|cordoned\.log\.dirs|eligible\.leader\.replicas\.enable)$/,
-  /^(log\.dir\.failure\.timeout\.ms|log\.message\.format\.version|metadata\.max\.idle\.interval\.ms|server\.max\.startup\.time\.ms)$/,
+  /^(log\.message\.format\.version|metadata\.max\.idle\.interval\.ms|server\.max\.startup\.time\.ms)$/,
   /^(group\.coordinator\.new\.enable|group\.consumer\.regex\.refresh\.interval\.ms|transaction\.two\.phase\.commit\.enable)$/,
   /^offsets\.(commit\.required\.acks|topic\.compression\.codec)$/,
 ];

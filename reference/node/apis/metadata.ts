@@ -17,6 +17,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '../../cluster/metadata/image.ts';
+import { isInOnlineDirectory } from '../../cluster/metadata/replica-directories.ts';
 import { isInternalTopic, topicNameFault } from '../../cluster/metadata/topic-name.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
@@ -170,6 +171,7 @@ export function partitionAnswer(
   { image, listenerName, apiVersion }: ClientView,
 ): NonNullable<TopicAnswer['partitions']>[number] {
   const isOffline = (id: number): boolean => {
+    if (!isInOnlineDirectory(image, partition, id)) return true; // DIR-028
     const broker = image.brokers.get(id);
     return broker === undefined || broker.fenced || clientAddress(broker, listenerName) === undefined;
   };

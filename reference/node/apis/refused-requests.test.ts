@@ -143,6 +143,7 @@ const OF_NODES = [
   'ControllerRegistration',
   'AlterPartition',
   'AllocateProducerIds',
+  'AssignReplicasToDirs',
   'Envelope',
 ] as const;
 

@@ -26,6 +26,7 @@ import { ReplicaManager } from '../../partitions/replication/replica-manager.ts'
 import { ClientQuotas } from '../../security/quotas/client-quotas.ts';
 import { LogCleaner } from '../../storage/compaction/log-cleaner.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
+import type { LogDirectory } from '../../storage/log/log-directory.ts';
 import { inOrder, type MetadataPublisher } from '../apis/broker-metadata.ts';
 import { creatableTopic } from '../apis/creatable-topic.ts';
 import { buildRegistry, type NodeContext } from '../apis/registry.ts';
@@ -61,6 +62,8 @@ export interface ControllerAccess {
   /** Decides what the broker asks for itself: internal topics, settings and producer ids. */
   readonly controller: BrokerToController;
   readonly isrChanges: IsrPort & Actor;
+  /** Reports a failed log directory in KRaft mode. */
+  readonly directoryFailed?: (directory: LogDirectory, now: Now) => void;
   /** The APIs that the controller decides, and those by which it directs the broker. */
   readonly apis: (partitions: Pick<Broker, 'replicas' | 'fetchers'>) => readonly ApiDefinition[];
 }
@@ -83,7 +86,7 @@ export interface Broker {
 export function openBroker(
   { options, clusterId, logs, current, channels }: BrokerParts,
   { directory, ...metadata }: MetadataSource,
-  { brokerEpoch, controller, isrChanges, apis: controllerApis }: ControllerAccess,
+  { brokerEpoch, controller, isrChanges, directoryFailed, apis: controllerApis }: ControllerAccess,
   now: Now,
 ): Broker {
   const { nodeId, ports, intercept, explain } = options;
@@ -114,7 +117,14 @@ export function openBroker(
   });
   const cleaner = new LogCleaner({ logs, config, ports });
   const moved = replicas.moved.bind(replicas);
-  const maintenance = new LogMaintenance({ logs, metadataDirectory: directory, moved });
+  const failed = (logDir: LogDirectory, then: Now): void => {
+    fetchers.follow(
+      [...logs.logs()].filter(({ offline }) => offline),
+      then,
+    );
+    directoryFailed?.(logDir, then);
+  };
+  const maintenance = new LogMaintenance({ logs, metadataDirectory: directory, moved, failed });
 
   const link = new BrokerLinks((id) =>
     id === nodeId ? toItself : clientChannelTo(peers, id, `broker-${nodeId}-transactions`),

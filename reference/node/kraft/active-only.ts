@@ -32,6 +32,7 @@ const refusalOf: Partial<Record<ApiName, Refusal>> = {
   ControllerRegistration: atTop, // REG-036
   AlterPartition: atTop,
   AllocateProducerIds: atTop,
+  AssignReplicasToDirs: atTop,
 };
 
 export class ActiveOnly {

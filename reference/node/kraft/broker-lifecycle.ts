@@ -41,6 +41,8 @@ export interface BrokerLifecycleOptions {
   readonly load: (now: Now) => number;
   /** The replicas follow the metadata from now on. */
   readonly follow: (now: Now) => void;
+  /** The controller is still being told the log directories of the replicas, which its elections depend on. */
+  readonly isReportingDirectories?: () => boolean;
   /** So many controllers have stopped that nobody can answer. */
   readonly isMajorityUnreachable: () => boolean;
   /**
@@ -76,6 +78,7 @@ export class BrokerLifecycle implements Actor {
   #follows = false;
   #hasBegun = false;
   #duplicateRefusals = 0;
+  #offlineLogDirs: readonly string[] = [];
   /** Why the last attempt to register has failed. */
   #obstacle =
     'no active controller has responded. Start the controllers, and check their addresses. With an authorizer, super.users must have the principals of all nodes';
@@ -101,6 +104,12 @@ export class BrokerLifecycle implements Actor {
     const isKnown = this.#epoch >= 0;
     this.#state = isKnown ? 'PENDING_CONTROLLED_SHUTDOWN' : 'SHUTTING_DOWN';
     this.#endsAt = isKnown ? later(now.monotonicMs, LEAVE_FOR_MS) : undefined;
+    this.#wakeAt = now.monotonicMs;
+  }
+
+  /** Reports the directory with this id at once, and in every later heartbeat. */
+  directoryFailed(id: string, now: Now): void {
+    this.#offlineLogDirs = [...this.#offlineLogDirs, id];
     this.#wakeAt = now.monotonicMs;
   }
 
@@ -196,18 +205,20 @@ export class BrokerLifecycle implements Actor {
   }
 
   #sendHeartbeat(now: Now): void {
-    const { controller, brokerId, metadataOffset, follow } = this.#options;
+    const { controller, brokerId, metadataOffset, follow, isReportingDirectories } = this.#options;
     if (this.#state === 'RECOVERY' && !this.#follows) {
       follow(now);
       this.#follows = true;
     }
     this.#asks = true;
+    const offlineCount = this.#offlineLogDirs.length;
     const body = {
       brokerId,
       brokerEpoch: this.#epoch,
       currentMetadataOffset: metadataOffset(),
-      wantFence: false,
+      wantFence: this.#state === 'RECOVERY' && isReportingDirectories?.() === true,
       wantShutDown: this.#state === 'PENDING_CONTROLLED_SHUTDOWN',
+      offlineLogDirs: this.#offlineLogDirs, // DIR-027
     };
     controller.send('BrokerHeartbeat', 1, body, (reply, then) => {
       this.#asks = false;
@@ -215,6 +226,7 @@ export class BrokerLifecycle implements Actor {
         then.monotonicMs,
         this.#onHeartbeatResponse(isDisconnected(reply) ? undefined : reply),
       );
+      if (this.#offlineLogDirs.length > offlineCount) this.#wakeAt = then.monotonicMs;
     });
   }
 

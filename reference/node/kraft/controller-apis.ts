@@ -10,6 +10,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { decideAlterPartition } from '../../cluster/controller/alter-partition.ts';
 import type { Controller } from '../../cluster/controller/controller.ts';
+import { decideAssignReplicasToDirs } from '../../cluster/controller/log-directories.ts';
 import { decideProducerIds } from '../../cluster/controller/producer-ids.ts';
 import type { Membership } from '../../cluster/membership/membership.ts';
 import { decideControllerRegistration } from '../../cluster/membership/register-controller.ts';
@@ -64,6 +65,7 @@ const controllerApis = (context: ControllerContext & BrokerContext): readonly Ap
   defineApi('ControllerRegistration', BETWEEN_NODES, controllerRegistrationHandler(context)),
   defineApi('AlterPartition', BETWEEN_NODES, alterPartitionHandler(context)),
   defineApi('AllocateProducerIds', BETWEEN_NODES, producerIdsHandler(context)),
+  defineApi('AssignReplicasToDirs', BETWEEN_NODES, assignReplicasToDirsHandler(context)),
   ...administrativeApis(context),
   updateFeaturesApi(context.controller),
   unregisterBrokerApi(context.controller),
@@ -101,6 +103,14 @@ const alterPartitionHandler =
   ({ body }, respond) =>
     controller.submit(
       (view) => decideAlterPartition(body, view),
+      (answer) => respond.answer(answer),
+    );
+
+const assignReplicasToDirsHandler =
+  ({ controller }: ControllerContext): ApiHandler<'AssignReplicasToDirs'> =>
+  ({ body }, respond) =>
+    controller.submit(
+      (view) => decideAssignReplicasToDirs(body, view),
       (answer) => respond.answer(answer),
     );
 

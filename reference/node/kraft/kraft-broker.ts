@@ -17,6 +17,7 @@ import { Channels } from '../../network/channels/channels.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
+import type { LogDirectory } from '../../storage/log/log-directory.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import { BrokerMetadata, type DeleteReplica, inOrder } from '../apis/broker-metadata.ts';
 import { forwardedApis } from '../apis/forwarded-apis.ts';
@@ -30,6 +31,8 @@ import { metadataFault } from '../broker/stored-state.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';
 import { type ControllerChannels, ControllerLink, ownController } from './controller-link.ts';
 import { type OpenDirectories, openDirectories } from './directories.ts';
+import { DirectoryAssignments } from './directory-assignments.ts';
+import { DirectoryFailureTimeout } from './directory-failure-timeout.ts';
 import { leavesAfter } from './leave-quorum.ts';
 import { loadLogs } from './load-logs.ts';
 import { snapshotUpkeep } from './metadata-snapshots.ts';
@@ -45,6 +48,8 @@ export class KRaftBroker implements Lifecycle {
   readonly #controller: OpenController | undefined;
   readonly #broker: Broker;
   readonly #lifecycle: BrokerLifecycle;
+  readonly #assignments: DirectoryAssignments;
+  readonly #failureTimeout: DirectoryFailureTimeout;
 
   static start(options: KRaftNodeOptions, now: Now): KRaftBroker | Refused {
     const directories = openDirectories(options);
@@ -85,9 +90,19 @@ export class KRaftBroker implements Lifecycle {
         : new ControllerLink({ channels, controllers, clientId: `broker-${nodeId}`, quorum: () => node });
     this.#broker = this.#openBroker(link, directory, now);
     this.#lifecycle = this.#newLifecycle(link);
+    this.#assignments = new DirectoryAssignments({
+      controller: link.open('directory-assignments'),
+      brokerId: nodeId,
+      brokerEpoch: () => this.#lifecycle.epoch,
+      logs,
+      image: () => metadata.image,
+    });
+    const timeoutMs = options.config.number('log.dir.failure.timeout.ms');
+    this.#failureTimeout = new DirectoryFailureTimeout(timeoutMs, () => metadata.image.brokers.get(nodeId));
     const config = () => current.config;
     const upkeep = snapshotUpkeep({ log: node.log, snapshots, config, loader: () => metadata.loader }, now);
     this.actors = [...this.#broker.actors, node, link.actor, metadata, ...upkeep.actors, this.#lifecycle]
+      .concat(this.#assignments, this.#failureTimeout)
       .concat(this.#controller?.actors ?? [])
       .concat(leavesAfter(this.#lifecycle, node, nodeId, this.#controller?.controller));
     node.start(upkeep.listener(this.#quorumListener()), now);
@@ -153,9 +168,23 @@ export class KRaftBroker implements Lifecycle {
         image: () => this.#metadata.image,
         kraftVersion: () => this.#raft.node.kraftVersion,
       },
-      { brokerEpoch, controller, isrChanges, apis: () => forwardedApis(controller) },
+      {
+        brokerEpoch,
+        controller,
+        isrChanges,
+        apis: () => forwardedApis(controller),
+        directoryFailed: (failed, then) => this.#directoryFailed(failed, then),
+      },
       now,
     );
+  }
+
+  #directoryFailed(directory: LogDirectory, now: Now): void {
+    const id = this.#parts.logs.idOf(directory);
+    if (id === undefined) return; // It is not in the registration either.
+    this.#lifecycle.directoryFailed(id, now);
+    // Before its registration the broker leads nothing, and its first heartbeat has the directory.
+    if (this.#lifecycle.epoch >= 0) this.#failureTimeout.failed(id, directory.path, now);
   }
 
   #newLifecycle(link: ControllerChannels): BrokerLifecycle {
@@ -175,6 +204,7 @@ export class KRaftBroker implements Lifecycle {
       metadataOffset: () => this.#metadata.image.nextOffset - 1,
       load: (now) => this.#load(now),
       follow: (now) => this.#follow(now),
+      isReportingDirectories: () => this.#assignments.isReporting,
       warn: options.config.layers.warn,
     });
   }
@@ -200,7 +230,7 @@ export class KRaftBroker implements Lifecycle {
       replicas.drop(topic, partition, then);
     };
     this.#metadata.start(
-      inOrder(this.#parts.current.before(replicas), fetchers, coordinators),
+      inOrder(this.#parts.current.before(replicas), fetchers, coordinators, this.#assignments),
       deleteReplica,
       now,
     );

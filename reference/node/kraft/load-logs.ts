@@ -6,6 +6,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala#initializeManagers
  */
 import type { Now } from '../../core/base/actor.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { BrokerMetadata } from '../apis/broker-metadata.ts';
 import type { Refused } from '../broker/node.ts';
 import type { BrokerParts } from '../broker/open-broker.ts';
@@ -17,7 +18,9 @@ export function loadLogs(
 ): Refused | undefined {
   const { deleted } = metadata;
   logs.reconfigure(current.config);
-  const refused = logs.load((topic) => current.logConfig(metadata.image, topic), now);
+  const isObsolete = ({ topicId, logEndOffset }: PartitionLog): boolean =>
+    topicId === undefined ? logEndOffset === 0 : !metadata.image.topicsById.has(topicId);
+  const refused = logs.load((topic) => current.logConfig(metadata.image, topic), now, isObsolete);
   if (refused !== undefined) return refused;
   for (const log of [...logs.logs()]) {
     const { topic, partition, topicId } = log;

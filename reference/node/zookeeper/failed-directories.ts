@@ -1,6 +1,7 @@
 /**
  * Tells the controller that a log directory has failed, by a znode in `/log_dir_event_notification`.
  *
+ * Errors  during a migration the `DiskFault` ends the broker: a KRaft controller does not read these znodes.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#handleLogDirFailure; KIP-112
  */
 import type { Actor } from '../../core/base/actor.ts';
@@ -14,9 +15,11 @@ export class FailedDirectories implements Actor {
   readonly #logs: LogManager;
   readonly #zookeeper: ZooKeeper;
   readonly #brokerId: number;
+  readonly #migrates: boolean;
   #told: number;
 
-  constructor(logs: LogManager, zookeeper: ZooKeeper, brokerId: number) {
+  constructor(logs: LogManager, zookeeper: ZooKeeper, brokerId: number, migrates: boolean) {
+    this.#migrates = migrates;
     this.#logs = logs;
     this.#zookeeper = zookeeper;
     this.#brokerId = brokerId;
@@ -33,6 +36,7 @@ export class FailedDirectories implements Actor {
 
   turn(): void {
     if (!this.hasMail()) return;
+    if (this.#migrates) throw this.#logs.failedDirectories().at(-1)!.failure;
     this.#told = this.#logs.offlineDirectories().length;
     const data = encodeLogDirEvent(this.#brokerId); // FAI-007
     const request = {

@@ -225,7 +225,7 @@ function connected(
   );
   broker.replicas.publish(new MetadataDelta(), cache.image, now);
   const applySettings = current.before(broker.replicas);
-  const failures = new FailedDirectories(logs, zookeeper, nodeId);
+  const failures = new FailedDirectories(logs, zookeeper, nodeId, options.kraftControllers !== undefined);
   return {
     ...broker,
     clusterId,

@@ -71,7 +71,7 @@ export class Fetchers implements Actor {
     this.follow(changed, now);
   }
 
-  /** Updates the fetchers after the leaders of these partitions may have changed. */
+  /** Updates the fetchers after the leaders of these partitions may have changed, or their directory has failed. */
   follow(changed: Iterable<PartitionName>, now: Now): void {
     const truncated: PartitionLog[] = [];
     for (const { topic, partition } of changed) this.#update(topic, partition, truncated, now);
@@ -102,10 +102,16 @@ export class Fetchers implements Actor {
       this.#forget(key);
       return;
     }
+    if (partition.log.offline) {
+      this.#forget(key); // DIR-027: further fetches would bring the replica back into the ISR.
+      return;
+    }
     const { leader, leaderEpoch } = partition;
     if (this.#leaders.get(key) === leader && this.#byLeader.get(leader)?.follows(key, leaderEpoch)) return;
     this.#forget(key);
-    const followed = new FollowedPartition(partition, leaderEpoch, now.monotonicMs);
+    const followed = new FollowedPartition(partition, leaderEpoch, now.monotonicMs, (sentence) =>
+      this.#options.replicas.logs.warn(sentence),
+    );
     const effect = followed.begin(now); // REP-023
     if (effect === 'stopped') return;
     if (effect === 'truncated') truncated.push(partition.log);

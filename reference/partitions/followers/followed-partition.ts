@@ -47,8 +47,16 @@ export class FollowedPartition {
   isInSync = false;
   /** After OFFSET_OUT_OF_RANGE: the end of the leader's log that ListOffsets asks for next. */
   #missing: typeof LATEST | typeof EARLIEST | undefined;
+  readonly #warn: ((sentence: string) => void) | undefined;
+  #hasWarned = false;
 
-  constructor(partition: Partition, epoch: LeaderEpoch, readyAt: MonotonicMs) {
+  constructor(
+    partition: Partition,
+    epoch: LeaderEpoch,
+    readyAt: MonotonicMs,
+    warn?: (sentence: string) => void,
+  ) {
+    this.#warn = warn;
     this.partition = partition;
     this.epoch = epoch;
     this.readyAt = readyAt;
@@ -103,6 +111,7 @@ export class FollowedPartition {
     const { records, highWatermark, logStartOffset } = data;
     if (records !== null && records.length > 0) {
       const refused = this.#log.appendFetched(records, this.epoch, now);
+      if (refused !== undefined) this.#warnOfRefusal(refused.reason);
       if (refused !== undefined) return this.failed(refused.error); // REP-004
     }
     this.isInSync = highWatermark <= this.#log.logEndOffset;
@@ -135,6 +144,16 @@ export class FollowedPartition {
     assert(
       !this.partition.isLeader,
       'only the log of a follower is changed by the answers of another broker',
+    );
+  }
+
+  /** A damaged batch in the leader's log stops the replication for good. */
+  #warnOfRefusal(reason: string): void {
+    if (this.#hasWarned || this.#log.offline) return;
+    this.#hasWarned = true;
+    const { key, leader } = this.partition;
+    this.#warn?.(
+      `${key} cannot be replicated from offset ${this.#log.logEndOffset}: ${reason}. Check its log on broker ${leader}`,
     );
   }
 

@@ -59,6 +59,8 @@ interface HostedTopic {
   readonly name: string;
   id: string;
   readonly partitions: Map<number, Partition | 'offline'>;
+  /** Partitions that were moved to other brokers, and whose logs remain in an offline directory. */
+  readonly undeleted: Set<number>;
 }
 
 export class ReplicaManager {
@@ -232,7 +234,8 @@ export class ReplicaManager {
       return;
     }
     // Partitions in the first publication may have logs from an earlier process. Later ones are new.
-    const partition = this.open(topic, image.partition, now, this.#published);
+    const isNew = this.#published && !this.#host(topic).undeleted.has(image.partition);
+    const partition = this.open(topic, image.partition, now, isNew);
     if (partition === undefined) return;
     partition.update(image, now);
     this.wake(partition.key, now);
@@ -241,7 +244,7 @@ export class ReplicaManager {
   #host({ name, id }: TopicIdentity): HostedTopic {
     const known = id === ZERO_UUID ? this.#byName.get(name) : this.#byId.get(id);
     if (known !== undefined) return known;
-    const hosted: HostedTopic = { name, id, partitions: new Map() };
+    const hosted: HostedTopic = { name, id, partitions: new Map(), undeleted: new Set() };
     this.#byName.set(name, hosted);
     if (id !== ZERO_UUID) this.#byId.set(id, hosted);
     return hosted;
@@ -276,6 +279,7 @@ export class ReplicaManager {
     const known = hosted?.get(partition);
     const log = this.#options.logs.get(topic.name, partition);
     if (log?.topicId === topic.id) this.#options.logs.deleteLog(topic.name, partition, now);
+    if (known === 'offline' || known?.log.offline) this.#host(topic).undeleted.add(partition);
     hosted?.delete(partition);
     if (known instanceof Partition) this.wake(known.key, now);
   }

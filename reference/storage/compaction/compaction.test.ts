@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
 import { writeInt32 } from '../../core/protocol/int64.ts';
 import * as header from '../../core/records/batch-header.ts';
@@ -288,14 +288,16 @@ describe('scheduling', () => {
     expect(borders(disk, 'data')).toEqual([]);
   });
 
-  test('CMP-022: skips a log with a wrong checksum and leaves its files unchanged', () => {
+  test('CMP-022: skips a log with a wrong checksum, says so, and leaves its files unchanged', () => {
     const { disk, manager, log } = start();
+    const warn = vi.spyOn(manager, 'warn');
     const segment = log.segments[1]!;
     segment.file.write(header.RECORDS_AT + 10, [Uint8Array.from([0x55])]);
     const before = disk.sizeOf(segment.path('log'));
     const cleaner = cleanerOf(manager);
     for (let turn = 0; turn < 50; turn++) cleaner.turn(at(0));
     expect(cleaner.nextDeadline()).toBe(15_000);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^data\/orders-0 .* wrong checksum/)]]);
     expect(log.segments[1]).toBe(segment);
     expect(disk.sizeOf(segment.path('log'))).toBe(before);
     expect(disk.list('data/orders-0').filter(({ name }) => name.includes('.cleaned'))).toEqual([]);

@@ -31,6 +31,7 @@ export interface CleanableLogs {
   directories(): Iterable<Pick<DirectoryState, 'directory' | 'logs'>>;
   /** Reports logs that are deleted, moved or truncated. */
   watch(watcher: LogWatcher): void;
+  warn(sentence: string): void;
 }
 
 export interface LogCleanerOptions {
@@ -193,6 +194,9 @@ export class LogCleaner implements Actor, LogWatcher {
       } catch (failure) {
         if (!(failure instanceof CannotClean || failure instanceof DecompressionFailed)) throw failure;
         this.#uncleanable.add(log); // CMP-022
+        this.#options.logs.warn(
+          `${log.directory} is no longer compacted: ${failure.message}. Repair or replace this replica, and restart the broker`,
+        );
         return undefined;
       }
     });

@@ -25,6 +25,7 @@ import { later, type MonotonicMs, monotonicMs, offset, wallMs } from '../../core
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { LogConfig } from '../../core/config/topic-config.ts';
 import type { DiskFault } from '../../core/ports/disk.ts';
+import { uuidFromBase64 } from '../../core/protocol/uuid.ts';
 import { partitionKey } from '../log/checkpoint-file.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { isLogError, type LogError, logError } from '../log/log-results.ts';
@@ -75,6 +76,7 @@ export class LogManager {
       current: (topic, partition) => this.get(topic, partition),
       replace: (replica, now) => this.#replace(replica, now),
       discard: (copy, now) => this.#retire(copy, now),
+      warn: (sentence) => this.warn(sentence),
       uniqueHex: () => this.#uniqueHex(),
     });
   }
@@ -94,9 +96,14 @@ export class LogManager {
   }
 
   /**
-   * Opens every log. Call it once, when the configuration of topics is known.
+   * Opens every log. Call it once, when the configuration of topics is known. Of two logs of one partition, one
+   * that `isObsolete` becomes a stray: it could not be deleted while its directory was offline.
    */
-  load(configOf: (topic: string) => LogConfig, now: Now): Refused | undefined {
+  load(
+    configOf: (topic: string) => LogConfig,
+    now: Now,
+    isObsolete: (log: PartitionLog) => boolean = () => false,
+  ): Refused | undefined {
     const { ports } = this.#options;
     const brokerConfig = this.#config;
     const { producerIdExpirationMs } = brokerConfig;
@@ -109,9 +116,8 @@ export class LogManager {
       if ('refused' in found) return found;
       if (isLogError(found)) continue;
       for (const log of found.logs) {
-        const other = this.get(log.topic, log.partition);
-        if (other !== undefined) return twice(other, log); // DIR-008
-        this.#keep(log);
+        const refused = this.#keepLoaded(log, isObsolete, now);
+        if (refused !== undefined) return refused;
       }
       for (const copy of found.futures) this.#moves.resume(copy);
       for (const replica of found.interrupted) interrupted.push([replica, logDir]);
@@ -199,6 +205,10 @@ export class LogManager {
       highWatermark: offset(0),
       now,
     });
+    if (isLogError(log) && !logDir.offline)
+      this.warn(
+        `${partitionKey(topic, partition)} is offline: ${log.reason}. Raise the limit of open files, and restart the broker`,
+      );
     if (isLogError(log)) return log;
     this.#keep(log);
     return log;
@@ -257,10 +267,26 @@ export class LogManager {
 
   /** Paths that failed. When all did, the node must stop (RCV-011). */
   offlineDirectories(): readonly string[] {
+    return this.failedDirectories().map(({ path }) => path);
+  }
+
+  failedDirectories(): readonly LogDirectory[] {
     const failed = this.#claimed
       .filter(({ directory }) => directory.offline)
       .map(({ directory }) => directory);
-    return [...this.#failedAtOpen, ...failed].map(({ path }) => path);
+    return [...this.#failedAtOpen, ...failed];
+  }
+
+  get offlineCount(): number {
+    return this.#claimed.reduce(
+      (sum, { directory }) => sum + Number(directory.offline),
+      this.#failedAtOpen.length,
+    );
+  }
+
+  /** Logs a storage failure that an operator must act on. */
+  warn(sentence: string): void {
+    this.#config.layers.warn?.(`Broker ${this.#options.nodeId}: ${sentence}`);
   }
 
   /** The sum of `LogDirectory.changes`. */
@@ -282,6 +308,12 @@ export class LogManager {
   /** directory.id of every directory that could be claimed, base64url. */
   directoryIds(): readonly string[] {
     return this.#claimed.map((logDir) => logDir.directoryId);
+  }
+
+  /** directory.id in 32 hex digits; `undefined` if the directory failed before it was read. */
+  idOf(directory: LogDirectory): string | undefined {
+    const claimed = this.#claimed.find((one) => one.directory === directory);
+    return claimed && uuidFromBase64(claimed.directoryId);
   }
 
   nextDeadline(): MonotonicMs | undefined {
@@ -342,6 +374,15 @@ export class LogManager {
     for (const lock of this.#options.locks ?? []) lock.release();
   }
 
+  #keepLoaded(log: PartitionLog, isObsolete: (log: PartitionLog) => boolean, now: Now): Refused | undefined {
+    const other = this.get(log.topic, log.partition);
+    const stray = other && [other, log].find(isObsolete);
+    if (stray !== undefined) this.#retire(stray, now, true);
+    else if (other !== undefined) return twice(other, log); // DIR-008
+    if (stray !== log) this.#keep(log);
+    return undefined;
+  }
+
   #keep(log: PartitionLog): void {
     this.#logs.set(partitionKey(log.topic, log.partition), log);
   }
@@ -357,6 +398,8 @@ export class LogManager {
       const path = logDir.at(nameFor(log.topic, log.partition, this.#uniqueHex()));
       logDir.disk.rename(log.directory, path); // LOG-009
       logDir.disk.syncDirectory(logDir.path);
+      if (isStray)
+        this.warn(`${path} belongs to no replica of this broker. Delete it if its records are not needed`);
       const dueAt = later(now.monotonicMs, log.config.fileDeleteDelayMs);
       if (!isStray) logDir.removals.add(logDir, dueAt, () => logDir.disk.removeTree(path)); // LOG-019
       this.#outdated.add(this.#directoryOf(logDir)); // CKP-021

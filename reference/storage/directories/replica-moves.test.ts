@@ -4,7 +4,7 @@
  * Method  transcripts on a simulated disk with two directories; the manager is asked, its turns are taken
  *         one by one.
  */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { offset } from '../../core/base/ids.ts';
 import type { SimDisk } from '../../hosts/sim/sim-disk.ts';
@@ -123,6 +123,7 @@ describe('moving', () => {
   test('a batch that the settings refuse now holds the move up, and not the node', () => {
     const manager = start(newDisk());
     const old = filled(manager, 3);
+    const warn = vi.spyOn(manager, 'warn');
     old.updateConfig(logConfig({ 'internal.segment.bytes': '100' }));
     manager.moveTo('orders', 0, 'b', at());
     moveAll(manager);
@@ -133,6 +134,7 @@ describe('moving', () => {
     expect(manager.nextDeadline()).toBe(0);
     moveAll(manager);
     expect(manager.get('orders', 0)).toBe(old);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^orders-0 cannot be moved to b: .*segment/)]]);
     old.updateConfig(config);
     const before = valuesOf(old);
     moveAll(manager);

@@ -40,6 +40,7 @@ export interface MovesHost {
   replace(replica: PartitionLog, now: Now): void;
   /** Takes a copy that is of no more use from the disk. */
   discard(copy: PartitionLog, now: Now): void;
+  warn(sentence: string): void;
   uniqueHex(): string;
 }
 
@@ -116,6 +117,8 @@ export class ReplicaMoves {
       if (source === undefined) continue;
       const replica = copy.logDir.guard(() => this.#advance(source, copy, now));
       if (replica === undefined) continue;
+      if (isLogError(replica) && !this.#stalled.has(copy))
+        this.#host.warn(`${key} cannot be moved to ${copy.logDir.path}: ${replica.reason}`);
       if (isLogError(replica)) this.#stall(source, copy);
       else finished.push(replica);
     }

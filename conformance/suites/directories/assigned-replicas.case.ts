@@ -1,0 +1,68 @@
+import {
+  NONE,
+  NOT_LEADER_OR_FOLLOWER,
+  UNKNOWN_TOPIC_ID,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import { defineCase } from '../../case.ts';
+import { eventualPartition, partitionState } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
+
+export default defineCase({
+  id: 'directories/assigned-replicas',
+  why: 'The controller knows the replicas of a failed directory only from two reports, which can arrive in either order.',
+  checks: ['DIR-029', 'DIR-030'],
+  controllers: 1,
+  apis: { Metadata: 10 },
+  config: fakeBrokerConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const other = await FakeBroker.join(context);
+    const broker = await FakeBroker.open(context);
+    const [working, failing] = [uuidOf(`working ${broker.id}`), uuidOf(`failing ${broker.id}`)];
+    await broker.register('first', { logDirs: [working, failing] });
+    await broker.untilUnfenced();
+    const create = async (label: string, replicas = [broker.id, other.id]) => {
+      const name = topicName(label);
+      await createOn(context, name, replicas);
+      return { name, id: await client.topicId(name) };
+    };
+    const [early, late, spared] = [await create('early'), await create('late'), await create('spared')];
+    const foreign = await create('foreign', [other.id]);
+    const assign = async (id: string, topicId: string, partitionIndex = 0, brokerEpoch = broker.epoch) => {
+      const directories = [{ id, topics: [{ topicId, partitions: [{ partitionIndex }] }] }];
+      return await broker.call('AssignReplicasToDirs', { brokerId: broker.id, brokerEpoch, directories });
+    };
+
+    for (const [what, id, topicId, partitionIndex, errorCode] of [
+      ['a replica', failing, early.id, 0, NONE],
+      ['a replica in another directory', working, spared.id, 0, NONE],
+      ['an unknown topic', working, uuidOf('no topic'), 0, UNKNOWN_TOPIC_ID],
+      ['an unknown partition', working, early.id, 1, UNKNOWN_TOPIC_OR_PARTITION],
+      ['a partition of another broker', working, foreign.id, 0, NOT_LEADER_OR_FOLLOWER],
+    ] as const) {
+      const answer = await assign(id, topicId, partitionIndex);
+      expect('DIR-029', answer.errorCode, `error code for ${what}`).equals(NONE).orStop();
+      expect('DIR-029', answer.directories, `result for ${what}`).equals([
+        { id, topics: [{ topicId, partitions: [{ partitionIndex, errorCode }] }] },
+      ]);
+    }
+    const stale = await assign(failing, spared.id, 0, broker.epoch - 1n);
+    expect('DIR-029', stale.errorCode, 'error code for an earlier broker epoch').isError(
+      'STALE_BROKER_EPOCH',
+    );
+
+    await broker.heartbeat({ offlineLogDirs: [failing] });
+    await assign(failing, late.id);
+    for (const { name } of [early, late]) {
+      const { leader, isr } = await eventualPartition(client, name, (state) => state.leader === other.id);
+      expect('DIR-030', { leader, isr }, `leader and ISR of ${name}`).equals({
+        leader: other.id,
+        isr: [other.id],
+      });
+    }
+    const { leader } = await partitionState(client, spared.name);
+    expect('DIR-030', leader, 'leader of a partition in the other directory').equals(broker.id);
+  },
+});

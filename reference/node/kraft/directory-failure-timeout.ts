@@ -1,0 +1,50 @@
+/**
+ * Ends a broker whose failed log directory the controller has not taken offline in time. The broker is then
+ * fenced, and its partitions get other leaders that way.
+ *
+ * Units   monotonic milliseconds.
+ * Errors  `NodeUnavailable` after `log.dir.failure.timeout.ms`.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala#OfflineDirBrokerFailureEvent.
+ *         OURS: the metadata confirm the report, and not the response to a heartbeat: before metadata.version
+ *         3.7-IV2 a controller ignores it.
+ */
+import type { BrokerImage } from '../../cluster/metadata/image.ts';
+import { isOnlineDirectory } from '../../cluster/metadata/replica-directories.ts';
+import type { Actor, Now } from '../../core/base/actor.ts';
+import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { NodeUnavailable } from '../broker/node.ts';
+
+export class DirectoryFailureTimeout implements Actor {
+  readonly name = 'directory-failure-timeout';
+  readonly #timeoutMs: number;
+  readonly #registration: () => BrokerImage | undefined;
+  /** In the order of their deadlines. */
+  readonly #failed: { readonly id: string; readonly path: string; readonly dueAt: MonotonicMs }[] = [];
+
+  constructor(timeoutMs: number, registration: () => BrokerImage | undefined) {
+    this.#timeoutMs = timeoutMs;
+    this.#registration = registration;
+  }
+
+  failed(id: string, path: string, now: Now): void {
+    this.#failed.push({ id, path, dueAt: later(now.monotonicMs, this.#timeoutMs) });
+  }
+
+  hasMail(): boolean {
+    return false;
+  }
+
+  nextDeadline(): MonotonicMs | undefined {
+    return this.#failed[0]?.dueAt;
+  }
+
+  turn(now: Now): void {
+    const [first] = this.#failed;
+    if (first === undefined || now.monotonicMs < first.dueAt) return;
+    this.#failed.shift();
+    if (!isOnlineDirectory(this.#registration(), first.id)) return;
+    throw new NodeUnavailable(
+      `the log directory ${first.path} has failed, and no controller has taken it offline within log.dir.failure.timeout.ms (${this.#timeoutMs} ms). Repair the disk, and check the controllers`,
+    );
+  }
+}
