@@ -247,6 +247,8 @@ function optionsOf(flags: SimFlags): Options {
   if (faults?.includes('remote') && !isTiered) refuse('Faults of the remote tier need --tiered.');
   if (faults?.some((kind) => kind === 'files' || kind === 'start') && !isTiered)
     refuse('The faults files and start need --tiered.');
+  if (faults?.includes('directory') && mode !== 'kraft')
+    refuse('The fault directory needs brokers in KRaft mode.');
   if (mode === 'quorum' && isSecured) refuse('A quorum has no clients: leave out --secured.');
   if (mode === 'quorum' && isTiered) refuse('A quorum has no topics: leave out --tiered.');
   if (mode === 'migration') {

@@ -62,7 +62,7 @@ export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readon
   const clients = brokers + controllers + 1;
   const isAtClients = (link: string): boolean => link.split('→').includes(String(clients));
   const whys: [string, (fault: PlannedFault) => boolean][] = [
-    ['disk errors', ({ kind }) => kind === 'disk'],
+    ['disk errors', ({ kind }) => kind === 'disk' || kind === 'directory'],
     ['late messages of one API', ({ kind }) => kind === 'late'],
     [
       'loss of unflushed bytes: they survive a kill of the process',

@@ -61,6 +61,7 @@ const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   slow: [],
   late: [],
   disk: ['isrShrinks', 'isrExpands'],
+  directory: ['isrShrinks', 'isrExpands'],
   remote: [],
   files: [],
   start: [],

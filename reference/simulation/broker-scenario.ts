@@ -9,6 +9,7 @@ import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';
 import { nodeCompression } from '../hosts/node/ports/compression.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
 import { DeletionChecks } from './checks/deletion-checks.ts';
+import { DirectoryChecks } from './checks/directory-checks.ts';
 import { checkLogs, notInSync } from './checks/end-checks.ts';
 import { Histories } from './checks/histories.ts';
 import { MetadataChecks } from './checks/metadata-checks.ts';
@@ -32,6 +33,7 @@ export class BrokerScenario implements Scenario {
   readonly #members: Members;
   readonly #histories = new Histories(nodeCompression());
   readonly #replicas = new ReplicaChecks(this.#histories);
+  readonly #directories = new DirectoryChecks();
   readonly #metadata: MetadataChecks;
   readonly #settings: SettingChecks;
   readonly #tiers: TierChecks | undefined;
@@ -107,8 +109,10 @@ export class BrokerScenario implements Scenario {
   }
 
   tick(): void {
+    const { counts, cluster, faults } = this.#context;
     for (const [node, replicas] of this.#members.replicas) {
       this.#replicas.check(node, replicas);
+      this.#directories.check(replicas, this.image, faults.begun, cluster.now().monotonicMs);
       this.#settings.checkNotInherited(node, replicas, this.image);
     }
     this.#checkElectable();
@@ -117,7 +121,6 @@ export class BrokerScenario implements Scenario {
       this.#tiers!.check(broker, this.image);
     }
     this.#migration?.tick();
-    const { counts, cluster } = this.#context;
     counts.remoteReads = cluster.remote.calls.get;
     counts.remoteRemovals = cluster.remote.calls.remove;
     counts.uncleanElections = this.#metadata.uncleanElections;

@@ -6,6 +6,7 @@
  * Units   those of Kafka's settings.
  */
 import type { Random } from '../core/ports/random.ts';
+import { SIM_LOG_DIRECTORY } from '../hosts/sim/start-simulated.ts';
 import type { Mode } from './layout.ts';
 
 /** Sessions end soon and followers are soon behind, so that much happens in little time. */
@@ -44,6 +45,10 @@ const IN_ZK_MODE = {
 /** A broker loses its power, and a controller of ZooKeeper mode would not learn that it has lost records (KIP-966). */
 const IN_MIGRATION = { ...IN_ZK_MODE, 'log.flush.interval.messages': '1' };
 const OF_MODE = { kraft: IN_KRAFT_MODE, zk: IN_ZK_MODE, migration: IN_MIGRATION };
+
+/** A run with the fault `directory` has these beside the directory of the metadata log. */
+export const FAILING_DIRECTORIES: readonly string[] = ['data-2', 'data-3'];
+export const LOG_DIRECTORIES: readonly string[] = [SIM_LOG_DIRECTORY, ...FAILING_DIRECTORIES];
 
 const FETCH_TIMEOUT_MS = 2_000;
 

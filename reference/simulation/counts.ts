@@ -19,6 +19,7 @@ export const countNames = {
   slowLinks: 'slow links',
   lateApis: 'late APIs',
   diskErrors: 'disk errors',
+  failedDirectories: 'failed log directories',
   remoteFaults: 'faults of the remote tier',
   lateStarts: 'late starts',
   harmedFiles: 'starts with lost or damaged files',

@@ -6,9 +6,9 @@
  */
 import type { Disk } from '../core/ports/disk.ts';
 import { readWholeFile } from '../core/ports/whole-file.ts';
-import { SIM_LOG_DIRECTORY } from '../hosts/sim/start-simulated.ts';
 import { HIGH_WATERMARKS, LOG_STARTS, RECOVERY_POINTS } from '../storage/log/checkpoint-file.ts';
 import { LEADER_EPOCHS } from '../storage/log/leader-epoch-cache.ts';
+import { LOG_DIRECTORIES } from './config-of-run.ts';
 import { UNCLEAN_TOPIC } from './tiered-run.ts';
 
 export type Harm = 'lose' | 'damage';
@@ -45,14 +45,15 @@ const KINDS = {
 export type DerivedFiles = keyof typeof KINDS;
 export const derivedFiles = Object.keys(KINDS) as readonly DerivedFiles[];
 
-/** In the log directory, the index cache and all logs but those of internal topics. */
+/** In the log directories, the index cache and all logs but those of internal topics. */
 export function harmFiles(disk: Disk, names: readonly DerivedFiles[], harm: Harm): void {
-  if (!disk.exists(SIM_LOG_DIRECTORY)) return; // The broker has ended early in its first start.
-  const folders = disk
-    .list(SIM_LOG_DIRECTORY)
-    .filter(({ name, directory }) => directory && !name.startsWith('__'));
+  for (const logDir of LOG_DIRECTORIES) if (disk.exists(logDir)) harmFilesIn(disk, logDir, names, harm);
+}
+
+function harmFilesIn(disk: Disk, logDir: string, names: readonly DerivedFiles[], harm: Harm): void {
+  const folders = disk.list(logDir).filter(({ name, directory }) => directory && !name.startsWith('__'));
   const kinds: readonly FileKind[] = names.map((name) => KINDS[name]);
-  for (const folder of [SIM_LOG_DIRECTORY, ...folders.map(({ name }) => `${SIM_LOG_DIRECTORY}/${name}`)]) {
+  for (const folder of [logDir, ...folders.map(({ name }) => `${logDir}/${name}`)]) {
     for (const { name } of disk.list(folder)) {
       const path = `${folder}/${name}`;
       const kind = kinds.find(({ matches }) => matches(path));

@@ -39,7 +39,7 @@ const QUIET = new Set([
 const EMPTY_FETCH_BYTES = 120;
 
 const STYLE = `text{font:11px sans-serif;fill:#444}.title{font-size:14px}.node{font-weight:bold}.lane{stroke:#999}svg{background:#fff}
-.pause{fill:#e0a800aa}.crash,.disk,.files,.start{fill:#c0392baa}.request{stroke:#1f6feb}.response{stroke:#2a8c4a}.quiet{stroke:#9996}
+.pause{fill:#e0a800aa}.crash,.disk,.directory,.files,.start{fill:#c0392baa}.request{stroke:#1f6feb}.response{stroke:#2a8c4a}.quiet{stroke:#9996}
 .lost{stroke:#c0392b;stroke-dasharray:4 3}.note{stroke:#8884}`;
 
 /** Returns the whole file. */

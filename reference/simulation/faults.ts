@@ -15,10 +15,11 @@
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
+import { SIM_LOG_DIRECTORY } from '../hosts/sim/start-simulated.ts';
 import type { CountName, Counts } from './counts.ts';
 import { harmFiles } from './derived-files.ts';
 import type { Journal } from './journal.ts';
-import type { FaultKind, PlannedFault } from './planned-fault.ts';
+import { DISK_CALLS, type FaultKind, type PlannedFault } from './planned-fault.ts';
 import type { RunPlan } from './run-plan.ts';
 import type { Survivors } from './survivors.ts';
 import { Violation } from './violation.ts';
@@ -53,6 +54,7 @@ export const countOfFault: Readonly<Record<FaultKind, CountName>> = {
   slow: 'slowLinks',
   late: 'lateApis',
   disk: 'diskErrors',
+  directory: 'failedDirectories',
   remote: 'remoteFaults',
   files: 'harmedFiles',
   start: 'lateStarts',
@@ -138,7 +140,8 @@ export class Faults {
   }
 
   #count(fault: PlannedFault): void {
-    this.#context.counts[countOfFault[fault.kind]]++;
+    // A directory counts when the broker has got an error from it.
+    if (fault.kind !== 'directory') this.#context.counts[countOfFault[fault.kind]]++;
     this.begun.push({ ...fault, fromMs: this.#nowMs });
   }
 
@@ -154,6 +157,7 @@ export class Faults {
     if (fault.kind === 'remote') return this.#disturbRemoteTier(fault);
     if (fault.kind === 'start' || this.#isAffected(fault.node)) return false;
     if (fault.kind === 'files') return this.#harmFiles(fault);
+    if (fault.kind === 'directory') return this.#failDirectory(fault);
     if (fault.kind === 'pause') return this.#pause(fault);
     return fault.kind === 'crash' ? this.#crash(fault) : this.#failDisk(fault);
   }
@@ -222,7 +226,8 @@ export class Faults {
     const { survivors } = this.#context;
     if (!survivors.mayEnd(node, false)) return false;
     const disk = this.#cluster.disk(node);
-    disk.inject({ code, call, after, times });
+    const place = 'log.dirs' in this.#plan.config ? { under: SIM_LOG_DIRECTORY } : {};
+    disk.inject({ code, call, after, times, ...place });
     const met = disk.faultsMet;
     this.#note(`the disk of node ${node} will answer ${code} to ${call}`);
     const end = (): void => {
@@ -231,6 +236,28 @@ export class Faults {
       const { alive, exit } = this.#cluster.alive(node);
       this.#note(`the disk of node ${node} works again; ${exit ?? 'the node runs'}`);
       if (alive) this.#cluster.stopNode(node, 'kill');
+      survivors.ended(node, false);
+      this.#startAgain(node);
+    };
+    survivors.endangered(node);
+    this.#active.push({ node, untilMs, end });
+    return true;
+  }
+
+  /** The broker must keep running with its other directories. */
+  #failDirectory({ node, untilMs, path, after, how }: Of<'directory'>): boolean {
+    const { survivors, counts } = this.#context;
+    if (!this.#cluster.node(node).accepts || !survivors.mayEnd(node, false)) return false;
+    const disk = this.#cluster.disk(node);
+    for (const call of DISK_CALLS) disk.inject({ code: 'EIO', under: path, call, after });
+    const met = disk.faultsMet;
+    this.#note(`the directory ${path} of node ${node} fails`);
+    const end = (): void => {
+      this.#note(`node ${node} ends for the repair of ${path}: ${how}`);
+      this.#cluster.stopNode(node, how);
+      this.#checkExit(node);
+      if (disk.faultsMet > met) counts.failedDirectories++;
+      disk.mend(path);
       survivors.ended(node, false);
       this.#startAgain(node);
     };

@@ -8,10 +8,11 @@ import type { ApiName } from '../../spec/protocol/api-keys.ts';
 import type { Random } from '../core/ports/random.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { RemoteState } from '../hosts/sim/sim-remote-store.ts';
+import { FAILING_DIRECTORIES } from './config-of-run.ts';
 import { type DerivedFiles, derivedFiles, type Harm } from './derived-files.ts';
 import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
-export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk'] as const;
+export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk', 'directory'] as const;
 /** Of a simulation with tiered storage. */
 export const tieredFaultKinds = [...faultKinds, 'remote', 'files', 'start'] as const;
 export type FaultKind = (typeof tieredFaultKinds)[number];
@@ -43,6 +44,14 @@ export type PlannedFault = Span &
         readonly after: number;
         readonly times: number;
       }
+    /** One log directory of a running broker fails. At the end it is repaired, and the broker is restarted. */
+    | {
+        readonly kind: 'directory';
+        readonly node: number;
+        readonly path: string;
+        readonly after: number;
+        readonly how: 'clean' | 'kill';
+      }
     /** The remote tier is slow, fails, or carries out a write or a removal after it has reported a failure. */
     | ({ readonly kind: 'remote' } & RemoteState)
     /** A broker ends, and starts again without these files or with damaged ones. */
@@ -67,6 +76,7 @@ const PAUSE_MS: Readonly<Record<RepeatedKind, number>> = {
   slow: 8_000,
   late: 4_000,
   disk: 8_000,
+  directory: 8_000,
   remote: 4_000,
   files: 4_000,
 };
@@ -80,6 +90,7 @@ const MOST_MS: Readonly<Record<FaultKind, number>> = {
   slow: 8_000,
   late: 8_000,
   disk: 2_000,
+  directory: 6_000,
   remote: 4_000,
   files: 1_000,
   start: 6_000,
@@ -88,7 +99,7 @@ const MOST_DELAY_MS = 300;
 /** Longer than a request waits for its response, so that some are sent again before they arrive. */
 const MOST_LATE_MS = 4_000;
 const LEAST_LATE_MS = 500;
-const DISK_CALLS = ['write', 'sync', 'rename', 'open', 'remove', 'syncDirectory', 'truncate'];
+export const DISK_CALLS = ['write', 'sync', 'rename', 'open', 'remove', 'syncDirectory', 'truncate'];
 const REMOTE_OPERATIONS = [['put', 'get', 'remove'], ['put', 'remove'], ['put'], ['get']] as const;
 /** Longer than a Fetch waits for the remote tier. */
 const MOST_REMOTE_DELAY_MS = 1_500;
@@ -127,10 +138,13 @@ export function planFaults(options: FaultOptions, random: Random): PlannedFault[
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
-/** The late APIs are those of brokers. A migration begins with all of its brokers. */
+/** The late APIs are those of brokers. A migration begins with all of its brokers. Directories fail in KRaft mode. */
 export const kindsIn = (mode: Mode, kinds: readonly FaultKind[]): readonly FaultKind[] =>
   kinds.filter(
-    (kind) => !(mode === 'quorum' && kind === 'late') && !(mode === 'migration' && kind === 'start'),
+    (kind) =>
+      !(mode === 'quorum' && kind === 'late') &&
+      !(mode === 'migration' && kind === 'start') &&
+      !(mode !== 'kraft' && kind === 'directory'),
   );
 
 type Draw = (what: string, bound: number) => number;
@@ -143,6 +157,7 @@ function planOne(kind: Exclude<RepeatedKind, 'files'>, options: FaultOptions, dr
     return { kind, links: planLinks(layout.nodes, draw), delayMs: 1 + draw('delay', MOST_DELAY_MS) };
   if (kind === 'late') return planLate(layout, draw);
   if (kind === 'remote') return { kind, ...planRemote(draw) };
+  if (kind === 'directory') return planDirectory(options, draw);
   const node = 1 + draw('node', layout.servers.length);
   if (kind === 'pause') return { kind, node };
   if (kind === 'crash') {
@@ -173,6 +188,12 @@ function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw
     all.filter((to) => to !== sender && to !== inTime).map((to): LinkName => `${sender}→${to}`),
   );
   return { kind: 'late', links, api, delayMs: LEAST_LATE_MS + draw('delay', MOST_LATE_MS - LEAST_LATE_MS) };
+}
+
+function planDirectory({ brokers }: Size, draw: Draw): object {
+  const path = FAILING_DIRECTORIES[draw('path', FAILING_DIRECTORIES.length)];
+  const how = ['clean', 'kill'][draw('how', 2)];
+  return { kind: 'directory', node: 1 + draw('node', brokers), path, after: draw('after', 5), how };
 }
 
 /** Every other run has one. */

@@ -10,9 +10,9 @@
 import type { Random } from '../core/ports/random.ts';
 import { ownedBy, SimRandom } from '../hosts/sim/sim-random.ts';
 import { type ClientName, clientKinds, clientNames } from './clients/client-node.ts';
-import { configOfRun } from './config-of-run.ts';
+import { configOfRun, LOG_DIRECTORIES } from './config-of-run.ts';
 import type { Mode, Size } from './layout.ts';
-import { type FaultKind, type PlannedFault, planFaults } from './planned-fault.ts';
+import { type FaultKind, kindsIn, type PlannedFault, planFaults } from './planned-fault.ts';
 import { type PowerLoss, powerLossOf } from './power-loss.ts';
 import { tieredConfigOfRun } from './tiered-run.ts';
 
@@ -50,7 +50,10 @@ export function planRun(options: RunOptions): RunPlan {
   const size = { ...nodes, mode };
   const scale = mode === 'quorum' ? QUORUM_TIME_SCALES[random.draw('scale', QUORUM_TIME_SCALES.length)]! : 1;
   const ofTiers = isTiered ? tieredConfigOfRun(random, mode === 'kraft') : {};
-  const config = { ...configOfRun(random, mode, scale), ...ofTiers };
+  const ofDirectories = kindsIn(mode, kinds).includes('directory')
+    ? { 'log.dirs': LOG_DIRECTORIES.join() }
+    : {};
+  const config = { ...configOfRun(random, mode, scale), ...ofTiers, ...ofDirectories };
   const clients = clientsOfRun(random, mode, isSecured).filter(
     (name) => isTiered || !clientKinds[name].needsRemoteTier,
   );

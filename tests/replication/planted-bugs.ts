@@ -370,6 +370,16 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     kinds: [],
     within: 10,
   },
+  // A broker did not report a failed log directory, and stayed the leader of its partitions.
+  'unreported-directory': {
+    file: 'reference/node/kraft/broker-lifecycle.ts',
+    from: 'offlineLogDirs: this.#offlineLogDirs,',
+    to: 'offlineLogDirs: [],',
+    kinds: ['directory'],
+    seed: 1,
+    within: 10,
+    killedBy: 'directories/failover',
+  },
 };
 
 const DURATION_MS = 30_000;
