@@ -3,18 +3,21 @@
  *
  * Errors  none: where `ps` is missing or fails, the states are unknown.
  */
-import { spawnSync } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 
+import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+
+const run = promisify(execFile);
 /** Without `ps`, the time in which a signal takes effect. */
 const signalMs = 50;
 /** A process that waits for its disk stops only afterwards, but does nothing else before. */
 const longestStopMs = 2_000;
 
 /** The states of the living processes with this process id or group id; `undefined` if they are unknown. */
-export function livingStates(column: 'pid' | 'pgid', id: number): string[] | undefined {
-  const listed = spawnSync('ps', ['-A', '-o', `${column}=`, '-o', 'stat='], { encoding: 'utf8' });
-  if (listed.status !== 0 || listed.stdout.trim() === '') return undefined;
+export async function livingStates(column: 'pid' | 'pgid', id: number): Promise<string[] | undefined> {
+  const listed = await run('ps', ['-A', '-o', `${column}=`, '-o', 'stat=']).catch(() => undefined);
+  if (listed === undefined || listed.stdout.trim() === '') return undefined;
   const rows = listed.stdout.split('\n').map((line) => line.trim().split(/\s+/));
   const states = rows.filter(([found]) => Number(found) === id).map(([, state = '']) => state);
   // One that has ended stays listed with Z until its parent collects it. With l, other threads of it still run.
@@ -25,7 +28,7 @@ export function livingStates(column: 'pid' | 'pgid', id: number): string[] | und
 export async function untilStopped(column: 'pid' | 'pgid', id: number): Promise<void> {
   const deadline = performance.now() + longestStopMs;
   while (performance.now() < deadline) {
-    const states = livingStates(column, id);
+    const states = await livingStates(column, id);
     if (states === undefined) return await sleep(signalMs);
     if (states.every((state) => /^[Tt]/.test(state))) return;
     await sleep(1);

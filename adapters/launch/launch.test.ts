@@ -56,7 +56,7 @@ async function open(
 }
 
 const pids = (): number[] => readFileSync(join(folder, 'pids'), 'utf8').trim().split('\n').map(Number);
-const lives = (pid: number): boolean => livingStates('pid', pid)!.length > 0;
+const lives = async (pid: number): Promise<boolean> => (await livingStates('pid', pid))!.length > 0;
 
 /** Sends an API key that the broker does not know, and waits for its end. */
 async function crash(subject: Subject): Promise<void> {
@@ -78,9 +78,9 @@ test('restarts the broker after a crash, and stops the shell with its children',
   expect(await perform(subject, 'node.alive', { node: 7 })).toEqual({ alive: true });
   expect(await perform(subject, 'node.stop', { node: 7, how: 'kill' })).toEqual({ bySignal: true });
   await perform(subject, 'node.start', { node: 7 });
-  expect(pids().map(lives)).toEqual([false, false, true]);
+  expect(await Promise.all(pids().map(lives))).toEqual([false, false, true]);
   await subject.stop();
-  expect(pids().map(lives)).toEqual([false, false, false]);
+  expect(await Promise.all(pids().map(lives))).toEqual([false, false, false]);
 });
 
 test('refuses what the subject file does not list under "control"', async () => {
@@ -109,7 +109,7 @@ test('a command that never answers is stopped and refused with its output', asyn
     progress: () => undefined,
   });
   await expect(opening).rejects.toThrow(/did not answer .* within 0\.3 s .*\n {2}starting$/);
-  expect(pids().map(lives)).toEqual([false]);
+  expect(await Promise.all(pids().map(lives))).toEqual([false]);
 });
 
 test('a ready line counts although much output follows it', async () => {
@@ -127,7 +127,7 @@ test('a stop ends the command itself where a group cannot be signalled', async (
     throw new Error('kill EINVAL');
   });
   await subject.stop();
-  expect(pids().map(lives)).toEqual([false]);
+  expect(await Promise.all(pids().map(lives))).toEqual([false]);
 });
 
 test('a stop gives up with a note if signals have no effect', async () => {

@@ -41,6 +41,7 @@ export class ProcessGroup {
   /** Once the group is empty, another one may get its id. */
   #isEmpty = false;
   #isKilled = false;
+  #listing: Promise<void> | undefined;
 
   constructor(
     [command, ...args]: readonly string[],
@@ -92,14 +93,21 @@ export class ProcessGroup {
     const { pid } = this.#child;
     if (pid === undefined || this.#isEmpty) return false;
     if (this.#end === undefined) return true;
-    // A signal also finds processes that have ended and were not collected.
-    const states = hasMembers(pid) ? livingStates('pgid', pid) : [];
-    this.#isEmpty = states === undefined ? this.#isOutputClosed || this.#isKilled : states.length === 0;
+    if (hasMembers(pid)) this.#listing ??= this.#listMembers(pid);
+    else this.#isEmpty = true;
     return !this.#isEmpty;
+  }
+
+  /** A signal also finds processes that have ended and were not collected. */
+  async #listMembers(pid: number): Promise<void> {
+    const states = await livingStates('pgid', pid);
+    this.#isEmpty ||= states === undefined ? this.#isOutputClosed || this.#isKilled : states.length === 0;
+    this.#listing = undefined;
   }
 
   /** How the command ended, with its output; `undefined` while one of its processes runs. */
   async end(): Promise<string | undefined> {
+    if (this.running) await this.#listing;
     if (this.running) return undefined;
     await this.#ended;
     return this.#end;

@@ -98,7 +98,8 @@ export class LineExchange {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
-      timer = setTimeout(resolve, limitMs);
+      // After a blocked event loop the line may be in the pipe already.
+      timer = setTimeout(() => setImmediate(resolve), limitMs);
     });
     clearTimeout(timer);
     this.#wake = undefined;
