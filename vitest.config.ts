@@ -11,6 +11,7 @@ const long = [
   'adapters/reference/{same-verdicts,short-soak}.test.ts',
   'cli/fuzz-and-compare.test.ts',
   'cli/io/{output,standard-streams}.test.ts',
+  'cli/run/machine-trouble.test.ts',
   'conformance/inspect/bit-flips.test.ts',
   'reference/simulation/simulation.test.ts',
   'tests/bad-input/{directories,frames,inspections,requests,settings}.test.ts',

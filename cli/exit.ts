@@ -23,6 +23,7 @@ const sentences = new Set([
   'BrokenSuite',
   'BadAdapter',
   'AdapterFault',
+  'UnsupportedPlatform',
 ]);
 
 /** Ends the command with this exit code and message. */
@@ -41,6 +42,7 @@ export function exitCodeOfError(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode;
   if (error instanceof Error && error.name === 'BadSelection') return exitCodes.usage;
   if (error instanceof Error && error.name === 'BadAdapter') return exitCodes.badData;
+  if (error instanceof Error && error.name === 'UnsupportedPlatform') return exitCodes.unavailable;
   if (remedyFor(error) !== undefined) return exitCodes.usage;
   if (error instanceof SubjectUnavailable || isAdapterFault(error)) return exitCodes.unavailable;
   return exitCodes.kitFault;
@@ -64,8 +66,11 @@ const remedies: Readonly<Record<string, string>> = {
   ENOMEM: 'Free up memory, or use fewer --jobs.',
 };
 
-const remedyFor = (error: unknown): string | undefined =>
-  error instanceof Error && 'code' in error ? remedies[String(error.code)] : undefined;
+function remedyFor(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const { code = '', syscall } = error as NodeJS.ErrnoException;
+  return syscall === 'mkdtemp' ? 'Set TMPDIR to a writable directory with free space.' : remedies[code];
+}
 
 /** The message for an error. Only a bug in ktck is shown with its place in the code. */
 export function sentenceOf(error: unknown): string {
@@ -98,4 +103,11 @@ export function requireSupportedNode(version: string): void {
       exitCodes.unavailable,
       `ktck does not run on Node.js ${version}: install Node.js 20 or newer.`,
     );
+}
+
+/** The command goes on to its verdict, but cannot exit with 0 any more. */
+export function noteFailedOutput(): void {
+  process.once('exit', () => {
+    process.exitCode ||= exitCodes.usage;
+  });
 }

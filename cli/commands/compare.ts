@@ -14,6 +14,7 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
 import { readPatterns } from '../io/text-input.ts';
+import type { MachineWatch } from '../run/machine-watch.ts';
 import { makeDirectories } from '../run/report-folder.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
@@ -90,7 +91,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
   const withSession = async (
     named: string,
     commandConfig: string | undefined,
-    work: (session: Session) => Promise<void>,
+    work: (session: Session, machine: MachineWatch) => Promise<void>,
   ): Promise<void> => {
     const choice = choiceOf(named, commandConfig === undefined ? {} : { commandConfig });
     const { address, adapter } = await chosenAdapter(choice);
@@ -106,12 +107,12 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
     };
     await withSubject(
       wanted,
-      async (subject) =>
-        await work(await startCluster(subject, { config: {}, brokers: 1, release, timeoutScale })),
+      async (subject, _release, machine) =>
+        await work(await startCluster(subject, { config: {}, brokers: 1, release, timeoutScale }), machine),
     );
   };
-  await withSession(first, flags.commandConfig, async (one) => {
-    await withSession(second, flags.secondCommandConfig, async (other) => {
+  await withSession(first, flags.commandConfig, async (one, ofOne) => {
+    await withSession(second, flags.secondCommandConfig, async (other, ofOther) => {
       const compared = await compare({
         sessions: [one, other],
         models: comparable.filter(({ name }) => name === (flags.model ?? name)),
@@ -126,6 +127,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       );
       process.stdout.write([...texts, ...compared.gaps, summaryText(compared, seed), ''].join('\n'));
       process.exitCode = compared.findings.length > 0 ? 1 : compared.gaps.length > 0 ? 2 : 0;
+      if (ofOne.wasFull || ofOther.wasFull) process.exitCode = 2;
     });
   });
 }

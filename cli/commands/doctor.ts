@@ -3,6 +3,7 @@
  *
  * Errors  exit 2 if an answer of the adapter has a wrong form; `SubjectUnavailable` if the subject cannot be started.
  */
+
 import { Command } from 'commander';
 import { openClient } from '../../adapters/client/client-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
@@ -27,6 +28,7 @@ import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { refuseLoginFor } from '../login/with-access.ts';
+import { watchingMachine } from '../run/machine-watch.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { reachOf, stepsFor } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
@@ -74,7 +76,9 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
     try {
       const isSound = await ('operations' in subject
         ? examineLibrary(subject)
-        : examineBroker(subject, { claims: claimsOf(claimed, subject), isSingle }));
+        : watchingMachine(subject, tell, () =>
+            examineBroker(subject, { claims: claimsOf(claimed, subject), isSingle }),
+          ));
       sayNext(isSound);
     } finally {
       await subject.stop();

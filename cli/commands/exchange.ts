@@ -12,6 +12,7 @@ import { exchangeWhole } from '../exchange/whole.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { writeOutputFile } from '../io/output-file.ts';
+import { requireTemporarySpace } from '../run/machine-watch.ts';
 
 interface ExchangeFlags {
   writers: string[];
@@ -50,6 +51,7 @@ export function exchangeCommand(): Command {
 }
 
 async function exchangeAction(flags: ExchangeFlags): Promise<void> {
+  requireTemporarySpace();
   const progress = (line: string): void => void process.stderr.write(`${line}\n`);
   const options: ExchangeOptions = {
     writers: flags.writers.map(addressOf),

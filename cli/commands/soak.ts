@@ -1,12 +1,14 @@
 /** `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was acknowledged is lost. */
-import { closeSync, openSync, writeSync } from 'node:fs';
+
+import { openSync, truncateSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
+import { isSpecialFile } from '../../conformance/reports/replace-file.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
-import { CommandError, exitCodes } from '../exit.ts';
+import { CommandError, exitCodes, noteFailedOutput } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { soakSummary } from '../soak-summary.ts';
@@ -84,34 +86,45 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims });
-  const file = flags.history === undefined ? undefined : openHistory(flags.history);
-  const record = (operation: Operation): void => {
-    if (file !== undefined) writeSync(file, `${JSON.stringify(operation)}\n`);
-  };
+  const record = flags.history === undefined ? () => undefined : historyWriter(flags.history);
   const common = { seed, release, timeoutScale, progress: say };
-  await withSubject({ address, adapter: ofBroker(adapter), allowRemote, ...common }, async (subject) => {
+  const wanted = { address, adapter: ofBroker(adapter), allowRemote, ...common };
+  await withSubject(wanted, async (subject, _release, { excuseFor }) => {
     const claimsDisk = profiles.includes('disk');
     if (claimsDisk && !subject.capabilities.has('disk'))
       say(
         'The files are not compared: the subject claims the profile disk, but offers no access to them (control: [dataDir]).',
       );
-    const result = await soak(subject, { brokers, kills, records, claimsDisk, record, ...common });
+    const result = await soak(subject, { brokers, kills, records, claimsDisk, record, excuseFor, ...common });
     say(soakSummary(result));
     process.exitCode = result.problems.length > 0 ? 1 : result.undecided === undefined ? 0 : 2;
     say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, seed }))}`);
   });
-  if (file !== undefined) closeSync(file);
 }
 
-function openHistory(path: string): number {
+/** A former history stays until the first operation. A failed write ends the history, but not the soak. */
+function historyWriter(path: string): (operation: Operation) => void {
+  const sentence = (error: unknown): string =>
+    `The history cannot be written to ${path}: ${(error as Error).message}.`;
+  let file: number;
   try {
-    return openSync(path, 'w');
+    file = openSync(path, 'a');
   } catch (error) {
-    throw new CommandError(
-      exitCodes.usage,
-      `The history cannot be written to ${path}: ${(error as Error).message}.`,
-    );
+    throw new CommandError(exitCodes.usage, sentence(error));
   }
+  let state: 'former' | 'writing' | 'failed' = isSpecialFile(path) ? 'writing' : 'former';
+  return (operation) => {
+    if (state === 'failed') return;
+    try {
+      if (state === 'former') truncateSync(path);
+      state = 'writing';
+      writeFileSync(file, `${JSON.stringify(operation)}\n`);
+    } catch (error) {
+      state = 'failed';
+      process.stderr.write(`${sentence(error)}\n`);
+      noteFailedOutput();
+    }
+  };
 }
 
 /** The command that repeats the soak. */

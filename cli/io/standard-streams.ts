@@ -8,7 +8,7 @@
 import { fstatSync, writeFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { asText } from '../../conformance/wire/harmless.ts';
-import { exitCodes } from '../exit.ts';
+import { noteFailedOutput } from '../exit.ts';
 
 type StandardStream = typeof process.stdout | typeof process.stderr;
 type Written = (error?: Error | null) => void;
@@ -25,12 +25,12 @@ export const forTerminal = (text: string): string =>
 /** A command that `onlyPrints` ends with its reader. Any other goes on to its report and its exit code. */
 export function guardStandardStreams(onlyPrints: boolean): void {
   guard(process.stderr, (error) => {
-    if (!isClosedPipe(error)) failAtExit();
+    if (!isClosedPipe(error)) noteFailedOutput();
   });
   guard(process.stdout, (error) => {
     if (!isClosedPipe(error)) {
       process.stderr.write(`Standard output cannot be written: ${error.message}. Redirect it elsewhere.\n`);
-      failAtExit();
+      noteFailedOutput();
     } else if (!onlyPrints)
       process.stderr.write('Standard output was closed by its reader; ktck finishes without it.\n');
     if (onlyPrints) process.exit();
@@ -38,12 +38,6 @@ export function guardStandardStreams(onlyPrints: boolean): void {
 }
 
 const isClosedPipe = ({ code }: NodeJS.ErrnoException): boolean => code === 'EPIPE' || code === 'ECONNRESET';
-
-function failAtExit(): void {
-  process.once('exit', () => {
-    process.exitCode ||= exitCodes.usage;
-  });
-}
 
 function guard(stream: StandardStream, failed: (error: Error) => void): void {
   const write = stream.write.bind(stream);

@@ -3,6 +3,7 @@
  *
  * Shape   `opened` once, `judged` for each result, `finish` at the end.
  */
+
 import { join } from 'node:path';
 import type { CaseFacts } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
@@ -20,6 +21,7 @@ import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { exitCodes } from '../exit.ts';
 import { toolFacts } from '../tool.ts';
 import type { CaseRequest } from './chosen-cases.ts';
+import { diskIsFull } from './machine-watch.ts';
 import { openReportFolder, replaceReport } from './report-folder.ts';
 
 /** The options of a run that its report needs. */
@@ -66,10 +68,10 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, clai
   return { report, summary, folder: path, frames, exitCode: summary.exitCode };
 }
 
-/** A run whose time was up before any case had a result is undecided. */
+/** A run whose time was up before any case had a result, or whose disk became full, is undecided. */
 function exitCodeOfEnd(exitCode: number, stoppedEarly: string | undefined): number {
   if (stoppedEarly === 'interrupted') return exitCodes.interrupted;
-  return stoppedEarly === timeIsUp ? exitCode || undecided : exitCode;
+  return stoppedEarly === timeIsUp || stoppedEarly === diskIsFull ? exitCode || undecided : exitCode;
 }
 
 /** Writes a report from results that are there already. */

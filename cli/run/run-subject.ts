@@ -5,6 +5,7 @@
  *         gets the suite, a library and a client their own cases.
  * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its footer.
  */
+
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -34,6 +35,8 @@ import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { defaultJobs, idleJobs, watchRoom } from './default-jobs.ts';
+import { cellDuring, resultDuring } from './machine-trouble.ts';
+import { diskIsFull, type MachineWatch, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { RunReport, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
@@ -71,6 +74,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   // Reports a wrong pattern before anything starts.
   const isClient = isClientAddress(request.address);
   if (!request.few && !isClient) selectCases([...(await loadSuite()), ...libraryCases], request.selection);
+  if (isClient) requireTemporarySpace();
   const adapter = isClient ? undefined : (request.adapter ?? (await anyAdapterFor(request.address)));
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
   const options: AdapterOptions = {
@@ -88,7 +92,9 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     const { name = subject.name, version = subject.version } = request;
     try {
       if ('operations' in subject) return await runOnLibrary(request, { ...subject, name, version }, options);
-      return await runOnBroker(request, { ...subject, name, version }, options);
+      return await watchingMachine(subject, options.progress, (machine) =>
+        runOnBroker({ ...request, machine }, { ...subject, name, version }, options),
+      );
     } finally {
       await subject.stop();
     }
@@ -97,8 +103,10 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   }
 }
 
+type WatchedRequest = RunRequest & { readonly machine: MachineWatch };
+
 async function runOnBroker(
-  request: RunRequest,
+  request: WatchedRequest,
   subject: Subject,
   opening: AdapterOptions,
 ): Promise<SubjectRun> {
@@ -135,6 +143,8 @@ async function runOnBroker(
     failFast: request.failFast ?? false,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),
+    review: (result, startedMs) =>
+      resultDuring(request.machine.troubleBetween(startedMs, startedMs + result.durationMs), result),
     listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
     ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,
@@ -154,7 +164,7 @@ async function runOnBroker(
 
 /** Plays the clients first. On a broker that ktck cannot start again they come last, because they might end it. */
 async function withClients(
-  request: RunRequest,
+  request: WatchedRequest,
   options: RunOptions,
   run: () => Promise<RunOutcome>,
 ): Promise<RunOutcome> {
@@ -163,23 +173,26 @@ async function withClients(
   const early = subject.capabilities.has('lifecycle') || request.showClients ? undefined : await run();
   if (early && (early.notRun || signal?.aborted)) return early;
   request.progress.note('Playing the requests of the known clients.');
+  const beganMs = performance.now();
   const played = playClients(subject, { ...options, limitMs: request.clientsMs * timeoutScale });
-  const { clients, leftovers } = await played.catch((error: unknown) => {
+  const { clients: cells, leftovers } = await played.catch((error: unknown) => {
     if (early && error instanceof SubjectUnavailable) return { clients: undefined, leftovers: [] };
     throw error;
   });
+  const trouble = request.machine.troubleBetween(beganMs, performance.now());
+  const clients = cells?.map((cell) => cellDuring(trouble, cell));
   if (clients) request.showClients?.(clients);
   const outcome = early ?? (await run());
   return { ...outcome, clients, leftovers: [...outcome.leftovers, ...leftovers].sort() };
 }
 
 function listenerOf(
-  request: RunRequest & { readonly stop: StopSignal; readonly claims: Claims },
+  request: WatchedRequest & { readonly stop: StopSignal; readonly claims: Claims },
   report: RunReport,
   suite: readonly CaseDefinition[],
   plan: Parameters<RunReport['opened']>[3],
 ): RunListener {
-  const { progress, stop, claims, evidence, keepEveryFrame = false } = request;
+  const { progress, stop, machine, claims, evidence, keepEveryFrame = false } = request;
   return {
     opened: (session, rtt) => report.opened(brokerFacts(session, rtt), suite, claims, plan),
     expanded: (caseId, results) => progress.tally.plan(caseId, results),
@@ -187,8 +200,14 @@ function listenerOf(
       stop.check();
       progress.started(caseName(definition.id, axis));
     },
-    ended: (definition, axis) => progress.tally.ended(caseName(definition.id, axis)),
-    judged: report.judged,
+    ended: (definition, axis) => {
+      machine.sample(); // Before the files of a crashed cluster are removed.
+      progress.tally.ended(caseName(definition.id, axis));
+    },
+    judged: (result) => {
+      report.judged(result);
+      if (machine.wasFull) stop.end(diskIsFull);
+    },
     note: (line) => progress.note(line),
     keepEvidence: (judged) => {
       const { scenarios = [] } = judged.executed;
@@ -211,6 +230,7 @@ async function runOnLibrary(
   { seed, workDirectory }: AdapterOptions,
 ): Promise<SubjectRun> {
   const { selection, progress, budget, failFast = false, durations = recordedDurations } = request;
+  requireTemporarySpace();
   // A library claims the requirements of the operations that it offers.
   const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
   const stop = stopSignal(request.signal, budget);

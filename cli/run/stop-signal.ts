@@ -9,20 +9,22 @@ const [closingMs, closingShare] = [1_000, 0.1];
 export interface StopSignal {
   readonly signal: AbortSignal;
   check(): void;
+  end(reason: string): void;
 }
 
 /** `budgetMs` counts from the start of the process. */
 export function stopSignal(interruption: AbortSignal | undefined, budgetMs: number | undefined): StopSignal {
   const limit = new AbortController();
   const signal = AbortSignal.any([...(interruption ? [interruption] : []), limit.signal]);
-  if (budgetMs === undefined) return { signal, check: () => undefined };
+  const end = (reason: string): void => limit.abort(reason);
+  if (budgetMs === undefined) return { signal, check: () => undefined, end };
   const endMs = budgetMs - Math.max(closingMs, budgetMs * closingShare);
   const check = (): void => {
     if (performance.now() >= endMs) limit.abort(timeIsUp);
   };
   check();
   setTimeout(() => limit.abort(timeIsUp), Math.max(0, endMs - performance.now())).unref();
-  return { signal, check };
+  return { signal, check, end };
 }
 
 const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

@@ -23,8 +23,9 @@ export async function replayOverTcp(
   const { mode, controllers = 1, brokers, seed, config } = plan;
   const query = mode === 'zk' ? '?mode=zk' : controllers > 1 ? `?controllers=${controllers}` : '';
   let result: SoakResult | undefined;
-  await withSubject({ address: `reference-process${query}`, seed, progress }, async (subject, release) => {
-    const load = { kills: Math.max(1, faults.length), records: RECORDS, seed, progress };
+  const address = `reference-process${query}`;
+  await withSubject({ address, seed, progress }, async (subject, release, { excuseFor }) => {
+    const load = { kills: Math.max(1, faults.length), records: RECORDS, seed, progress, excuseFor };
     const script = (cluster: Cluster): ScriptedFault[] =>
       faults.flatMap((fault) => scripted(fault, nodesOf(cluster)));
     result = await soak(subject, { ...load, brokers, release, config, script });

@@ -3,10 +3,12 @@
  *
  * Errors  those of the adapter; a case ending that reaches the command becomes `SubjectUnavailable` with its reason.
  */
+
 import { CaseEnded } from '../../conformance/driver/endings.ts';
 import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { exitCodes } from '../exit.ts';
+import { type MachineWatch, watchingMachine } from '../run/machine-watch.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { adapterFor } from './subjects.ts';
 
@@ -26,19 +28,19 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export async function withSubject(
   { address, adapter: wanted, seed = 1, allowRemote = [], timeoutScale = 1, progress, ...claimed }: Wanted,
-  work: (subject: Subject, release: string) => Promise<void>,
+  work: (subject: Subject, release: string, machine: MachineWatch) => Promise<void>,
 ): Promise<void> {
   const { release } = claimsOf({ address, ...claimed });
   const adapter = wanted ?? (await adapterFor(address));
   const open = async (workDirectory: string): Promise<Subject> =>
     await adapter.open(address, { seed, release, allowRemote, timeoutScale, workDirectory, progress });
-  await withOpened(open, async (subject) => await work(subject, release));
+  await withOpened(open, async (subject, machine) => await work(subject, release, machine));
 }
 
 /** The same for a subject that `open` makes in a temporary directory. */
 export async function withOpened(
   open: (workDirectory: string) => Promise<Subject>,
-  work: (subject: Subject) => Promise<void>,
+  work: (subject: Subject, machine: MachineWatch) => Promise<void>,
 ): Promise<void> {
   const { path: workDirectory, remove: removeFiles } = temporaryDirectory('ktck-');
   const interrupt = (): void => process.exit(exitCodes.interrupted);
@@ -46,7 +48,8 @@ export async function withOpened(
   try {
     const subject = await open(workDirectory);
     try {
-      await work(subject);
+      const note = (line: string): void => void process.stderr.write(`${line}\n`);
+      await watchingMachine(subject, note, (machine) => work(subject, machine));
     } finally {
       await subject.stop();
     }

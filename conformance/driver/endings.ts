@@ -61,6 +61,8 @@ export const endingCauses = {
     'neighbour',
     // It failed beside other cases, and passed alone.
     'not-repeated',
+    // A full disk or a blocked runner explains its failure.
+    'machine',
   ],
   gone: ['node-gone', 'stopped-serving'],
 } as const;

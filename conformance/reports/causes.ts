@@ -145,6 +145,8 @@ export function remedy({ verdict, caseId, ending, reason = 'no reason was given'
       return `Report this bug in ktck: ${reason}`;
     case 'time-limit':
       return 'Run these cases again with fewer --jobs, or with a larger --timeout-scale';
+    case 'machine':
+      return `Run these cases again, because ${reason}`;
     case 'not-repeated':
       return 'Look for a race: run the case several times with --jobs 1, where every failure counts';
     case 'no-topic':

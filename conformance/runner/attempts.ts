@@ -93,7 +93,7 @@ function weightOfCheck(check: CheckResult): Weight {
 }
 
 /** A broker that returns these is not slow: it lacks a topic or records. */
-const mayMeanLoss = (error = ''): boolean =>
+export const mayMeanLoss = (error = ''): boolean =>
   ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID', 'OFFSET_OUT_OF_RANGE'].includes(error);
 
 /** Lower is worse. A known fault must not stand for another failure. */
@@ -133,7 +133,7 @@ export function besideCrash(result: CaseResult): CaseResult {
   return { ...result, verdict, attribution, checks, ending: { cause: 'neighbour' } };
 }
 
-const excusedCheck = (check: CheckResult): CheckResult =>
+export const excusedCheck = (check: CheckResult): CheckResult =>
   check.verdict === 'fail' || check.verdict === 'warn' ? { ...check, verdict: 'inconclusive' } : check;
 
 /**

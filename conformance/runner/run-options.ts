@@ -60,6 +60,8 @@ export interface RunOptions {
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Round[];
   /** Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is the reference. */
   readonly openReference?: OpenReference | undefined;
+  /** May change an attempt before it counts. `startedMs` is its start by `performance.now()`. */
+  readonly review?: (result: CaseResult, startedMs: number) => CaseResult;
   readonly listener: RunListener;
   /** Ends the run. A text as its reason says why; without one the run was interrupted. */
   readonly signal?: AbortSignal;

@@ -60,7 +60,9 @@ export class RunRecord {
     if (this.#isClosed) return; // The case was still running when the run was interrupted.
     this.hold(attempt);
     const name = caseName(attempt.caseId, attempt.axes);
-    const result = decide([...this.#attempts.get(name)!.values()]);
+    const reviewed = (each: CaseResult): CaseResult =>
+      this.#options.review?.(each, this.#beganMs + each.startedAt) ?? each;
+    const result = decide([...this.#attempts.get(name)!.values()].map(reviewed));
     this.#attempts.delete(name);
     this.results.push(result);
     this.#names.add(name);

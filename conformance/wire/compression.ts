@@ -32,10 +32,21 @@ const xerialHeader = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x0
 const xerialMagicBytes = 8;
 const xerialBlockBytes = 32 * 1024;
 
+class UnsupportedPlatform extends Error {
+  override readonly name = 'UnsupportedPlatform';
+}
+
 /** Loaded on first use: Jest reports an open handle in every test that loads this addon. */
 let addon: typeof Lz4 | undefined;
 function lz4(): typeof Lz4 {
-  addon ??= createRequire(import.meta.url)('lz4-napi') as typeof Lz4;
+  try {
+    addon ??= createRequire(import.meta.url)('lz4-napi') as typeof Lz4;
+  } catch (cause) {
+    throw new UnsupportedPlatform(
+      `The addon lz4-napi cannot be loaded on ${process.platform}-${process.arch}: install ktck on this machine with its optional dependencies, or use Linux on x64.`,
+      { cause },
+    );
+  }
   return addon;
 }
 

@@ -28,6 +28,8 @@ export interface LoadOptions {
   /** Faults in the place of those that the seed chooses. */
   readonly script?: (cluster: Cluster) => readonly ScriptedFault[];
   readonly progress: (line: string) => void;
+  /** The trouble of the machine that explains a `crash`, or an ending with this diagnosis. */
+  readonly excuseFor?: (symptom: string) => string | undefined;
   /** Takes what producers and readers did and saw. */
   readonly record?: (operation: Operation) => void;
 }

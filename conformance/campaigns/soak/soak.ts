@@ -306,16 +306,21 @@ class Soak {
   /** A node that ended without an order is a problem; a cluster that is only slow gives no verdict. */
   async #explain(error: unknown): Promise<string> {
     const liveness = await probeAll(this.#session).catch(() => undefined);
-    if (liveness && !liveness.alive && liveness.how === 'crash')
-      this.#history.problems.push(liveness.message);
+    if (liveness && !liveness.alive && liveness.how === 'crash') this.#blame('crash', liveness.message);
     if (error instanceof Stalled) return error.message;
     if (
       !(error instanceof CaseEnded || error instanceof OperationFailed || error instanceof SubjectUnavailable)
     )
       throw error;
     if (error instanceof CaseEnded && error.ending.kind === 'unexpected')
-      this.#history.problems.push(error.message);
+      this.#blame(error.ending.diagnosis, error.message);
     return error.message;
+  }
+
+  #blame(symptom: string, problem: string): void {
+    const excuse = this.#options.excuseFor?.(symptom);
+    if (excuse === undefined) this.#history.problems.push(problem);
+    else this.#options.progress(`${problem}. This does not count, because ${excuse}.`);
   }
 }
 

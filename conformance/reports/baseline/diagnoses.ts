@@ -28,9 +28,10 @@ export const keyOf = ({ requirement, diagnosis }: Failure): string => `${require
 
 const endings: readonly string[] = ['crash', 'timeout', 'inconclusive'] satisfies Verdict[];
 
-/** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck and of adapters. */
+/** The failures of a result that a baseline may hold: everything that makes the exit code 1 or 2, except faults of ktck, of adapters and of the machine. */
 export function failuresOf(result: CaseResult): FoundFailure[] {
   const { verdict, checks, reqs, ending } = result;
+  if (ending?.cause === 'machine') return [];
   const isOfChecks = verdict === 'fail' || ending?.cause === 'not-repeated';
   const failed = checks.filter((check) =>
     isOfChecks

@@ -1,0 +1,108 @@
+/**
+ * Notices when the temporary directory, where started subjects keep their data, becomes full, and when the
+ * runner itself stands still, as after Ctrl-Z or on an overloaded machine.
+ *
+ * Units   times are those of `performance.now()`.
+ * Errors  `CommandError` 64 if the directory is full from the start.
+ */
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import type { Subject } from '../../conformance/driver/operations.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { explains, type Trouble } from './machine-trouble.ts';
+
+/** With this margin a run usually stops before a write of the subject fails. */
+const [leastFreeBytes, leastFreeFiles] = [16 * 2 ** 20, 100];
+const sampleMs = 100;
+const shortestBlockMs = 2_000;
+/** A short block does not explain a long wait. */
+const leastBlockedShare = 1 / 3;
+
+/** Why a run was stopped. */
+export const diskIsFull = 'a full temporary directory (TMPDIR)';
+
+function whyFull(): string | undefined {
+  let space: fs.StatsFs;
+  try {
+    space = fs.statfsSync(tmpdir());
+  } catch {
+    return undefined; // Not every file system tells.
+  }
+  const freeBytes = space.bavail * space.bsize;
+  // A file system without a limit reports a total of 0.
+  const lacksBytes = space.blocks > 0 && freeBytes < leastFreeBytes;
+  const lacksFiles = space.files > 0 && space.ffree < leastFreeFiles;
+  if (!lacksBytes && !lacksFiles) return undefined;
+  const left = lacksBytes ? `${Math.round(freeBytes / 1024)} KiB` : `${space.ffree} inodes`;
+  return `the temporary directory ${tmpdir()} is full (${left} left): free up space, or set TMPDIR to another disk`;
+}
+
+export function requireTemporarySpace(): void {
+  const why = whyFull();
+  if (why !== undefined) throw new CommandError(exitCodes.usage, `Nothing was tested, because ${why}.`);
+}
+
+/** Watches the machine during the work. Its trouble does not reach a subject on a virtual clock. */
+export async function watchingMachine<Result>(
+  { clock, capabilities }: Pick<Subject, 'clock' | 'capabilities'>,
+  note: (line: string) => void,
+  work: (machine: MachineWatch) => Promise<Result>,
+): Promise<Result> {
+  const time = clock === 'real';
+  const disk = time && capabilities.has('lifecycle');
+  if (disk) requireTemporarySpace();
+  const machine = new MachineWatch({ time, disk }, note);
+  const timer = setInterval(() => machine.sample(), sampleMs).unref();
+  try {
+    return await work(machine);
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+type Watched = Readonly<Record<'time' | 'disk', boolean>>;
+
+export class MachineWatch {
+  readonly #watched: Watched;
+  readonly #note: (line: string) => void;
+  readonly #blocks: { readonly fromMs: number; readonly toMs: number }[] = [];
+  #full: { readonly fromMs: number; readonly cause: string } | undefined;
+  #sampledMs = performance.now();
+
+  constructor(watched: Watched, note: (line: string) => void) {
+    this.#watched = watched;
+    this.#note = note;
+  }
+
+  /** Stays true when space is freed, because a broker may have taken its log directory offline. */
+  get wasFull(): boolean {
+    return this.#full !== undefined;
+  }
+
+  sample(): void {
+    const [fromMs, toMs] = [this.#sampledMs, performance.now()];
+    this.#sampledMs = toMs;
+    if (this.#watched.time && toMs - fromMs >= shortestBlockMs) this.#blocks.push({ fromMs, toMs });
+    const cause = this.#watched.disk && !this.#full ? whyFull() : undefined;
+    if (cause === undefined) return;
+    this.#full = { fromMs, cause };
+    this.#note(`Warning: ${cause}.`);
+  }
+
+  /** The cause of a trouble since the start of the process that explains the symptom. */
+  readonly excuseFor = (symptom: string): string | undefined => {
+    const trouble = this.troubleBetween(0, performance.now());
+    return trouble && explains(trouble, symptom) ? trouble.cause : undefined;
+  };
+
+  troubleBetween(fromMs: number, toMs: number): Trouble | undefined {
+    this.sample();
+    if (this.#full && this.#full.fromMs <= toMs) return { kind: 'disk', cause: this.#full.cause };
+    const blockedMs = this.#blocks
+      .map((block) => Math.min(block.toMs, toMs) - Math.max(block.fromMs, fromMs))
+      .reduce((sum, overlapMs) => sum + Math.max(0, overlapMs), 0);
+    if (blockedMs < Math.max(shortestBlockMs, (toMs - fromMs) * leastBlockedShare)) return undefined;
+    const cause = `the runner itself was blocked for ${Math.round(blockedMs / 1000)} s: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
+    return { kind: 'blocked', cause };
+  }
+}

@@ -1,0 +1,44 @@
+/** Goal: an unsupported platform gets a sentence with the next step. Method: a preloaded script plays it. */
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+
+const root = join(import.meta.dirname, '../..');
+const ktck = join(root, 'cli/ktck.ts');
+const cwd = mkdtempSync(join(tmpdir(), 'ktck-platform-'));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+function node(platform: string, ...args: string[]): SpawnSyncReturns<string> {
+  writeFileSync(join(cwd, 'platform.cjs'), platform);
+  return spawnSync(process.execPath, ['-r', './platform.cjs', ...args], { cwd, encoding: 'utf8' });
+}
+
+const release = (major: number): string =>
+  `Object.defineProperty(process.versions, 'node', { value: '${major}.0.0' })`;
+
+test.each([
+  [20, 69, /musl.*Install Node\.js 24/],
+  [24, 0, /^$/],
+])('a clone whose pinned Node.js cannot start, on Node.js %i', (major, exitCode, words) => {
+  const pinned = join(cwd, 'node_modules/.bin/node');
+  cpSync(join(root, 'scripts/ensure-installed.cjs'), join(cwd, 'scripts/ensure-installed.cjs'));
+  mkdirSync(join(pinned, '..'), { recursive: true });
+  writeFileSync(join(cwd, 'node_modules/.package-lock.json'), '{"packages":{}}');
+  writeFileSync(pinned, '#!/no/such/loader\n', { mode: 0o755 });
+  const { status, stderr } = node(release(major), 'scripts/ensure-installed.cjs');
+  expect([status, stderr, existsSync(pinned)]).toEqual([exitCode, expect.stringMatching(words), false]);
+});
+
+test('refuses Node.js 18', () => {
+  const { status, stderr } = node(release(18), ktck, 'list');
+  expect([status, stderr]).toEqual([69, expect.stringContaining('install Node.js 20')]);
+});
+
+test('names the platform where the addon for lz4 is missing', () => {
+  const batch = '[{"codec":"lz4","records":[{"value":"aGk="}]}]';
+  const noAddons = "process.dlopen = () => { throw new Error('no addon'); }";
+  const { status, stderr } = node(noAddons, ktck, 'encode', 'batch', batch);
+  expect([status, stderr]).toEqual([69, expect.stringContaining('lz4-napi cannot be loaded')]);
+});
