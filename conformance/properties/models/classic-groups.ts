@@ -54,13 +54,25 @@ async function joinAsNew(
     // A rebalance would wait for the client that has got this id.
     await one.leave(0);
   }
-  stage.check('GRP-008', 'the error code of JoinGroup without a common protocol', answer.errorCode, 23);
+  stage.check(
+    'GRP-008.2',
+    'the error code of JoinGroup without a common protocol',
+    answer.errorCode,
+    23,
+    'error',
+  );
 }
 
 /** A follower of a stable group that changes nothing gets its generation again. */
 async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
   const { errorCode, generationId } = await stage.client.request(...one.joinRequest(version));
-  stage.check('GRP-005', 'error code and generation', [errorCode, generationId], [0, one.generation]);
+  stage.check(
+    'GRP-005.1',
+    'error code and generation',
+    [errorCode, generationId],
+    [0, one.generation],
+    ['error'],
+  );
   group.expectAssignment('GRP-005', one, await stage.client.request(...one.syncRequest(version)));
 }
 
@@ -103,6 +115,7 @@ const sync = stepKind(
       'the error code of SyncGroup',
       errorCode,
       isJoining ? rebalanceInProgress : refusals[step.flaw],
+      'error',
     );
   },
 );
@@ -113,10 +126,11 @@ const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (s
   const isJoining = state.group.phase === 'PreparingRebalance';
   const errorCode = await one.heartbeat(step.version, isJoining ? 'none' : step.flaw);
   state.stage.check(
-    'GRP-006',
+    'GRP-006.1',
     'the error code of Heartbeat',
     errorCode,
     isJoining ? rebalanceInProgress : refusals[step.flaw],
+    'error',
   );
 });
 
@@ -130,10 +144,11 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
   const errorCode = await one.commit(topic, offset, step.version, used);
   if (group.phase !== 'PreparingRebalance')
     stage.check(
-      'GOF-005',
+      'GOF-005.1',
       'the error code of OffsetCommit',
       errorCode,
       group.phase === 'Stable' ? refusals[used] : rebalanceInProgress,
+      'error',
     );
   if (errorCode === 0) state.committed = offset;
   const { committedOffset } = await fetchOffset(stage.client, group.id, topic);
@@ -150,14 +165,15 @@ const leave = stepKind(3, { member, version: between(0, 5) }, async (state: Stat
   const { stage, group } = state;
   const one = idle(state, step.member);
   if (one === undefined || group.members.size === 1) return;
-  stage.check('GRP-016', 'the error code of LeaveGroup', await one.leave(step.version), 0);
+  stage.check('GRP-016.1', 'the error code of LeaveGroup', await one.leave(step.version), 0, 'error');
   group.members.delete(step.member);
   await group.rebalanceBegins('GRP-016');
   stage.check(
-    'GRP-006',
+    'GRP-006.2',
     'the error code of a Heartbeat after LeaveGroup',
     await one.heartbeat(0),
     refusals.member,
+    'error',
   );
 });
 
@@ -170,16 +186,23 @@ const replace = stepKind(2, { version: joinVersion }, async ({ stage, group }: S
   const asFormer = one.heartbeatRequest();
   one.id = '';
   const { errorCode, generationId, memberId } = await stage.client.request(...one.joinRequest(step.version));
-  stage.check('GRP-013', 'error code and generation', [errorCode, generationId], [0, one.generation]);
+  stage.check(
+    'GRP-013.1',
+    'error code and generation',
+    [errorCode, generationId],
+    [0, one.generation],
+    ['error'],
+  );
   one.id = memberId as string;
   group.expectAssignment('GRP-013', one, await stage.client.request(...one.syncRequest(step.version)));
   for (const each of group.all)
-    stage.check('GRP-013', 'the error code of Heartbeat', await each.heartbeat(), 0);
+    stage.check('GRP-013.2', 'the error code of Heartbeat', await each.heartbeat(), 0, 'error');
   stage.check(
     'GRP-012',
     'the error code of a Heartbeat of the former process',
     (await stage.client.request(...asFormer)).errorCode,
     82,
+    'error',
   );
 });
 
@@ -187,7 +210,7 @@ async function verifyDescription({ stage, group }: State, version?: number): Pro
   if (group.phase === 'Empty') return;
   const { groupState, protocolData, members } = await group.describe(version);
   stage.check(
-    'GRP-022',
+    'GRP-022.1',
     'the state and the number of members',
     [groupState, rowsOf(members).length],
     [group.phase, group.members.size],
@@ -200,7 +223,7 @@ async function verifyDescription({ stage, group }: State, version?: number): Pro
     (one) => `${one.id} ${text(one.metadataFor(group.protocol))} ${one.assignment}`,
   );
   stage.check(
-    'GRP-022',
+    'GRP-022.2',
     'the protocol and the members',
     [protocolData, found.sort()],
     [group.protocol, expected.sort()],
@@ -226,7 +249,7 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
   );
   for (const one of group.all) {
     group.expectAssignment('GRP-017', one, await stage.client.request(...one.syncRequest(5)));
-    stage.check('GRP-017', 'the error code of Heartbeat', await one.heartbeat(), 0);
+    stage.check('GRP-017', 'the error code of Heartbeat', await one.heartbeat(), 0, 'error');
   }
   if (group.leader === undefined) return;
   await verifyDescription(state);

@@ -64,7 +64,7 @@ export class ClassicGroup {
     }
     // Requests on different connections have no order, so the next step must not begin before this one has its effect.
     const count = async (): Promise<number> => rowsOf((await this.describe()).members).length;
-    await this.#stage.reaches('GRP-022', 'the number of members', count, this.members.size);
+    await this.#stage.reaches('GRP-022.1', 'the number of members', count, this.members.size);
     await this.rebalanceBegins('GRP-006');
   }
 
@@ -85,6 +85,7 @@ export class ClassicGroup {
         'the error code of a SyncGroup that waited',
         (await this.#answer(one)).errorCode,
         rebalanceInProgress,
+        'error',
       );
     const idle = this.all.filter(({ waiting }) => waiting === undefined);
     for (const one of isNew ? idle : [])
@@ -93,6 +94,7 @@ export class ClassicGroup {
         'the error code of a Heartbeat',
         async () => await one.heartbeat(),
         rebalanceInProgress,
+        'error',
       );
     if (idle.length > 0 || this.phase === 'Empty') return;
     const answers: Tree[] = [];
@@ -122,6 +124,7 @@ export class ClassicGroup {
       'error code and assignment of SyncGroup',
       [errorCode, text(assignment ?? bytes(''))],
       [0, one.assignment],
+      ['error'],
     );
   }
 
@@ -147,10 +150,11 @@ export class ClassicGroup {
     if (request[1] < 4 || one.instanceId !== undefined) return;
     const { errorCode, memberId } = await this.#stage.client.request(...request);
     this.#stage.check(
-      'GRP-003',
+      'GRP-003.1',
       'the error code of JoinGroup without member id',
       errorCode,
       memberIdRequired,
+      'error',
     );
     one.id = memberId as string;
   }
@@ -174,21 +178,22 @@ export class ClassicGroup {
     const { generationId, protocolName, leader } = answers[0]!;
     for (const [at, answer] of answers.entries()) {
       const found = [answer.errorCode, answer.generationId, answer.protocolName, answer.leader];
-      check('GRP-004', 'error code, generation, protocol and leader', found, [
-        0,
-        generationId,
-        protocolName,
-        leader,
-      ]);
+      check(
+        'GRP-004.1',
+        'error code, generation, protocol and leader',
+        found,
+        [0, generationId, protocolName, leader],
+        ['error'],
+      );
       Object.assign(all[at]!, { id: answer.memberId, generation: generationId, protocol: protocolName });
     }
     this.phase = 'CompletingRebalance';
     this.protocol = protocolName as string;
     this.leader = all.find(({ id }) => id === leader);
-    check('GRP-004', 'whether the leader is a member', this.leader !== undefined, true);
+    check('GRP-004.1', 'whether the leader is a member', this.leader !== undefined, true);
     const { favourites } = this;
     check(
-      'GRP-008',
+      'GRP-008.1',
       'the protocol',
       this.protocol,
       favourites.includes(this.protocol) ? this.protocol : favourites[0],
@@ -197,7 +202,7 @@ export class ClassicGroup {
     for (const [at, answer] of answers.entries()) {
       const found = rowsOf(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);
       check(
-        'GRP-004',
+        'GRP-004.2',
         'the members and their metadata',
         found.sort(),
         all[at] === this.leader ? expected : [],

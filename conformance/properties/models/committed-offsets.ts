@@ -131,7 +131,7 @@ async function verify(
   const { offsets } = groups[at]!;
   if (isAll)
     stage.check(
-      'GOF-002',
+      'GOF-002.2',
       'the partitions with offsets',
       [...found.keys()].sort(),
       [...offsets.keys()].sort(),
@@ -159,7 +159,7 @@ async function commitOffsets(
   });
   for (const each of offsets)
     if (known.includes(each)) state.groups[at]!.offsets.set(keyOf(each), storedBy(each, version));
-    else check('GOF-007', `the error code for ${keyOf(each)}`, rows.get(keyOf(each))?.errorCode, 3);
+    else check('GOF-007', `the error code for ${keyOf(each)}`, rows.get(keyOf(each))?.errorCode, 3, 'error');
 }
 
 const commit = stepKind(
@@ -261,7 +261,7 @@ const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { 
   for (const [at, { offsets }] of groups.entries()) {
     for (const partition of partitions) offsets.delete(keyOf({ topic, partition }));
     const look = async (): Promise<unknown> => (await fetchOffsets(state, at, 7)).get(keyOf(witness));
-    await stage.reaches('GOF-009', `the offset of group ${at} for ${keyOf(witness)}`, look, none);
+    await stage.reaches('GOF-009.1', `the offset of group ${at} for ${keyOf(witness)}`, look, none);
     await verify(state, at, 'GOF-009');
   }
 });

@@ -52,12 +52,19 @@ async function verify({ stage, table, transactions }: State): Promise<void> {
     async () => await committedIn(stage.client, table.topic),
     (now) => lastOfKeysLacking(visible, now).length === 0 || forbiddenIn(now).length > 0,
   );
-  stage.check('CMP-006', 'the offsets of uncommitted records that a consumer gets', forbiddenIn(found), []);
+  stage.check(
+    'CMP-006',
+    'the offsets of uncommitted records that a consumer gets',
+    forbiddenIn(found),
+    [],
+    'records',
+  );
   stage.check(
     'CMP-006',
     'the offsets of last committed values that are missing',
     lastOfKeysLacking(visible, found),
     [],
+    'lost-records',
   );
   expectUnchanged(stage, table, found);
 }
@@ -104,6 +111,7 @@ async function cleanAll(state: State): Promise<void> {
     'the offsets of aborted records that remain',
     left.filter((offset) => table.aborted.has(offset)),
     [],
+    'cleaned-log',
   );
   stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
   await verify(state);

@@ -29,6 +29,7 @@ async function verify({ stage, table }: State, lacking: RequirementId): Promise<
     'the offsets of last values that are missing',
     lastOfKeysLacking(table.sent, found),
     [],
+    'lost-records',
   );
   const { offset } = await stage.client.listOffset(table.topic, 0, special.latest);
   stage.check(

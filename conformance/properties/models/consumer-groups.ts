@@ -75,7 +75,7 @@ const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
 
 function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
   const { check } = state.stage;
-  check(requirement, 'the error code of a heartbeat', answer.errorCode, 0);
+  check(requirement, 'the error code of a heartbeat', answer.errorCode, 0, 'error');
   one.epoch = answer.memberEpoch as number;
   if (!answer.assignment) return;
   one.assigned = partitionsIn(state, answer.assignment);
@@ -191,7 +191,13 @@ const commit = stepKind(
       topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
     });
     const expected = { none: 0, 'later-epoch': 113, 'unknown-member': 25 }[step.flaw];
-    check('CGP-010', 'the error code of OffsetCommit', onlyRow(answer.topics)?.errorCode, expected);
+    check(
+      'CGP-010.1',
+      'the error code of OffsetCommit',
+      onlyRow(answer.topics)?.errorCode,
+      expected,
+      'error',
+    );
   },
 );
 

@@ -111,7 +111,13 @@ function expectPartition(
     return;
   }
   if (known.offset < start) {
-    check('FSN-006', `the error code of partition ${at}, which is read below its start`, found?.errorCode, 1);
+    check(
+      'FSN-006.1',
+      `the error code of partition ${at}, which is read below its start`,
+      found?.errorCode,
+      1,
+      'error',
+    );
     known.told = 'an error';
     return;
   }
@@ -123,11 +129,17 @@ function expectPartition(
   if (hasRecords || (known.told ?? range) !== range) check('FSN-005', ...isThere, true);
   if (found === undefined) return;
   known.told = `${found.logStartOffset} to ${found.highWatermark}`;
-  check('FSN-005', `log start offset and high watermark of partition ${at}`, known.told, range);
+  check('FSN-005', `log start offset and high watermark of partition ${at}`, known.told, range, 'offset');
   const returned = found.offsets
     .slice(0, known.partitionMaxBytes === plentyBytes ? 1 : undefined)
     .map(Number);
-  check('FSN-007', `the first offsets of partition ${at}`, returned, hasRecords ? [known.offset] : []);
+  check(
+    'FSN-007',
+    `the first offsets of partition ${at}`,
+    returned,
+    hasRecords ? [known.offset] : [],
+    'records',
+  );
 }
 
 const changes = {
@@ -158,7 +170,13 @@ async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<
     stage.untestable('the broker did not keep the fetch session');
   session.id ||= answer.sessionId;
   session.epoch += 1;
-  stage.check('FSN-001', 'error code and session id', [answer.errorCode, answer.sessionId], [0, session.id]);
+  stage.check(
+    'FSN-001.1',
+    'error code and session id',
+    [answer.errorCode, answer.sessionId],
+    [0, session.id],
+    ['error'],
+  );
   for (const at of logs.keys()) expectPartition(state, at, answer);
 }
 
@@ -184,6 +202,7 @@ const reopen = stepKind(
           'error code, session id and number of partitions',
           [errorCode, sessionId, partitions.size],
           [71, 0, 0],
+          ['error'],
         );
     }
     await closeSession(state);

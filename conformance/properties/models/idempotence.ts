@@ -122,7 +122,7 @@ function expectAppended(
 ): void {
   const { values, batches } = state.partitions[by.partition]!;
   const baseOffset = values.length;
-  state.stage.check(requirement, 'error code and base offset', result, [0, baseOffset]);
+  state.stage.check(requirement, 'error code and base offset', result, [0, baseOffset], ['error', 'offset']);
   values.push(...next.values);
   const earlier = batchesOf(state, by).filter(({ epoch }) => epoch === next.epoch);
   batches[by.producer] = [...earlier, { ...next, baseOffset }];
@@ -134,7 +134,13 @@ async function verify(
   requirement: RequirementId,
 ): Promise<void> {
   const found = valuesOf(await stage.client.fetchAll(topic, partition));
-  stage.check(requirement, `the records of partition ${partition}`, found, partitions[partition]!.values);
+  stage.check(
+    requirement,
+    `the records of partition ${partition}`,
+    found,
+    partitions[partition]!.values,
+    'log',
+  );
 }
 
 const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =>
@@ -178,10 +184,13 @@ const retry = stepKind(5, writer, async (state: State, step) => {
   const { check } = state.stage;
   const batches = batchesOf(state, step);
   for (const earlier of batches.slice(-remembered).filter(({ mayBeForgotten }) => !mayBeForgotten))
-    check('IDM-001', 'error code and base offset of a retry', await send(state, step, earlier), [
-      0,
-      earlier.baseOffset,
-    ]);
+    check(
+      'IDM-001',
+      'error code and base offset of a retry',
+      await send(state, step, earlier),
+      [0, earlier.baseOffset],
+      ['error', 'offset'],
+    );
   const tooOld = batches.at(-remembered - 1);
   if (tooOld) {
     const [errorCode] = await send(state, step, tooOld);
@@ -216,9 +225,13 @@ async function expectRefused(state: State, by: Writer, flaw: Flaw, blamed?: Requ
     epoch: epoch + added.epoch,
     sequence: sequence + added.sequence,
   });
-  state.stage.check(blamed ?? requirement, `the error code for ${flaw}`, await send(state, by, wrong!), [
-    errorCode,
-  ]);
+  state.stage.check(
+    blamed ?? requirement,
+    `the error code for ${flaw}`,
+    await send(state, by, wrong!),
+    [errorCode],
+    'error',
+  );
   await verify(state, by.partition, blamed ?? requirement);
 }
 
@@ -233,10 +246,13 @@ async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> 
   const last = own.at(-1);
   if (last === undefined) return;
   for (const earlier of own.slice(0, -1)) earlier.mayBeForgotten = true;
-  state.stage.check('IDM-007', 'error code and base offset of a retry', await send(state, by, last), [
-    0,
-    last.baseOffset,
-  ]);
+  state.stage.check(
+    'IDM-007',
+    'error code and base offset of a retry',
+    await send(state, by, last),
+    [0, last.baseOffset],
+    ['error', 'offset'],
+  );
   await expectRefused(state, by, 'gap', 'IDM-007');
   await expectRefused(state, by, 'old-epoch');
 }

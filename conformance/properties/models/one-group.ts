@@ -88,7 +88,7 @@ class GroupHistory {
     };
     for (let round = 0; round < mostRounds && !isSettled(); round++)
       for (const at of this.#consumers.keys()) await this.move(at);
-    this.#stage.check('GRP-004', 'whether all consumers come to be in one generation', isSettled(), true);
+    this.#stage.check('GRP-004.1', 'whether all consumers come to be in one generation', isSettled(), true);
   }
 
   async move(at: number): Promise<void> {
@@ -151,7 +151,7 @@ class GroupHistory {
     const known = this.#generations.get(generation) ?? { common, members: new Set<string>() };
     this.#generations.set(generation, known);
     known.members.add(id);
-    this.#stage.check('GRP-004', `protocol and leader of generation ${generation}`, common, known.common);
+    this.#stage.check('GRP-004.1', `protocol and leader of generation ${generation}`, common, known.common);
     if (joined.leader === id)
       known.assigned = (joined.members as readonly Tree[]).map(({ memberId }) => memberId as string);
     const missing =
@@ -159,7 +159,7 @@ class GroupHistory {
         ? []
         : [...known.members].filter((each) => !known.assigned!.includes(each));
     this.#stage.check(
-      'GRP-004',
+      'GRP-004.2',
       `the members that the leader of generation ${generation} does not know`,
       missing,
       [],
@@ -171,14 +171,14 @@ class GroupHistory {
     const { member } = consumer;
     const newest = Math.max(...this.#generations.keys());
     const code = await member.heartbeat();
-    if (code === 0) check('GRP-006', 'the generation of an accepted Heartbeat', member.generation, newest);
+    if (code === 0) check('GRP-006.2', 'the generation of an accepted Heartbeat', member.generation, newest);
     const offset = this.#committed + 1n;
     const isCommitted = (await member.commit(this.#topic, offset)) === 0;
     if (isCommitted) this.#committed = offset;
     // While the others join, a member may still commit what it has read.
     if (code !== 0 && code !== 27)
       check(
-        'GOF-005',
+        'GOF-005.1',
         `whether a commit is accepted after a Heartbeat with error ${code}`,
         isCommitted,
         false,
@@ -188,7 +188,12 @@ class GroupHistory {
       return;
     }
     const { committedOffset } = await fetchOffset(client, this.#group.id, this.#topic);
-    check('GOF-004', 'the committed offset', committedOffset, this.#committed === 0n ? -1n : this.#committed);
+    check(
+      'GOF-004.1',
+      'the committed offset',
+      committedOffset,
+      this.#committed === 0n ? -1n : this.#committed,
+    );
   }
 
   /** A client joins again with its id if only the generation has ended, and as a new member otherwise. */

@@ -73,7 +73,7 @@ function expectRefused(
   errorCode?: number,
 ): void {
   if (errorCode === undefined) stage.check(requirement, 'whether the batch is refused', found !== 0, true);
-  else stage.check(requirement, 'the error code', found, errorCode);
+  else stage.check(requirement, 'the error code', found, errorCode, 'error');
   stage.advise('PRD-029', 'the base offset of a refused batch', baseOffset, -1n);
 }
 
@@ -85,10 +85,13 @@ const write = stepKind(16, { ...content, producer: producerField }, async (state
   const numbered = producer && { ...producer.identity, baseSequence: producer.sequence };
   const bytes = batch(records, { codec: step.codec, ...numbered });
   const baseOffset = endOf(state);
-  state.stage.check('PRD-007', 'error code and base offset', await produce(state, bytes, step.version), [
-    0,
-    baseOffset,
-  ]);
+  state.stage.check(
+    'PRD-007.1',
+    'error code and base offset',
+    await produce(state, bytes, step.version),
+    [0, baseOffset],
+    ['error'],
+  );
   state.log.push(...records);
   if (producer === undefined) return;
   producer.batches.push({ bytes, baseOffset });
@@ -112,10 +115,11 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
     Number(a.baseOffset - b.baseOffset),
   )) {
     stage.check(
-      'PRD-007',
+      'PRD-007.2',
       'error code and base offset of a concurrent write',
       [errorCode, baseOffset],
       [0, endOf(state)],
+      ['error'],
     );
     log.push(...records);
   }
@@ -153,7 +157,14 @@ const retry = stepKind(
     const { bytes, baseOffset } = batches.at(-back)!;
     const result = await produce(state, bytes, step.version);
     if (back > 5) expectRefused(state, result, 'IDM-014');
-    else state.stage.check('IDM-001', 'error code and base offset of a retry', result, [0, baseOffset]);
+    else
+      state.stage.check(
+        'IDM-001',
+        'error code and base offset of a retry',
+        result,
+        [0, baseOffset],
+        ['error'],
+      );
   },
 );
 
@@ -170,15 +181,27 @@ const fetch = stepKind(
       version: stage.version('Fetch', version),
     };
     const { errorCode, highWatermark, batches } = await stage.client.fetch(topic, 0, BigInt(from), options);
-    stage.check('FET-001', 'error code and high watermark', [errorCode, highWatermark], [0, endOf(state)]);
+    stage.check(
+      'FET-001.2',
+      'error code and high watermark',
+      [errorCode, highWatermark],
+      [0, endOf(state)],
+      ['error'],
+    );
     const found = contents(batches)
       .filter(({ offset }) => offset >= from)
       .map(({ offset, value, timestamp }) => ({ offset: Number(offset), value, timestamp }));
-    stage.check('FET-004', `whether offset ${from} is returned`, found.length > 0, from < log.length);
+    stage.check(
+      'FET-004',
+      `whether offset ${from} is returned`,
+      found.length > 0,
+      from < log.length,
+      'records',
+    );
     const expected = log
       .slice(from, from + found.length)
       .map((record, at) => ({ offset: from + at, ...record }));
-    stage.check('PRD-009', `the records from offset ${from}`, found, expected);
+    stage.check('PRD-009', `the records from offset ${from}`, found, expected, 'records');
   },
 );
 
@@ -186,7 +209,7 @@ const fetchBeyond = stepKind(2, { by: between(1, 3), version: fetchVersion }, as
   const { client, check, version } = state.stage;
   const options = { maxWaitMs: 0, version: version('Fetch', step.version) };
   const { errorCode } = await client.fetch(state.topic, 0, endOf(state) + BigInt(step.by), options);
-  check('FET-001', 'the error code beyond the end', errorCode, 1);
+  check('FET-001.1', 'the error code beyond the end', errorCode, 1, 'error');
 });
 
 const listEnd = stepKind(
@@ -197,8 +220,9 @@ const listEnd = stepKind(
     const { errorCode, offset } = await client.listOffset(state.topic, 0, special[step.end], {
       version: version('ListOffsets', step.version),
     });
-    if (step.end === 'earliest') check('LOF-002', 'error code and offset', [errorCode, offset], [0, 0n]);
-    else check('LOF-001', 'error code and offset', [errorCode, offset], [0, endOf(state)]);
+    if (step.end === 'earliest')
+      check('LOF-002.1', 'error code and offset', [errorCode, offset], [0, 0n], ['error']);
+    else check('LOF-001.1', 'error code and offset', [errorCode, offset], [0, endOf(state)], ['error']);
   },
 );
 
@@ -273,6 +297,6 @@ export const onePartition: Model<State> = {
       value,
       timestamp,
     }));
-    stage.check('PRD-009', 'all records', found, log);
+    stage.check('PRD-009', 'all records', found, log, 'log');
   },
 };

@@ -109,6 +109,7 @@ async function verifyRecords({ stage, failover, logs }: State): Promise<void> {
         what,
         times,
         transaction.result === 'commit' ? 1 : 0,
+        'records',
       );
     }
   }
@@ -122,6 +123,7 @@ async function verify(state: State): Promise<void> {
     'the offsets that contradict the acknowledged commits',
     await commits.wrongAtCoordinator(),
     [],
+    'offset',
   );
   for (const writer of writers) {
     if (writer.fenced)

@@ -20,7 +20,7 @@ import {
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
+import { recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 import type { Request } from '../../wire/messages.ts';
 import { answersIfAny, type Sent, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
@@ -114,7 +114,7 @@ async function deliver(
   const row = producedRow(await log.partition.deliver(produceRequest(state, log, written, version)))!;
   if (written.mayBeForgotten && row.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) return;
   const errorCode = row.errorCode === errorCodes.DUPLICATE_SEQUENCE_NUMBER ? 0 : row.errorCode;
-  state.stage.check(requirement, 'the error code of an idempotent producer', errorCode, 0);
+  state.stage.check(requirement, 'the error code of an idempotent producer', errorCode, 0, 'error');
   noteAnswer(log, written.value, row);
 }
 
@@ -247,13 +247,18 @@ async function verify({ stage, failover }: State, log: Log): Promise<void> {
     ...log.promised,
     ...log.traffic.acknowledged.map((record) => ({ ...record, requirement: undefined })),
   ];
-  for (const record of promised)
+  const offsets = new Map([...found].map(([offset, value]) => [value, offset]));
+  for (const { requirement = usually, offset, value } of promised) {
+    const at = found.get(offset) === value ? offset : offsets.get(value);
+    const what = `an acknowledged record of partition ${log.partition.index}`;
     stage.check(
-      record.requirement ?? usually,
-      `the lost records of partition ${log.partition.index}`,
-      missingIn(found, [record]),
-      [],
+      requirement,
+      what,
+      at === undefined ? [] : [{ offset: at, value }],
+      [{ offset, value }],
+      'log',
     );
+  }
   for (const own of log.batches) {
     const values = own.map(({ value }) => value);
     const stored = [...found.values()].filter((value) => values.includes(value!));
@@ -262,6 +267,7 @@ async function verify({ stage, failover }: State, log: Log): Promise<void> {
       'the records of an idempotent producer',
       stored,
       values,
+      'log',
     );
   }
 }

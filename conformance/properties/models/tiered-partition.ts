@@ -138,16 +138,17 @@ const fetch = stepKind(6, reading, async (state: TieredState, step) => {
     async () => await topic.fetch(from, options),
     ({ errorCode, highWatermark }) => errorCode !== 0 || highWatermark > from,
   );
-  stage.check('TIR-022', `the error code at offset ${from}`, errorName(answer.errorCode), 'NONE');
+  stage.check('TIR-022', `the error code at offset ${from}`, errorName(answer.errorCode), 'NONE', 'error');
   const rows = rowsOf(answer.batches).filter(({ offset }) => offset >= from);
   stage.check(
-    'TIR-020',
+    'TIR-020.1',
     `the records from offset ${from}`,
     rows,
     topic.written(from).slice(0, rows.length || 1),
+    'records',
   );
   if (options.version >= 5)
-    stage.check('TIR-021', 'the log start offset', answer.logStartOffset, state.start);
+    stage.check('TIR-021.1', 'the log start offset', answer.logStartOffset, state.start);
 });
 
 /** Returns where a consumer goes on. */
@@ -157,12 +158,13 @@ async function checkCommitted(state: TieredState, from: bigint, options = {}): P
     async () => await fetchCommitted(topic, from, options),
     (answer) => answer.errorCode !== 0 || answer.next > from,
   );
-  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE');
+  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE', 'error');
   stage.check(
-    'TIR-020',
+    'TIR-020.1',
     `the records from offset ${from}`,
     served,
     topic.written(from).slice(0, served.length || 1),
+    'records',
   );
   const visible = stable(state).filter(({ transaction }) => transaction?.result !== 'aborted');
   const offsetsOf = (records: readonly (Row | Stored)[]): bigint[] => records.map(({ offset }) => offset);
@@ -172,6 +174,7 @@ async function checkCommitted(state: TieredState, from: bigint, options = {}): P
     `the offsets that a consumer delivers from ${from} on`,
     offsetsOf(delivered),
     expected,
+    'records',
   );
   return next;
 }
@@ -216,7 +219,7 @@ async function checkEnds(
   const latest = await topic.untilOffset(special.latest, end);
   // Markers may follow the last record.
   stage.check(
-    'TIR-028',
+    'TIR-028.1',
     'the end of the records',
     typeof latest === 'bigint' && latest > end ? end : latest,
     end,
@@ -229,7 +232,7 @@ export async function deleteBefore(state: TieredState, offset: bigint): Promise<
     async () => await deleteRecords(stage.client, topic.name, offset),
     (answer) => !isRetriableError(answer.errorCode),
   );
-  stage.check('TIR-014', `the error code of DeleteRecords to ${offset}`, errorCode, 0);
+  stage.check('TIR-014.1', `the error code of DeleteRecords to ${offset}`, errorCode, 0, 'error');
   state.start = offset;
 }
 
@@ -241,10 +244,11 @@ const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, 
   await deleteBefore(state, offset);
   await checkEnds(state, 'TIR-014');
   stage.check(
-    'TIR-014',
+    'TIR-014.2',
     'the error code below the log start offset',
     (await topic.fetch(offset - 1n)).errorCode,
     1,
+    'error',
   );
 });
 
@@ -252,7 +256,7 @@ const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, 
 export async function verify(state: TieredState, requirement: RequirementId): Promise<void> {
   const { stage, topic, start } = state;
   await checkEnds(state, requirement);
-  stage.check(requirement, 'all records', await topic.read(start), topic.written(start));
+  stage.check(requirement, 'all records', await topic.read(start), topic.written(start), 'log');
 }
 
 const restart = stepKind(2, { how: oneOf('clean', 'kill') }, async (state: TieredState, step) => {

@@ -102,7 +102,12 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
     );
     stage.check(requirement, `topic ${at}`, shape, expected);
     if (known === undefined || noIds.includes(id)) continue;
-    stage.check('TOP-023', `whether topic ${at} has the id of a deleted one`, slot.formerIds.has(id), false);
+    stage.check(
+      'TOP-023.1',
+      `whether topic ${at} has the id of a deleted one`,
+      slot.formerIds.has(id),
+      false,
+    );
     known.id ??= id;
     stage.check(requirement, `the id of topic ${at}`, id, known.id);
   }
@@ -122,7 +127,7 @@ async function expectCode(
   ask: () => Promise<unknown>,
 ): Promise<void> {
   const code = await stage.eventually(ask, (now) => now === expected || !outdated.includes(now));
-  stage.check(requirement, 'the error code', code, expected);
+  stage.check(requirement, 'the error code', code, expected, 'error');
 }
 
 const asking =
@@ -279,6 +284,7 @@ const write = stepKind(
         `the offset of the next record of partition ${partition}`,
         Number(baseOffset),
         count,
+        'offset',
       );
     known.records[partition] = Number(baseOffset) + 1;
   },
@@ -298,7 +304,13 @@ async function interruptAndRepeat(state: State, fault: Interruption, request: Re
   if (errorIn(answer) === 0) return;
   const isDone = (code: unknown): boolean => code === 0 || code === 36;
   const code = await stage.eventually(asking(state, request), isDone);
-  stage.check('GUA-010', `the error code of the repeated ${request[0]}`, isDone(code) ? 0 : code, 0);
+  stage.check(
+    'GUA-010.1',
+    `the error code of the repeated ${request[0]}`,
+    isDone(code) ? 0 : code,
+    0,
+    'error',
+  );
 }
 
 /** The change is a creation if the topic does not exist. */

@@ -112,7 +112,7 @@ export class TransactionalWriter {
   async untilCompleted(): Promise<void> {
     if (this.last === undefined || this.open) return;
     const { errorCode } = await this.ask(this.endRequest(this.last.result === 'committed', classic.EndTxn));
-    this.#stage.check('TXN-006', 'the error code of a repeated EndTxn', errorCode, NONE);
+    this.#stage.check('TXN-006.1', 'the error code of a repeated EndTxn', errorCode, NONE, 'error');
   }
 
   /** Repeats the request after retriable errors. */
@@ -127,8 +127,9 @@ export class TransactionalWriter {
 
   #checked<Result extends { readonly errorCode: number }>(api: string, result: Result): Result {
     const [what, { errorCode }] = [`the error code of ${api}`, result];
-    if (this.open?.hasSeenRestart) this.#stage.check('TXN-011', what, errorCode, NONE);
-    else if (errorCode === CONCURRENT_TRANSACTIONS) this.#stage.check('TXN-005', what, errorCode, NONE);
+    if (this.open?.hasSeenRestart) this.#stage.check('TXN-011', what, errorCode, NONE, 'error');
+    else if (errorCode === CONCURRENT_TRANSACTIONS)
+      this.#stage.check('TXN-005.1', what, errorCode, NONE, 'error');
     mustSucceed(api, errorCode);
     return result;
   }

@@ -103,6 +103,7 @@ async function verifyRecords(
     `the offsets that a consumer gets of partition ${at} from ${from} on`,
     found,
     expected,
+    'records',
   );
 }
 
@@ -113,7 +114,7 @@ async function verifyStableOffset({ stage, topic, logs }: State, at: number): Pr
     return [stable.offset, firstOpen ?? (await stage.client.listOffset(topic, at, special.latest)).offset];
   };
   const [found, expected] = await stage.eventually(look, ([now, wanted]) => now === wanted);
-  stage.check('MARK-006', `the last stable offset of partition ${at}`, found, expected);
+  stage.check('MARK-006.2', `the last stable offset of partition ${at}`, found, expected);
 }
 
 async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
@@ -138,7 +139,7 @@ async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: n
   );
   if (version >= 7)
     await stage.reaches(
-      'TXN-012',
+      'TXN-012.3',
       'that offset with require_stable',
       async () => await fetch(true),
       sent.some(isOpen) ? 'error 88' : committed,
@@ -217,7 +218,7 @@ const end = stepKind(
     if (!step.repeats) return;
     await writer.untilCompleted();
     const { errorCode } = await writer.ask(writer.endRequest(!step.commit, step.version));
-    stage.check('TXN-006', 'the error code of EndTxn with the other result', errorCode, 48);
+    stage.check('TXN-006.2', 'the error code of EndTxn with the other result', errorCode, 48, 'error');
   },
 );
 
@@ -265,10 +266,11 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
   ]) {
     const errorCode = errorCodeOf(api, await stage.client.request(api, version, body));
     stage.check(
-      'TXN-003',
+      'TXN-003.1',
       `the error code of ${api} of the former producer`,
       errorCode,
       version <= 1 ? INVALID_PRODUCER_EPOCH : PRODUCER_FENCED,
+      'error',
     );
   }
   for (const at of open?.partitions ?? []) {
@@ -276,10 +278,11 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
       ...former.produceRequest(at, await nextRecord(state, at), classic.Produce),
     );
     stage.check(
-      'TXN-003',
+      'TXN-003.2',
       'the error code of Produce of the former producer',
       readProduce(answer).errorCode,
       INVALID_PRODUCER_EPOCH,
+      'error',
     );
   }
   await verifyAll(state, { open: 'MARK-003', aborted: 'TXN-004', lacking: 'TXN-004' });
@@ -300,13 +303,13 @@ async function verifyDescription({ stage, topic }: State, writer: TransactionalW
   const { transactionState, producerId, producerEpoch, topics } = rowsOf(answer.transactionStates)[0] ?? {};
   const partitions = rowsOf(rowsOf(topics).find((each) => each.topic === topic)?.partitions).toSorted();
   check(
-    'TXN-017',
+    'TXN-017.1',
     'the state of an open transaction',
     [transactionState, partitions],
     ['Ongoing', [...open.partitions].sort()],
   );
   const identity = { producerId: own.producerId, producerEpoch: own.producerEpoch };
-  check('TXN-017', 'its producer id and epoch', { producerId, producerEpoch }, identity);
+  check('TXN-017.1', 'its producer id and epoch', { producerId, producerEpoch }, identity, 'other');
 }
 
 const describe = stepKind(

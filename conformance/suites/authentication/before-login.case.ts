@@ -15,10 +15,10 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const fresh = await security.connect();
-    expect('AUN-001', (await fresh.call('ApiVersions', 0, {})).errorCode, 'errorCode').equals(NONE);
-    expect('AUN-001', await isServed(fresh), 'Metadata is served after ApiVersions').equals(false);
+    expect('AUN-001.2', (await fresh.call('ApiVersions', 0, {})).errorCode, 'errorCode').isError('NONE');
+    expect('AUN-001.1', await isServed(fresh), 'Metadata is served after ApiVersions').equals(false);
     expect(
-      'AUN-001',
+      'AUN-001.1',
       await isServed(await security.connect()),
       'Metadata is served as the first request',
     ).equals(false);
@@ -29,7 +29,7 @@ export default defineCase({
       const version = client.version(api);
       const reply = await (await security.connect()).tryRequest(api, version, plainBody(api, version));
       const isCarriedOut = reply.kind === 'answer' && firstErrorIn(reply.body) === NONE;
-      expect('AUN-001', isCarriedOut, `${api} is served as the first request`).equals(false);
+      expect('AUN-001.1', isCarriedOut, `${api} is served as the first request`).equals(false);
     }
 
     const asking = await security.connect();
@@ -46,7 +46,7 @@ export default defineCase({
     for (const mechanism of mechanismNames.filter((name) => (mechanisms as string[]).includes(name))) {
       const connection = await afterHandshake(context, mechanism);
       expect(
-        'AUN-001',
+        'AUN-001.1',
         await isServed(connection),
         `Metadata is served after the handshake for ${mechanism}`,
       ).equals(false);

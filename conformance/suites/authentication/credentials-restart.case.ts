@@ -30,9 +30,9 @@ export default defineCase({
     await logins(deleted, failed);
 
     await cluster.restart(cluster.nodes[0]!, 'clean');
-    expect('AUN-021', await logins(kept, 'accepted'), 'logins of the user that was kept').equals([
-      'accepted',
-    ]);
+    expect('AUN-021', await logins(kept, 'accepted'), 'logins of the user that was kept', {
+      key: 'kept-user',
+    }).equals(['accepted']);
     expect('AUN-021', await logins(deleted, failed), 'logins of the deleted user').equals([failed]);
   },
 });

@@ -1,4 +1,3 @@
-import { ILLEGAL_SASL_STATE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { isServed, saslApis } from '../../testkit/security/logins.ts';
@@ -27,7 +26,9 @@ export default defineCase({
       if ((await client.now()).monotonicMs - before.monotonicMs >= 900) continue;
       evidence('handshakes within a second');
       const errorCode = reply.kind === 'answer' ? reply.body.errorCode : reply.kind;
-      expect('AUN-052', errorCode, 'error code of the third handshake').equals(ILLEGAL_SASL_STATE);
+      expect('AUN-052', errorCode, 'error code of the third handshake', { api: 'SaslHandshake' }).isError(
+        'ILLEGAL_SASL_STATE',
+      );
       expect('AUN-052', wasServed, 'Metadata is served afterwards').equals(true);
     }
   },

@@ -19,19 +19,19 @@ export default defineCase({
     const tried = async (account: Account) =>
       await attempt(context, await security.mechanism(account, name), { handshakeVersion: 0 });
 
-    expect('AUN-008', await tried(ann), 'login with the password').equals(accepted);
+    expect('AUN-008.1', await tried(ann), 'login with the password').equals(accepted);
     if (name === 'PLAIN') {
       const connection = await security.connect();
       await connection.call('SaslHandshake', 0, { mechanism: name });
       await connection.sendFrame(plainMessage(ann.name, ann.password!));
       const reply = await connection.receiveFrame();
       expect(
-        'AUN-008',
+        'AUN-008.1',
         reply.kind === 'frame' ? reply.frame.length : reply.kind,
         'bytes in the reply to the token',
       ).equals(0);
     }
-    expect('AUN-008', await tried({ ...ann, password: 'wrong' }), 'login with a wrong password').equals({
+    expect('AUN-008.2', await tried({ ...ann, password: 'wrong' }), 'login with a wrong password').equals({
       result: 'closed',
       isServed: false,
     });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { saslApis } from '../../testkit/security/logins.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -18,11 +17,11 @@ export default defineCase({
 
     const refusal = await ask('KTCK-UNKNOWN');
     expect('AUN-002', refusal.errorCode, 'errorCode').isError('UNSUPPORTED_SASL_MECHANISM');
-    expect('AUN-002', listIn(refusal).length, 'mechanisms in the refusal').atLeast(1);
+    expect('AUN-002.2', listIn(refusal).length, 'mechanisms in the refusal').atLeast(1);
     for (const mechanism of listIn(refusal)) {
       const response = await ask(mechanism);
-      expect('AUN-002', response.errorCode, `error code for ${mechanism}`).equals(NONE);
-      expect('AUN-002', listIn(response), `mechanisms in the response for ${mechanism}`).equals(
+      expect('AUN-002.1', response.errorCode, `error code for ${mechanism}`).isError('NONE');
+      expect('AUN-002.2', listIn(response), `mechanisms in the response for ${mechanism}`).equals(
         listIn(refusal),
       );
     }

@@ -44,9 +44,10 @@ export default defineCase({
     ];
 
     expect(
-      'AUN-018',
+      'AUN-018.1',
       await alter(client, upsertions, [deletion(missing, name)]),
       'error codes by user',
+      'error',
     ).equals({
       '': [UNACCEPTABLE_CREDENTIAL],
       [weak]: [UNACCEPTABLE_CREDENTIAL],

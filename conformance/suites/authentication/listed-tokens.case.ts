@@ -62,7 +62,7 @@ export default defineCase({
     for (const [what, account, wanted] of permissions) {
       expect('AUN-056', await listed(account, null, wanted), `tokens listed with ${what}`).equals(wanted);
       const renewal = await whenKnown(context, () => renew(security.as(account), tokens[0]!, lifetimeMs));
-      expect('AUN-056', renewal.errorCode, `error code of a renewal with ${what}`).notEquals(NONE);
+      expect('AUN-056.2', renewal.errorCode, `error code of a renewal with ${what}`, 'error').notEquals(NONE);
     }
   },
 });

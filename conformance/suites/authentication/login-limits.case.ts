@@ -24,7 +24,7 @@ export default defineCase({
     await replyTo(guessing, plainMessage('ann', 'wrong'));
     const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
     // Timers round.
-    expect('AUN-062', tookMs, 'milliseconds until the response to a wrong password').atLeast(
+    expect('AUN-062', tookMs, 'milliseconds until the response to a wrong password', 'duration').atLeast(
       failureDelayMs - 50,
     );
 

@@ -37,7 +37,9 @@ export default defineCase({
     );
     // The controller deletes only a credential that it has.
     const codes = await alter(client, [], [deletion(old, mechanism)]);
-    expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [NONE] });
+    expect('AUN-042', codes, 'results of the deletion during the migration', 'error').equals({
+      [old]: [NONE],
+    });
 
     const isStored = async (user: string): Promise<boolean> =>
       mechanism in ((jsonOf(await zookeeper.get(`/config/users/${user}`)).config ?? {}) as Tree);

@@ -47,7 +47,7 @@ export default defineCase({
       ['a deletion without a name', [], [deletion('', name)], { '': [93] }],
     ];
     for (const [what, upsertions, deletions, codes] of rows)
-      expect('AUN-018', await alter(client, upsertions, deletions), `error codes for ${what}`)
+      expect('AUN-018.1', await alter(client, upsertions, deletions), `error codes for ${what}`, 'error')
         .equals(codes)
         .orStop();
 

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   expire,
@@ -25,16 +24,16 @@ export default defineCase({
     const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
 
     const shortened = await whenKnown(context, () => renew(security.as(ann), token, lifetimeMs / 2n));
-    expect('AUN-041', shortened.errorCode, 'errorCode').equals(NONE).orStop();
+    expect('AUN-041.1', shortened.errorCode, 'errorCode').isError('NONE').orStop();
     // The clock of another broker may be a little behind.
-    expect('AUN-035', shortened.expiryTimestampMs, 'expiryTimestampMs').holds(
+    expect('AUN-035', shortened.expiryTimestampMs, 'expiryTimestampMs', 'time').holds(
       (ms: bigint) => ms > issuedMs + lifetimeMs / 4n && ms < maxMs,
       'about half way to the maximum time',
     );
 
     const extended = await whenKnown(context, () => renew(security.as(renewer), token, 2n * lifetimeMs));
-    expect('AUN-041', extended.errorCode, 'errorCode').equals(NONE).orStop();
-    expect('AUN-035', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
+    expect('AUN-041.1', extended.errorCode, 'errorCode').isError('NONE').orStop();
+    expect('AUN-035', extended.expiryTimestampMs, 'expiryTimestampMs', 'time').equals(maxMs);
 
     expect(
       'AUN-041',

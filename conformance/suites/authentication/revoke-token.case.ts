@@ -32,7 +32,7 @@ export default defineCase({
       (await whenKnown(context, () => expire(security.as(ann), token, -1n))).errorCode,
       'errorCode',
     )
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     expect(
       'AUN-036',

@@ -26,9 +26,11 @@ export default defineCase({
       allowAutoTopicCreation: false,
     });
     const errorCode = topics.find((topic) => topic.name === name)?.errorCode;
-    expect('AUN-029', errorCode, 'error code of the topic that was requested without TLS').notEquals(NONE);
+    expect('AUN-029', errorCode, 'error code of the topic that was requested without TLS', 'error').notEquals(
+      NONE,
+    );
     // A topic that was created and has no leader yet has this error.
-    expect('AUN-029', errorCode, 'error code of that topic').notEquals(LEADER_NOT_AVAILABLE);
+    expect('AUN-029', errorCode, 'error code of that topic', 'error').notEquals(LEADER_NOT_AVAILABLE);
     await client.expectAlive();
   },
 });

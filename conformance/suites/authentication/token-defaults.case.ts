@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   askForToken,
@@ -22,10 +21,10 @@ export default defineCase({
     const owner = await security.user();
     const owning = security.as(owner);
     const lasting = await askForToken(owning, { maxLifetimeMs: -1n });
-    expect('AUN-054', lasting.errorCode, 'error code of the creation').equals(NONE).orStop();
+    expect('AUN-054', lasting.errorCode, 'error code of the creation').isError('NONE').orStop();
     // It would stay usable after the run.
     await whenKnown(context, () => expire(owning, lasting, -1n));
-    expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token').atLeast(
+    expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token', 'other').atLeast(
       (lasting.issueTimestampMs as bigint) + 1n,
     );
 
@@ -34,8 +33,8 @@ export default defineCase({
 
     for (const which of ['first', 'second']) {
       const renewal = await whenKnown(context, () => renew(owning, token, -1n));
-      expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).equals(NONE);
-      expect('AUN-054', renewal.expiryTimestampMs, `expiry after the ${which} renewal`).atLeast(
+      expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).isError('NONE');
+      expect('AUN-054', renewal.expiryTimestampMs, `expiry after the ${which} renewal`, 'other').atLeast(
         issuedMs + 1n,
       );
       await client.sleep(100);

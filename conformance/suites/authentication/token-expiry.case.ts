@@ -29,30 +29,34 @@ export default defineCase({
     // A broker may give less than was asked for.
     const lifetimeMs = maxMs - issuedMs;
     const expectStored = async ({ errorCode, expiryTimestampMs }: Tree, what: string): Promise<void> => {
-      expect('AUN-053', errorCode, `error code for ${what}`).equals(NONE).orStop();
+      expect('AUN-053.1', errorCode, `error code for ${what}`).isError('NONE').orStop();
       const wanted = [expiryTimestampMs, other.expiryTimestampMs];
       const described = await client.eventually(
         async () => (await entriesFor(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
         (times) => times.join() === wanted.join(),
       );
-      expect('AUN-053', described, `expiries of both tokens after ${what}`).equals(wanted).orStop();
+      expect('AUN-053.2', described, `expiries of both tokens after ${what}`, 'other')
+        .equals(wanted)
+        .orStop();
     };
 
     const shortened = await whenKnown(context, () => expire(renewing, token, lifetimeMs / 2n));
     await expectStored(shortened, 'half the lifetime');
     // The clock of another broker may be a little behind.
-    expect('AUN-053', shortened.expiryTimestampMs, 'expiryTimestampMs').holds(
+    expect('AUN-053.1', shortened.expiryTimestampMs, 'expiryTimestampMs', 'time').holds(
       (ms: bigint) => ms > issuedMs + lifetimeMs / 4n && ms < maxMs,
       'about half way to the maximum time',
     );
 
     const extended = await whenKnown(context, () => expire(owning, token, 2n * lifetimeMs));
     await expectStored(extended, 'twice the lifetime');
-    expect('AUN-053', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
+    expect('AUN-053.1', extended.expiryTimestampMs, 'expiryTimestampMs', 'time').equals(maxMs);
 
     const ended = await expire(owning, token, 0n);
-    expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(NONE).orStop();
-    expect('AUN-053', ended.expiryTimestampMs, 'expiryTimestampMs').atMost(issuedMs + lifetimeMs / 2n);
+    expect('AUN-053.1', ended.errorCode, 'error code for the period 0').isError('NONE').orStop();
+    expect('AUN-053.1', ended.expiryTimestampMs, 'expiryTimestampMs', 'time').atMost(
+      issuedMs + lifetimeMs / 2n,
+    );
     // A node that does not know the new expiry yet would replace it.
     await client.waitFor(
       promised('AUN-053', 'the new expiry in DescribeDelegationToken'),
@@ -61,9 +65,10 @@ export default defineCase({
     );
     await client.sleep(1_000);
     expect(
-      'AUN-053',
+      'AUN-053.3',
       (await expire(owning, token, lifetimeMs)).errorCode,
       'error code after the expiry',
+      'error',
     ).notEquals(NONE);
   },
 });

@@ -30,20 +30,20 @@ export default defineCase({
       creations: [{ ...allowsCreateTokens, resourceName: bob.principal, principal: ann.principal }],
     });
     const token = await client.eventually(ask, ({ errorCode }) => errorCode === NONE);
-    expect('AUN-040', token.errorCode, 'errorCode').equals(NONE).orStop();
-    expect('AUN-040', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
+    expect('AUN-040.2', token.errorCode, 'errorCode').isError('NONE').orStop();
+    expect('AUN-040.2', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
 
     const principalsIn = (entry: Tree): string[] => [
       `${entry.principalType}:${entry.principalName}`,
       `${entry.tokenRequesterPrincipalType}:${entry.tokenRequesterPrincipalName}`,
     ];
-    expect('AUN-064', principalsIn(token)[1], 'requester').equals(ann.principal);
+    expect('AUN-064.1', principalsIn(token)[1], 'requester').equals(ann.principal);
     const described = async (): Promise<string[]> => {
       const { tokens } = await security.as(ann).call('DescribeDelegationToken', 3, { owners: null });
       return tokens.filter(({ tokenId }) => tokenId === token.tokenId).flatMap(principalsIn);
     };
     expect(
-      'AUN-064',
+      'AUN-064.2',
       await client.eventually(described, ({ length }) => length > 0),
       'owner and requester in the description',
     ).equals([bob.principal, ann.principal]);

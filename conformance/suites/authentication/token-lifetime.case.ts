@@ -21,6 +21,6 @@ export default defineCase({
     const outcome = await logIn(connection, oauthBearer(unsecuredToken({ sub, exp })));
     if (outcome.kind !== 'accepted') return untestable('the token has expired before the login');
 
-    expect('AUN-025', outcome.sessionLifetimeMs, 'sessionLifetimeMs').atMost(tokenMs + 1);
+    expect('AUN-025.2', outcome.sessionLifetimeMs, 'sessionLifetimeMs').atMost(tokenMs + 1);
   },
 });

@@ -27,14 +27,14 @@ export default defineCase({
     const ann = await security.user();
     const token = await tokenOf(context, ann);
     expect(
-      'AUN-034',
+      'AUN-034.1',
       await onAllBrokers(context, tokenLogin(name, token), 'accepted'),
       'logins with the token',
     )
       .equals(['accepted'])
       .orStop();
     expect(
-      'AUN-034',
+      'AUN-034.3',
       (await attempt(context, tokenLogin(name, { ...token, hmac: new Uint8Array(64) }))).isServed,
       'isServed',
     ).equals(false);
@@ -49,6 +49,6 @@ export default defineCase({
     };
     for (const [api, { errorCode }] of Object.entries(responses))
       expect('AUN-032', errorCode, `error code of ${api}`).isError('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
-    expect('AUN-034', await principalOn(worker), 'principal').equals(ann.principal);
+    expect('AUN-034.2', await principalOn(worker), 'principal').equals(ann.principal);
   },
 });

@@ -1,4 +1,4 @@
-import { DELEGATION_TOKEN_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { DELEGATION_TOKEN_NOT_FOUND } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
@@ -40,7 +40,9 @@ export default defineCase({
         renewers: [],
         maxLifetimeMs: askedMs,
       });
-      expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`).equals(NONE).orStop();
+      expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`)
+        .isError('NONE')
+        .orStop();
       const since = (ms: unknown): bigint => (ms as bigint) - token.issueTimestampMs;
       expect(
         'AUN-061',

@@ -21,8 +21,8 @@ export default defineCase({
     const acls = new Acls(context);
 
     const refused = await describeError(security.as(ann), open);
-    expect('ACL-001', refused, 'error code of Metadata without ACLs')
-      .equals(TOPIC_AUTHORIZATION_FAILED)
+    expect('ACL-001.1', refused, 'error code of Metadata without ACLs')
+      .isError('TOPIC_AUTHORIZATION_FAILED')
       .orStop();
     const kept = [
       prefixed(allow(ann, 'Describe', 'Topic', open.slice(0, -'open'.length))),
@@ -40,6 +40,7 @@ export default defineCase({
       'ACL-025',
       codes,
       'error codes of the first Metadata for an allowed, a denied and a formerly allowed name',
+      'error',
     ).equals([UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED]);
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
 
@@ -18,7 +17,7 @@ export default defineCase({
     const acls = new Acls(context);
 
     const tried = async () => await describeError(security.as(ann), topic);
-    expect('ACL-007', await tried(), 'error code of Metadata for a topic without ACLs').equals(NONE);
+    expect('ACL-007.1', await tried(), 'error code of Metadata for a topic without ACLs').isError('NONE');
     const bob = await security.user();
     const trials = [
       ['for another user on the topic', allow(bob, 'Write', 'Topic', topic), 29],
@@ -32,9 +31,10 @@ export default defineCase({
     for (const [what, acl, expected] of trials) {
       await acls.set(acl);
       expect(
-        'ACL-007',
+        'ACL-007.2',
         await acls.soon(tried, expected),
         `error code of Metadata with an ACL ${what}`,
+        'error',
       ).equals(expected);
     }
   },

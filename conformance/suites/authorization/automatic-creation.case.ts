@@ -1,8 +1,4 @@
-import {
-  NONE,
-  TOPIC_AUTHORIZATION_FAILED,
-  UNKNOWN_TOPIC_OR_PARTITION,
-} from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -36,18 +32,18 @@ export default defineCase({
       () => describeError(security.as(ann), topic),
       (errorCode) => errorCode === UNKNOWN_TOPIC_OR_PARTITION,
     );
-    expect('ACL-013', await ask(), 'error code of Metadata with Describe only').equals(
-      TOPIC_AUTHORIZATION_FAILED,
+    expect('ACL-013.1', await ask(), 'error code of Metadata with Describe only').isError(
+      'TOPIC_AUTHORIZATION_FAILED',
     );
     await acls.set(describe, allow(ann, 'Create', 'Group', topic));
-    expect('ACL-013', await describeError(client, topic), 'error code for a super user afterwards')
-      .equals(UNKNOWN_TOPIC_OR_PARTITION)
+    expect('ACL-013.1', await describeError(client, topic), 'error code for a super user afterwards')
+      .isError('UNKNOWN_TOPIC_OR_PARTITION')
       .orStop();
     await acls.set(describe, allow(ann, 'Create', 'Topic', topic));
     expect(
-      'ACL-013',
+      'ACL-013.2',
       await client.eventually(ask, (errorCode) => errorCode === NONE),
       'error code of Metadata with Create',
-    ).equals(NONE);
+    ).isError('NONE');
   },
 });

@@ -45,12 +45,15 @@ export default defineCase({
       [read, denied, other],
     ]) {
       const created = await client.call('CreateAcls', version, { creations });
-      expect('ACL-020', valuesAt(created, 'results.errorCode'), 'error codes of CreateAcls').equals(
-        creations.map(() => 0),
-      );
+      expect(
+        'ACL-020.1',
+        valuesAt(created, 'results.errorCode'),
+        'error codes of CreateAcls',
+        'error',
+      ).equals(creations.map(() => 0));
     }
     const all = [read, write, denied, other];
-    expect('ACL-020', await listed(all), 'ACLs in DescribeAcls')
+    expect('ACL-020.2', await listed(all), 'ACLs in DescribeAcls')
       .equals(textsOf(all))
       .orStop();
 
@@ -63,16 +66,17 @@ export default defineCase({
       (await client.call('DeleteAcls', client.version('DeleteAcls', version), { filters })).filterResults,
     );
     expect(
-      'ACL-023',
+      'ACL-023.1',
       deleted.map(({ errorCode }) => errorCode),
       'error codes of the filters',
+      'error',
     ).equals([NONE, NONE, NONE]);
     const matched = deleted.map(({ matchingAcls }) => textsOf(rowsOf(matchingAcls)));
     // ZooKeeper mode lists an ACL only for the first filter that matches it.
-    expect('ACL-023', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
+    expect('ACL-023.1', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
       textsOf([read, write, denied]),
     );
-    expect('ACL-023', matched[2], 'ACLs of a filter that matches none').equals([]);
-    expect('ACL-023', await listed([other]), 'ACLs afterwards').equals(textsOf([other]));
+    expect('ACL-023.2', matched[2], 'ACLs of a filter that matches none').equals([]);
+    expect('ACL-023.1', await listed([other]), 'ACLs afterwards').equals(textsOf([other]));
   },
 });

@@ -27,6 +27,7 @@ export default defineCase({
       'ACL-031',
       await acls.soon(remove, [NONE]),
       'error code of DeleteTopics with Delete on the cluster',
+      'error',
     ).equals([NONE]);
   },
 });

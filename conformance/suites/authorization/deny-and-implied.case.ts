@@ -65,14 +65,16 @@ export default defineCase({
         requirement,
         await acls.soon(tried, expected),
         `error codes of Metadata and Fetch with ${what}`,
+        'error',
       ).equals(expected);
     }
     const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: null }];
     const configs = await user.call('DescribeConfigs', { resources });
     expect(
-      'ACL-005',
+      'ACL-005.1',
       valuesAt(configs, 'results.errorCode'),
       'error code of DescribeConfigs with Allow AlterConfigs',
+      'error',
     ).equals([NONE]);
   },
 });

@@ -18,7 +18,9 @@ export default defineCase({
       for (const version of versionsOf(client, row)) {
         const { send, expected } = trialOf(ann, row, resources, version, row.needs[0]![1]);
         const codes = await send();
-        expect('ACL-010', codes, `error codes of ${nameOf(row)} v${version} without ACLs`).equals(expected);
+        expect('ACL-010', codes, `error codes of ${nameOf(row)} v${version} without ACLs`, 'error').equals(
+          expected,
+        );
       }
     }
   },

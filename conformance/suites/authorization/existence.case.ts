@@ -27,21 +27,26 @@ export default defineCase({
       const version = versionsOf(client, row).findLast((one) => one <= (lastByName[row.api] ?? one));
       if (version === undefined || row.form === 'by id' || (type !== 'Topic' && type !== 'Group')) continue;
       const codes = await trialOf(ann, row, missing, version, type).send();
-      expect('ACL-011', codes, `error codes of ${nameOf(row)} for a name that does not exist`).equals(
-        await trialOf(ann, row, existing, version, type).send(),
-      );
+      expect(
+        'ACL-011.1',
+        codes,
+        `error codes of ${nameOf(row)} for a name that does not exist`,
+        'error',
+      ).equals(await trialOf(ann, row, existing, version, type).send());
     }
     const byId = { topics: [{ name: null, topicId: existing.topicId }] };
     if ((client.versions('Metadata')?.max ?? 0) >= 12) {
       const response = await ann.call('Metadata', 12, byId);
-      expect('ACL-011', valuesAt(response, 'topics.name').filter(Boolean), 'names in Metadata by id').equals(
-        [],
-      );
+      expect(
+        'ACL-011.2',
+        valuesAt(response, 'topics.name').filter(Boolean),
+        'names in Metadata by id',
+      ).equals([]);
     }
     if ((client.versions('DeleteTopics')?.max ?? 0) >= 6) {
       const response = await ann.call('DeleteTopics', 6, { ...byId, timeoutMs: 30_000 });
       expect(
-        'ACL-011',
+        'ACL-011.2',
         valuesAt(response, 'responses.name').filter(Boolean),
         'names in DeleteTopics by id',
       ).equals([]);

@@ -20,16 +20,17 @@ export default defineCase({
       creations: [...invalid, valid],
     });
     expect(
-      'ACL-022',
+      'ACL-022.1',
       valuesAt(created, 'results.errorCode'),
       'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL',
+      'error',
     ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
     const acls = new Acls(context);
     const listed = await client.eventually(
       async () => await acls.listed({ principalFilter: valid.principal! }),
       (texts) => texts.length > 0,
     );
-    expect('ACL-022', listed, 'stored ACLs').equals(textsOf([valid]));
+    expect('ACL-022.2', listed, 'stored ACLs').equals(textsOf([valid]));
     await client.expectAlive();
   },
 });

@@ -25,7 +25,7 @@ export default defineCase({
         'transactionStates.transactionalId',
       ).includes(transactionalId);
     await acls.set(allow(ann, 'Describe', 'Cluster'));
-    expect('ACL-012', await listed(), 'ListTransactions has the id with Describe on the cluster').equals(
+    expect('ACL-012.2', await listed(), 'ListTransactions has the id with Describe on the cluster').equals(
       false,
     );
     await acls.set(
@@ -33,7 +33,7 @@ export default defineCase({
       allow(ann, 'Describe', 'Topic', shown),
     );
     expect(
-      'ACL-012',
+      'ACL-012.1',
       await acls.soon(listed, true),
       'ListTransactions has the id with Describe on it',
     ).equals(true);
@@ -42,7 +42,9 @@ export default defineCase({
         await security.as(ann).call('DescribeTransactions', 0, { transactionalIds: [transactionalId] }),
         'transactionStates.topics.topic',
       );
-    expect('ACL-012', await acls.soon(described, [shown]), 'topics in DescribeTransactions').equals([shown]);
+    expect('ACL-012.1', await acls.soon(described, [shown]), 'topics in DescribeTransactions').equals([
+      shown,
+    ]);
     await producer.finish(false);
   },
 });

@@ -36,7 +36,7 @@ export default defineCase({
         const names = valuesAt(await security.as(ann).request(api, client.version(api, atMost), body), path);
         return both.filter((name) => names.includes(name));
       };
-      expect('ACL-012', await acls.soon(ask, expected), `names in ${api}`).equals(expected);
+      expect('ACL-012.1', await acls.soon(ask, expected), `names in ${api}`).equals(expected);
     };
     await acls.set(allow(ann, 'Describe', 'Topic', shown), allow(ann, 'Describe', 'Group', shown));
     await expectListed('Metadata', 12, { topics: null }, 'topics.name');

@@ -1,8 +1,4 @@
-import {
-  NOT_CONTROLLER,
-  TOPIC_AUTHORIZATION_FAILED,
-  UNKNOWN_TOPIC_OR_PARTITION,
-} from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_CONTROLLER, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
@@ -47,8 +43,8 @@ export default defineCase({
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
     const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
-    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(
-      UNKNOWN_TOPIC_OR_PARTITION,
+    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
     );
     const deleted = await client.call('DeleteAcls', {
       filters: [filterFor(copied)],
@@ -68,8 +64,8 @@ export default defineCase({
       async () => await errorOf(later),
       (code) => code !== TOPIC_AUTHORIZATION_FAILED,
     );
-    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').equals(
-      UNKNOWN_TOPIC_OR_PARTITION,
+    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
     );
   },
 });

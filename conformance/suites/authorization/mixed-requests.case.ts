@@ -45,13 +45,16 @@ export default defineCase({
       topicData,
     });
     expect(
-      'ACL-009',
+      'ACL-009.1',
       codesOf(produced, 'responses', 'partitionResponses.errorCode'),
       'error codes of Produce',
+      'error',
     ).equals([TOPIC_AUTHORIZATION_FAILED, NONE]);
-    expect('ACL-009', [await endOffset(client, closed), await endOffset(client, open)], 'end offsets').equals(
-      [0n, 1n],
-    );
+    expect(
+      'ACL-009.2',
+      [await endOffset(client, closed), await endOffset(client, open)],
+      'end offsets',
+    ).equals([0n, 1n]);
 
     await client.store(closed, 0, bytes);
     const partitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 10_000 }];
@@ -59,29 +62,32 @@ export default defineCase({
       maxWaitMs: 0,
       topics: both.map((topic) => ({ topic, partitions })),
     });
-    expect('ACL-009', codesOf(fetched, 'responses', 'partitions.errorCode'), 'error codes of Fetch').equals([
-      TOPIC_AUTHORIZATION_FAILED,
-      NONE,
-    ]);
+    expect(
+      'ACL-009.1',
+      codesOf(fetched, 'responses', 'partitions.errorCode'),
+      'error codes of Fetch',
+      'error',
+    ).equals([TOPIC_AUTHORIZATION_FAILED, NONE]);
     const hasRecords = codesOf(fetched, 'responses', 'partitions.records').map(
       (value) => value instanceof Uint8Array && value.length > 0,
     );
-    expect('ACL-009', hasRecords, 'Fetch has records').equals([false, true]);
+    expect('ACL-009.2', hasRecords, 'Fetch has records').equals([false, true]);
 
     const version = client.version('Metadata', 9);
     const described = await user.call('Metadata', version, byName(version, both));
-    expect('ACL-009', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata').equals([
-      TOPIC_AUTHORIZATION_FAILED,
-      NONE,
-    ]);
+    expect('ACL-009.1', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata', 'error').equals(
+      [TOPIC_AUTHORIZATION_FAILED, NONE],
+    );
 
     const deleted = await user.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: both,
       timeoutMs: 30_000,
     });
-    expect('ACL-009', codesOf(deleted, 'responses', 'errorCode'), 'error codes of DeleteTopics').equals([
-      TOPIC_AUTHORIZATION_FAILED,
-      NONE,
-    ]);
+    expect(
+      'ACL-009.1',
+      codesOf(deleted, 'responses', 'errorCode'),
+      'error codes of DeleteTopics',
+      'error',
+    ).equals([TOPIC_AUTHORIZATION_FAILED, NONE]);
   },
 });

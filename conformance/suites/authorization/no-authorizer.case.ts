@@ -21,7 +21,7 @@ export default defineCase({
     ] as const;
     for (const [api, body, field, entries] of requests) {
       const response = await client.request(api, client.version(api), body);
-      expect('ACL-024', valuesAt(response, field), `error codes of ${api}`).equals(
+      expect('ACL-024', valuesAt(response, field), `error codes of ${api}`, 'error').equals(
         Array(entries).fill(SECURITY_DISABLED),
       );
     }

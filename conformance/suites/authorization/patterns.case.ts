@@ -27,7 +27,9 @@ export default defineCase({
         async () => await describeError(security.as(ann), name(suffix)),
         expected,
       );
-      expect(requirement, errorCode, `error code of Metadata for …-${suffix} ${why}`).equals(expected);
+      expect(requirement, errorCode, `error code of Metadata for …-${suffix} ${why}`, 'error').equals(
+        expected,
+      );
     };
     await expectVisible('ACL-001', 'ab', false, 'without ACLs');
     const bob = await security.user();

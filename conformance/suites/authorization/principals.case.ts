@@ -29,6 +29,7 @@ export default defineCase({
         'ACL-003',
         errorCode,
         `error code of Metadata for ${ann.principal} with an Allow for ${principal}`,
+        'error',
       ).equals(expected);
     }
   },

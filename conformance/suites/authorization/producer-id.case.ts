@@ -70,7 +70,7 @@ export default defineCase({
     for (const [what, set, expected] of trials) {
       await acls.set(...set);
       expect(
-        'ACL-014',
+        'ACL-014.1',
         await acls.soon(isRefused, expected),
         `InitProducerId is refused with ${what}`,
       ).equals(expected);

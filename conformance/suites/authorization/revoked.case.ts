@@ -38,18 +38,22 @@ export default defineCase({
     };
     // Each response then has the partition, because it has a record that the client has not passed.
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
-    expect('ACL-008', await fetch(), 'error codes before the Allow').equals([TOPIC_AUTHORIZATION_FAILED]);
+    expect('ACL-008', await fetch(), 'error codes before the Allow', 'error').equals([
+      TOPIC_AUTHORIZATION_FAILED,
+    ]);
     await acls.set(allow(ann, 'Read', 'Topic', topic));
     expect(
       'ACL-008',
       await acls.soon(fetch, [NONE]),
       'error codes in the same session after the Allow',
+      'error',
     ).equals([NONE]);
     await acls.set();
     expect(
       'ACL-008',
       await acls.soon(fetch, [TOPIC_AUTHORIZATION_FAILED]),
       'error codes in the same session after the Allow is deleted',
+      'error',
     ).equals([TOPIC_AUTHORIZATION_FAILED]);
   },
 });

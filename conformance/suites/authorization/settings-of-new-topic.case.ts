@@ -1,4 +1,4 @@
-import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { Acls, aclApis, allow } from '../../testkit/security/acls.ts';
@@ -26,15 +26,15 @@ export default defineCase({
       rowsOf((await security.as(ann).call('CreateTopics', body)).topics)[0] ?? {};
     await acls.set(allow(ann, 'Create', 'Topic', topic));
     const hidden = await acls.soon(create, ({ errorCode }) => errorCode === NONE);
-    expect('ACL-015', hidden.errorCode, 'error code with Create only').equals(NONE);
-    expect('ACL-015', hidden.topicConfigErrorCode, 'topic_config_error_code with Create only').equals(
-      TOPIC_AUTHORIZATION_FAILED,
+    expect('ACL-015.1', hidden.errorCode, 'error code with Create only').isError('NONE');
+    expect('ACL-015.1', hidden.topicConfigErrorCode, 'topic_config_error_code with Create only').isError(
+      'TOPIC_AUTHORIZATION_FAILED',
     );
-    expect('ACL-015', rowsOf(hidden.configs), 'configs with Create only').equals([]);
+    expect('ACL-015.1', rowsOf(hidden.configs), 'configs with Create only').equals([]);
     await acls.set(allow(ann, 'Create', 'Topic', topic), allow(ann, 'DescribeConfigs', 'Topic', topic));
     const shown = await acls.soon(create, ({ topicConfigErrorCode }) => topicConfigErrorCode === NONE);
-    expect('ACL-015', shown.topicConfigErrorCode, 'topic_config_error_code with DescribeConfigs').equals(
-      NONE,
+    expect('ACL-015.2', shown.topicConfigErrorCode, 'topic_config_error_code with DescribeConfigs').isError(
+      'NONE',
     );
   },
 });

@@ -46,17 +46,18 @@ export default defineCase({
       return valuesAt(response, 'assignment.topicPartitions.topicId');
     };
     expect(
-      'ACL-029',
+      'ACL-029.1',
       await client.eventually(beat, (ids) => ids.length > 0),
       'ids of the assigned topics',
     ).equals([topicId]);
     const described = await security.as(bob).call('ConsumerGroupDescribe', { groupIds: [groupId] });
     expect(
-      'ACL-029',
+      'ACL-029.2',
       valuesAt(described, 'groups.errorCode'),
       'error code of ConsumerGroupDescribe without Describe on the topic',
+      'error',
     ).equals([TOPIC_AUTHORIZATION_FAILED]);
-    expect('ACL-029', valuesAt(described, 'groups.members'), 'members in this response').equals([]);
+    expect('ACL-029.2', valuesAt(described, 'groups.members'), 'members in this response').equals([]);
     await client.call('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, deny } from '../../testkit/security/acls.ts';
 
@@ -18,6 +17,6 @@ export default defineCase({
     const acls = new Acls(context);
     await acls.set(deny(administrator, 'Read', 'Topic', topic));
     const { errorCode } = await security.as(administrator).fetch(topic, 0, 0n, { maxWaitMs: 0 });
-    expect('ACL-006', errorCode, 'error code of a Fetch by a super user with Deny Read').equals(NONE);
+    expect('ACL-006', errorCode, 'error code of a Fetch by a super user with Deny Read').isError('NONE');
   },
 });

@@ -73,7 +73,7 @@ export async function tryTable(
         isEnough ? undefined : lacking?.[1],
       );
       const what = `authorization errors of ${nameOf(row)} v${version} with ${granted ?? 'no operation'} on the ${type}`;
-      expect(requirement, await acls.soon(send, expected), what).equals(expected);
+      expect(requirement, await acls.soon(send, expected), what, 'error').equals(expected);
     }
   }
 }

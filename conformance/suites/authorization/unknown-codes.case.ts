@@ -22,6 +22,7 @@ export default defineCase({
       'ACL-034',
       valuesAt(created, 'results.errorCode'),
       'error codes for pattern type 99, permission type 99 and a principal without a type',
+      'error',
     ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST]);
 
     await new Acls(context).set(valid);
@@ -32,6 +33,7 @@ export default defineCase({
       'ACL-034',
       valuesAt(deleted, 'filterResults.errorCode'),
       `error codes for 99 in ${fields.join(', ')}, and for a valid filter`,
+      'error',
     ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
     expect('ACL-034', valuesAt(deleted, 'filterResults.matchingAcls.resourceName'), 'deleted ACLs').equals([
       name,

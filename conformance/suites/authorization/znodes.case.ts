@@ -1,7 +1,4 @@
-import {
-  TOPIC_AUTHORIZATION_FAILED,
-  UNKNOWN_TOPIC_OR_PARTITION,
-} from '../../../spec/protocol/generated/error-codes.ts';
+import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
@@ -44,8 +41,8 @@ export default defineCase({
       async () => await describeError(security.as(ann), other),
       (code) => code !== TOPIC_AUTHORIZATION_FAILED,
     );
-    expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').equals(
-      UNKNOWN_TOPIC_OR_PARTITION,
+    expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
     );
     await client.call('DeleteAcls', {
       filters: [filterFor(allow(ann, 'Describe', 'Topic', other))],

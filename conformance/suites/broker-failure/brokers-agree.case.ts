@@ -46,7 +46,7 @@ export default defineCase({
       expect('FAI-004', isAsStored, `Metadata of broker ${node} shows the stored state`).equals(true);
     }
     const { monotonicMs } = await client.now();
-    expect('FAI-004', monotonicMs - changedAtMs, 'milliseconds until all brokers agree').atMost(
+    expect('FAI-004', monotonicMs - changedAtMs, 'milliseconds until all brokers agree', 'duration').atMost(
       sessionTimeoutMs,
     );
   },

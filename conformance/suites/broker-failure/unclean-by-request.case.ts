@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
@@ -35,7 +34,7 @@ export default defineCase({
     await other.register(context);
     await other.untilReceived('UpdateMetadata', 'MEM-008');
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const after = await eventualStored(both, topic, 0, (state) => state.leader !== -1);
     expect('FAI-009', [after?.leader, after?.isr, after?.leaderEpoch], 'leader, ISR and leader epoch').equals(

@@ -60,7 +60,7 @@ export default defineCase({
         connection,
         timeoutMs: produceTimeoutMs,
       });
-      expect('FAI-006', errorCode, 'error code of Produce at the former leader').notEquals(NONE);
+      expect('FAI-006', errorCode, 'error code of Produce at the former leader', 'error').notEquals(NONE);
     }
 
     await cluster.mend(old, server);
@@ -69,6 +69,6 @@ export default defineCase({
     expect('FAI-006', isr, 'ISR when the former leader is back').equals(sorted(cluster.nodes));
     await producer.write(1, 'after');
     const read = valuesOf(await readUpTo(client, topic, 2n));
-    expect('FAI-006', read, 'records').equals(producer.acknowledged);
+    expect('FAI-006', read, 'records', 'log').equals(producer.acknowledged);
   },
 });

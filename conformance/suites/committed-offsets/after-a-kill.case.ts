@@ -39,9 +39,9 @@ export default defineCase({
     for (const [node, code] of early) {
       // A broker may coordinate groups from its start.
       if (node === coordinator && code === 0) continue;
-      expect('GRP-002', code, 'OffsetFetch to a broker that does not coordinate the group').isOneOfErrors(
-        retriable,
-      );
+      expect('GRP-002', code, 'OffsetFetch to a broker that does not coordinate the group', {
+        api: 'OffsetFetch',
+      }).isOneOfErrors(retriable);
     }
 
     const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
@@ -66,6 +66,7 @@ export default defineCase({
       'GRP-002',
       others,
       'error codes while the coordinator was loading, other than the retriable coordinator errors',
+      'error',
     ).equals([]);
     expect('GOF-001', [found.committedOffset, found.metadata], 'last offset of a simple consumer').equals([
       70n,
@@ -73,9 +74,9 @@ export default defineCase({
     ]);
 
     const back = member!.followCoordinator();
-    expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').equals(0);
+    expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').isError('NONE');
     const { errorCode, assignment } = await back.sync();
-    expect('GRP-017', [errorCode, text(assignment)], 'its assignment').equals([0, 'm0']);
+    expect('GRP-017', [errorCode, text(assignment)], 'its assignment', ['error']).equals([0, 'm0']);
     const { committedOffset } = await fetchOffset(client, group.id, topic);
     expect('GOF-001', committedOffset, 'last offset of the member').equals(39n);
     evidence('restarts');

@@ -30,9 +30,9 @@ export default defineCase({
       name,
       (partitions as readonly Tree[])[0]?.errorCode,
     ]);
-    expect('GOF-012', Object.fromEntries(codes), 'codes by topic').equals({ [read]: 86, [left]: 0 });
+    expect('GOF-012', Object.fromEntries(codes), 'codes by topic', 'error').equals({ [read]: 86, [left]: 0 });
     const offsetOf = async (topic: string) => (await fetchOffset(client, group.id, topic)).committedOffset;
-    expect('GOF-012', [await offsetOf(read), await offsetOf(left)], 'offsets after it').equals([4n, -1n]);
+    expect('GOF-012.2', [await offsetOf(read), await offsetOf(left)], 'offsets after it').equals([4n, -1n]);
     evidence('deleted');
 
     await member!.leave();
@@ -43,7 +43,7 @@ export default defineCase({
       (found) => found === -1n,
       { timeoutMs: 10_000 },
     );
-    expect('GOF-009', offset, 'offset of the topic that was created again').equals(-1n);
+    expect('GOF-009.1', offset, 'offset of the topic that was created again').equals(-1n);
     evidence('deleted');
   },
 });

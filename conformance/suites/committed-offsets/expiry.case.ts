@@ -59,7 +59,7 @@ export default defineCase({
       for (const [id, began] of since)
         if (!gone.has(id) && (await offsetOf(id)) === -1n) gone.set(id, (await seconds()) - began);
     }
-    expect('GOF-010', gone.get(short.id), 'seconds until this offset had expired').holds(
+    expect('GOF-010', gone.get(short.id), 'seconds until this offset had expired', 'duration').holds(
       (after: number | undefined) => after !== undefined && after >= 3 && after < 50,
       'about 5',
     );
@@ -67,11 +67,13 @@ export default defineCase({
       'GOF-010',
       gone.get(left.id),
       'seconds until the offset of the group without members had expired',
+      'duration',
     ).holds((after: number | undefined) => after !== undefined && after >= 50, 'about 60');
     expect(
       'GOF-023',
       gone.get(simple.id),
       'seconds until the offset of a group that never had members had expired',
+      'duration',
     ).holds((after: number | undefined) => after !== undefined && after >= 50, 'about 60');
     evidence('expired', gone.size);
     expect('GOF-010', await offsetOf(read.id), 'offset of the group that reads the topic').equals(2n);

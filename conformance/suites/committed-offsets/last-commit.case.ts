@@ -25,11 +25,15 @@ export default defineCase({
     ] as const;
     for (const [offset, metadata, leaderEpoch] of values) {
       const codes = await commitOrJoin(client, id, [{ topic, offset, metadata, leaderEpoch }], version);
-      expect('GOF-004', codes, `OffsetCommit of ${offset}`).equals([0]);
+      expect('GOF-004.1', codes, `OffsetCommit of ${offset}`, 'error').equals([0]);
       const found = await fetchOffset(client, id, topic);
       const wanted = [offset, metadata];
-      expect('GOF-004', [found.committedOffset, found.metadata], 'OffsetFetch after it').equals(wanted);
-      if (hasEpoch) expect('GOF-004', found.committedLeaderEpoch, 'leader epoch').equals(leaderEpoch);
+      expect('GOF-004.1', [found.committedOffset, found.metadata], 'OffsetFetch after it', [
+        'offset',
+        'detail',
+      ]).equals(wanted);
+      if (hasEpoch)
+        expect('GOF-004.1', found.committedLeaderEpoch, 'leader epoch', 'detail').equals(leaderEpoch);
       evidence('commits');
     }
   },

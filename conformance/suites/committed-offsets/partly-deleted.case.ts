@@ -51,15 +51,15 @@ export default defineCase({
     const codes = Object.fromEntries(
       rows.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
     );
-    expect('GOF-017', codes, 'error codes by partition').equals({ 1: 0, 7: 3 });
-    expect('GOF-017', await stored(), 'partitions with an offset').equals(
+    expect('GOF-017.1', codes, 'error codes by partition', 'error').equals({ 1: 0, 7: 3 });
+    expect('GOF-017.2', await stored(), 'partitions with an offset').equals(
       [`${topic}-0`, `${other}-0`, `${other}-1`].sort(),
     );
-    expect('GOF-017', (await stored(beside.id)).length, 'offsets of another group').equals(offsets.length);
+    expect('GOF-017.2', (await stored(beside.id)).length, 'offsets of another group').equals(offsets.length);
 
     await client.deleteTopic(other);
     const left = await client.eventually(stored, ({ length }) => length < 2);
-    expect('GOF-009', left, 'partitions with an offset after the other topic was deleted').equals([
+    expect('GOF-009.2', left, 'partitions with an offset after the other topic was deleted').equals([
       `${topic}-0`,
     ]);
   },

@@ -31,7 +31,7 @@ export default defineCase({
     const unknown = ['ILLEGAL_GENERATION', ...(version >= 9 ? ['GROUP_ID_NOT_FOUND'] : [])];
     const stray = { generationIdOrMemberEpoch: 1, memberId: 'ktck-nobody' };
     const [noGroup] = await commit(client, group.id, [{ topic, offset: 9n }], version, stray);
-    expect('GOF-006', noGroup, 'OffsetCommit of a member of an unknown group').isOneOfErrors(
+    expect('GOF-006.2', noGroup, 'OffsetCommit of a member of an unknown group').isOneOfErrors(
       unknown,
       'AMB-GOF-1',
     );
@@ -40,25 +40,30 @@ export default defineCase({
       expect('GOF-006', older, 'the same in version 8').isError('ILLEGAL_GENERATION');
     }
     const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
-    expect('GOF-006', simple, 'OffsetCommit without a membership').equals([0]);
+    expect('GOF-006.1', simple, 'OffsetCommit without a membership', 'error').equals([0]);
     const { committedOffset } = await fetchOffset(client, group.id, topic);
-    expect('GOF-006', committedOffset, 'offset of the new group').equals(1n);
+    expect('GOF-006.1', committedOffset, 'offset of the new group').equals(1n);
 
     const missing = [
       { topic: `${topic}-missing`, offset: 2n },
       { topic, partition: 7, offset: 2n },
       { topic, offset: 2n },
     ];
-    expect('GOF-007', await commitOrJoin(client, group.id, missing), 'codes with unknown partitions').equals([
-      3, 3, 0,
-    ]);
+    expect(
+      'GOF-007',
+      await commitOrJoin(client, group.id, missing),
+      'codes with unknown partitions',
+      'error',
+    ).equals([3, 3, 0]);
     await kept('GOF-007', 2n);
     const limit = Number(await brokerSetting(context, 'offset.metadata.max.bytes'));
     const long = [
       { topic, offset: 3n, metadata: 'x'.repeat(limit > 0 && limit < 32_000 ? limit + 1 : 32_000) },
       { topic: other, offset: 3n },
     ];
-    expect('GOF-008', await commitOrJoin(client, group.id, long), 'codes with long metadata').equals([12, 0]);
+    expect('GOF-008', await commitOrJoin(client, group.id, long), 'codes with long metadata', 'error').equals(
+      [12, 0],
+    );
     await kept('GOF-008', 2n);
     const beside = await fetchOffset(client, group.id, other);
     expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
@@ -67,12 +72,14 @@ export default defineCase({
       'GOF-008',
       await commitOrJoin(client, group.id, long.slice(0, 1)),
       'code with long metadata alone',
+      'error',
     ).equals([12]);
     await kept('GOF-008', 2n);
     expect(
       'GOF-007',
       await commitOrJoin(client, group.id, missing.slice(0, 2)),
       'codes with unknown partitions alone',
+      'error',
     ).equals([3, 3]);
 
     await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
@@ -92,7 +99,7 @@ export default defineCase({
     const c = await group.member();
     await c.sendJoin();
     await a!.heartbeatUntilError();
-    expect('GOF-022', await a!.commit(other, 5n), 'OffsetCommit while another member joins').equals(0);
+    expect('GOF-022', await a!.commit(other, 5n), 'OffsetCommit while another member joins').isError('NONE');
     expect('GOF-022', (await fetchOffset(client, group.id, other)).committedOffset, 'its offset').equals(5n);
     await a!.sendJoin();
     for (const member of [a!, c]) await member.receiveJoin();
@@ -108,9 +115,10 @@ export default defineCase({
     ]);
     await kept('GOF-021', 2n);
     expect(
-      'GOF-006',
+      'GOF-006.1',
       await commit(client, group.id, [{ topic, offset: 6n }]),
       'OffsetCommit without a membership after it',
+      'error',
     ).equals([0]);
   },
 });

@@ -39,7 +39,7 @@ export default defineCase({
       { protocols: [{ name: 'range', metadata: subscription(a) }] },
       { protocols },
     );
-    expect('GOF-024', await removeAll(group.id), 'OffsetDelete with two members').equals([
+    expect('GOF-024', await removeAll(group.id), 'OffsetDelete with two members', 'error').equals([
       kept,
       kept,
       deleted,
@@ -47,7 +47,7 @@ export default defineCase({
     await leaving!.leave();
     await staying!.join();
     await staying!.sync();
-    expect('GOF-024', await removeAll(group.id), 'OffsetDelete after one has left').equals([
+    expect('GOF-024.2', await removeAll(group.id), 'OffsetDelete after one has left', 'error').equals([
       kept,
       deleted,
       deleted,

@@ -37,7 +37,7 @@ export default defineCase({
     for (const node of coordinators) await cluster.restart(node, 'kill');
     for (const [change, groupId] of Object.entries(groups)) {
       const after = await stableOffset(client, groupId, topic);
-      expect('GOF-015', after, `offset of the group that was ${change}`).equals(before.get(groupId));
+      expect('GOF-015.1', after, `offset of the group that was ${change}`).equals(before.get(groupId));
     }
   },
 });

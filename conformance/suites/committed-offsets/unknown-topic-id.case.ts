@@ -22,7 +22,7 @@ export default defineCase({
 
     const offsets = ids.map((id) => ({ topic: id, topicId: id, offset: 4n }));
     const codes = await commitOrJoin(client, groupId, offsets, 10);
-    expect('GOF-007', codes, 'error codes for an unknown and a known id').equals([100, 0]);
+    expect('GOF-007', codes, 'error codes for an unknown and a known id', 'error').equals([100, 0]);
 
     const groups = [{ groupId, topics: ids.map((id) => ({ topicId: id, partitionIndexes: [0] })) }];
     const fetched = inOrder(rowsOf((await client.call('OffsetFetch', 10, { groups })).groups)[0]?.topics);
@@ -30,6 +30,7 @@ export default defineCase({
       'GOF-016',
       fetched.map(({ errorCode, committedOffset }) => [errorCode, committedOffset]),
       'error codes and offsets',
+      'error',
     ).equals([
       [100, -1n],
       [0, 4n],

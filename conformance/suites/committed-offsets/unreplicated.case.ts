@@ -81,18 +81,19 @@ export default defineCase({
         'COORDINATOR_NOT_AVAILABLE',
         'REQUEST_TIMED_OUT',
       ]);
-      expect('GOF-018', await offset(), 'offset while no follower has the next one').equals(1n);
+      expect('GOF-018.1', await offset(), 'offset while no follower has the next one').equals(1n);
       const found = [];
       for (const groupId of others) found.push((await fetchOffset(client, groupId, topic)).committedOffset);
-      expect('GOF-018', found, 'offsets of the other groups meanwhile').equals([10n, -1n, 20n]);
+      expect('GOF-018.1', found, 'offsets of the other groups meanwhile').equals([10n, -1n, 20n]);
       expect(
-        'GOF-018',
+        'GOF-018.1',
         (await leader.receiveSync()).errorCode,
         'error code of the SyncGroup of a leader',
+        'error',
       ).notEquals(0);
     });
     await member!.storeOffset(topic, 3n);
-    expect('GOF-018', await offset(), 'offset after the next commit').equals(3n);
+    expect('GOF-018.1', await offset(), 'offset after the next commit').equals(3n);
 
     await producer.add(topic);
     await producer.write(topic, 'a');
@@ -107,32 +108,37 @@ export default defineCase({
       const add = async (): Promise<unknown> => await producer.tryAddOne(topic);
       const busy = 'CONCURRENT_TRANSACTIONS';
       expect(
-        'TXN-034',
+        'TXN-034.2',
         await client.eventually(add, (code) => code !== 0),
         'error code of AddPartitionsToTxn meanwhile',
       ).isError(busy);
-      expect('TXN-034', (await producer.tryEnd(false)).errorCode, 'error code of an abort meanwhile').isError(
-        busy,
-      );
       expect(
-        'TXN-034',
+        'TXN-034.2',
+        (await producer.tryEnd(false)).errorCode,
+        'error code of an abort meanwhile',
+      ).isError(busy);
+      expect(
+        'TXN-034.2',
         (await producer.tryInit()).errorCode,
         'error code of InitProducerId meanwhile',
       ).isError(busy);
       const reply = await ending.receive(watchMs);
-      expect('TXN-034', reply.kind === 'answer' && reply.body.errorCode === 0, 'EndTxn has succeeded').equals(
-        false,
-      );
       expect(
-        'TXN-034',
+        'TXN-034.1',
+        reply.kind === 'answer' && reply.body.errorCode === 0,
+        'EndTxn has succeeded',
+      ).equals(false);
+      expect(
+        'TXN-034.1',
         await markersIn(client, topic, 0, 0),
         'markers while no follower has the decision',
       ).equals([]);
     });
     expect(
-      'TXN-034',
+      'TXN-034.1',
       await committedValues(client, topic, 1),
       'committed records when the followers are back',
+      'log',
     ).equals(['a0']);
   },
 });

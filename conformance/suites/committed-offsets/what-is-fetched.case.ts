@@ -59,7 +59,7 @@ export default defineCase({
           .orStop();
       if (version < 8) return shown(answer.topics);
       expect(
-        'GOF-002',
+        'GOF-002.3',
         beside && [beside.errorCode, shown(beside.topics)],
         'response for another group',
       ).equals([0, { [keys[1]!]: [[0, 3n, 0, '']] }]);
@@ -73,7 +73,7 @@ export default defineCase({
       ],
       [keys[1]!]: [[0, ...none]],
     };
-    expect('GOF-002', await fetch(id, some), 'offsets of three partitions').equals(wanted);
+    expect('GOF-002.1', await fetch(id, some), 'offsets of three partitions').equals(wanted);
     const nothing = {
       [keys[0]!]: [
         [0, ...none],
@@ -81,9 +81,9 @@ export default defineCase({
       ],
       [keys[1]!]: [[0, ...none]],
     };
-    expect('GOF-002', await fetch(unused.id, some), 'offsets of an unknown group').equals(nothing);
+    expect('GOF-002.1', await fetch(unused.id, some), 'offsets of an unknown group').equals(nothing);
     if (version < 2) return;
-    expect('GOF-002', await fetch(unused.id, null), 'all offsets of an unknown group').equals({});
-    expect('GOF-002', await fetch(id, null), 'all offsets').equals({ [keys[0]!]: [[1, 8n, 0, '']] });
+    expect('GOF-002.2', await fetch(unused.id, null), 'all offsets of an unknown group').equals({});
+    expect('GOF-002.2', await fetch(id, null), 'all offsets').equals({ [keys[0]!]: [[1, 8n, 0, '']] });
   },
 });

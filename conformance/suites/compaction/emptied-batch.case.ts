@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { filesOf, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -38,6 +37,7 @@ export default defineCase({
       'CMP-008',
       emptied && [emptied.recordsCount, emptied.attributes, emptied.baseTimestamp, emptied.maxTimestamp],
       'record count, attributes, base and max timestamp of the emptied batch',
+      ['offset', 'offset', 'offset', 'time'],
     ).equals([0, 0, -1n, timestamp]);
     expect(
       'CMP-008',
@@ -48,6 +48,7 @@ export default defineCase({
       'CMP-008',
       emptied && [emptied.producerId, emptied.producerEpoch, emptied.baseSequence],
       'producer id, epoch and sequence of the emptied batch',
+      ['other'],
     ).equals([producerId, producerEpoch, 3]);
     if (emptied) evidence('emptied');
 
@@ -57,7 +58,7 @@ export default defineCase({
     });
     await untilServed(client, table.topic);
     const retry = await produce(3);
-    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(NONE);
+    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').isError('NONE');
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');
   },

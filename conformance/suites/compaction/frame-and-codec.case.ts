@@ -40,7 +40,7 @@ export default defineCase({
         .equals(true)
         .orStop();
       const left = now!.records.map(({ offset }) => offset);
-      expect('CMP-016', left, `offsets ${what}`).equals(
+      expect('CMP-016', left, `offsets ${what}`, 'cleaned-log').equals(
         wanted.filter((one) => one >= old.baseOffset && one <= old.baseOffset + 8n),
       );
       expect('CMP-016', headerOf(now!), `header ${what}`).equals(headerOf(old));
@@ -49,7 +49,7 @@ export default defineCase({
         true,
       ]);
       const stamped = now!.records.reduce((max, { timestamp }) => (timestamp > max ? timestamp : max), -1n);
-      expect('CMP-016', now!.maxTimestamp, `max timestamp ${what}`).equals(
+      expect('CMP-016', now!.maxTimestamp, `max timestamp ${what}`, 'time').equals(
         stamp === 'CreateTime' ? stamped : old.maxTimestamp,
       );
       expect('CMP-017', now!.codec, `codec ${what}`).equals(codec);

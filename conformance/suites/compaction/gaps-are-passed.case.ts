@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -33,7 +32,7 @@ export default defineCase({
     for (let from = start; from < end; from++) {
       const next = batches.find((one) => lastOffset(one) >= from);
       const answer = await client.fetch(table.topic, 0, from, { version, connection });
-      expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).equals(NONE);
+      expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).isError('NONE');
       const got = answer.batches[0]?.baseOffset;
       expect('CMP-009', got, `base offset of the first batch in a Fetch at ${from}`).equals(next?.baseOffset);
       if (next !== undefined && next.baseOffset > from) evidence('gaps');

@@ -36,9 +36,16 @@ export default defineCase({
       table.expectWhole(batches, `after kill ${kill}`);
       const offsets = batches.flatMap(({ records }) => records.map(({ offset }) => offset));
       const found = new Set(offsets);
-      expect('CMP-010', offsets.length, `records after kill ${kill}, each counted once`).equals(found.size);
+      expect('CMP-010', offsets.length, `records after kill ${kill}, each counted once`, 'records').equals(
+        found.size,
+      );
       const lost = table.survivors.filter(({ offset }) => !found.has(offset)).map(({ offset }) => offset);
-      expect('CMP-010', lost, `lost offsets after kill ${kill} that cleaning had to keep`).equals([]);
+      expect(
+        'CMP-010',
+        lost,
+        `lost offsets after kill ${kill} that cleaning had to keep`,
+        'lost-records',
+      ).equals([]);
       evidence('kills');
     }
     const end = (await client.listOffset(table.topic, 0, special.latest)).offset;

@@ -66,9 +66,10 @@ export default defineCase({
         expect('CMP-006', isMarker, `the commit marker of ${name} is there ${when}`).equals(true);
       }
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
-      expect('CMP-006', found, `offsets for a read_committed consumer ${when}`).equals(
-        table.survivingOffsets,
-      );
+      expect('CMP-006', found, `offsets for a read_committed consumer ${when}`, {
+        compares: 'cleaned-log',
+        key: 'committed',
+      }).equals(table.survivingOffsets);
     }
   },
 });

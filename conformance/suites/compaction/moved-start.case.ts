@@ -12,6 +12,7 @@ export default defineCase({
   id: 'compaction/moved-start',
   why: 'DeleteRecords can move the log start offset beyond the clean part, into a batch and into a transaction.',
   checks: ['CMP-019', 'CMP-006', 'CMP-002'],
+  trigger: 'fault',
   apis: { ...transactionApis, DeleteRecords: 0 },
   waitsFor: ['compaction'],
 
@@ -42,7 +43,7 @@ export default defineCase({
       const wanted = fromStart(table.survivors);
       const found = fromStart(dataOf(await table.readUntil((all) => fromStart(all).length <= wanted.length)));
       const aborted = found.filter(({ offset }) => table.aborted.has(offset));
-      expect('CMP-006', aborted, `aborted records after round ${round}`).equals([]);
+      expect('CMP-006', aborted, `aborted records after round ${round}`, 'cleaned-log').equals([]);
       expect('CMP-019', found, `records from the start on after round ${round}`).equals(wanted).orStop();
       expect('CMP-002', await earliest(context, table.topic), `log start offset after round ${round}`).equals(
         start,

@@ -36,7 +36,7 @@ export default defineCase({
     const found = recordOffsets(batches);
     const all = table.sent.map(({ offset }) => offset);
     const survivors = table.survivingOffsets;
-    expect('CMP-030', found, 'remaining offsets').oneOf([survivors, all], 'AMB-CMP-2');
+    expect('CMP-030', found, 'remaining offsets', 'cleaned-log').oneOf([survivors, all], 'AMB-CMP-2');
     table.expectWhole(batches, 'of the log that ends in an old message');
     await client.expectAlive();
   },

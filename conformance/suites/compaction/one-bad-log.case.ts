@@ -45,7 +45,7 @@ export default defineCase({
       'remaining offsets of the valid log, a round later',
     );
     const closed = (await segmentsOf(disk, bad.topic)).map(({ base, sizeBytes }) => [base, sizeBytes]);
-    expect('CMP-022', closed, 'bases and sizes of the segments of the damaged log').equals(
+    expect('CMP-022', closed, 'bases and sizes of the segments of the damaged log', 'other').equals(
       before.map(({ base, sizeBytes }) => [base, sizeBytes]),
     );
     await client.expectAlive();

@@ -42,7 +42,7 @@ export default defineCase({
     }
     const offsets = recordOffsets(await table.read());
     const expected = [...before, ...table.sent.slice(from)].map(({ offset }) => offset);
-    expect('CMP-015', offsets, 'offsets after the change back to delete').equals(expected);
+    expect('CMP-015.2', offsets, 'offsets after the change back to delete', 'cleaned-log').equals(expected);
 
     await change('compact');
     batches = await table.cleaned('CMP-015', 'remaining offsets after the second change to compact');

@@ -27,7 +27,7 @@ export default defineCase({
       await untilServed(client, table.topic);
     }
     const retry = await produce(3);
-    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(NONE);
+    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').isError('NONE');
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');
     const gap = await produce(9);
@@ -35,7 +35,7 @@ export default defineCase({
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     );
     const next = await produce(6);
-    expect('CMP-007', next.errorCode, 'error code of the next sequence').equals(NONE);
+    expect('CMP-007', next.errorCode, 'error code of the next sequence').isError('NONE');
     if (next.errorCode === NONE) evidence('appended');
     await client.expectAlive();
   },

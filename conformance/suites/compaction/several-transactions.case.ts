@@ -33,7 +33,7 @@ export default defineCase({
         name,
       );
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
-      expect('CMP-006', found, `offsets for a read_committed consumer ${name}`).equals(
+      expect('CMP-006', found, `offsets for a read_committed consumer ${name}`, 'cleaned-log').equals(
         table.survivingOffsets,
       );
     }

@@ -61,7 +61,12 @@ export default defineCase({
       const now = BigInt(Math.ceil((await client.now()).wallMs));
       if (now >= earliest) break; // The machine was too slow: from now on a tombstone may be removed.
       const found = recordOffsets(batches);
-      expect('CMP-004', found, `remaining offsets ${earliest - now} ms before the horizon`).equals(expected);
+      expect(
+        'CMP-004',
+        found,
+        `remaining offsets ${earliest - now} ms before the horizon`,
+        'cleaned-log',
+      ).equals(expected);
       expect('CMP-005', horizons(batches), `horizons after round ${round + 2}`).equals(first);
       table.expectWhole(batches, `after round ${round + 2}`);
       evidence('roundsWithin');

@@ -40,20 +40,28 @@ export default defineCase({
     const batches = await aged.readUntil((found) => found.length < aged.sent.length);
     const found = dataOf(batches);
     const removed = aged.sent.filter(({ offset }) => !found.some((one) => one.offset === offset));
-    expect('CMP-003', removed.length, 'old records that were cleaned').atLeast(1);
+    expect('CMP-003.1', removed.length, 'old records that were cleaned').atLeast(1);
     expect(
-      'CMP-003',
+      'CMP-003.1',
       removed.filter(({ offset }) => offset >= young).map(({ offset }) => offset),
       'young records that were removed',
+      'lost-records',
     ).equals([]);
     for (const key of ['a', 'b']) {
       const left = found.filter((one) => one.key === key && one.offset < young);
-      expect('CMP-003', left.length, `remaining old records of ${key} before the young ones`).atLeast(1);
+      expect(
+        'CMP-003.1',
+        left.length,
+        `remaining old records of ${key} before the young ones`,
+        'lost-records',
+      ).atLeast(1);
     }
     const active = await Table.create(context, topicName('active'));
     await active.send(rowsOf(20, 2, 'active'));
     await control.cleanRound('CMP-003', rowsOf(30, 3, 'again'), 'remaining offsets in the control topic');
     const all = recordOffsets(await active.read());
-    expect('CMP-003', all, 'offsets of the active segment').equals(active.sent.map(({ offset }) => offset));
+    expect('CMP-003.1', all, 'offsets of the active segment', 'cleaned-log').equals(
+      active.sent.map(({ offset }) => offset),
+    );
   },
 });

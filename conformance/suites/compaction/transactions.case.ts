@@ -43,7 +43,9 @@ export default defineCase({
       table.expectWhole(batches, name);
       const rows = Object.fromEntries([...table.rows].map(([key, { value }]) => [key, value]));
       const committed = byKey(await committedIn(client, table.topic));
-      expect('CMP-006', committed, `last values for a read_committed consumer ${name}`).equals(rows);
+      expect('CMP-006', committed, `last values for a read_committed consumer ${name}`, 'cleaned-log').equals(
+        rows,
+      );
       evidence('rounds');
       return batches;
     };
@@ -64,14 +66,16 @@ export default defineCase({
     const batches = await table.readUntil((found) => found.length <= stays.length);
     const left = recordOffsets(batches);
     expect(
-      'CMP-003',
+      'CMP-003.1',
       left.filter((one) => one >= undecided),
       'offsets from the open transaction on',
+      'cleaned-log',
     ).equals(stays.filter((one) => one >= undecided));
     expect(
       'CMP-006',
       left.filter((one) => one < undecided),
       'offsets below the open transaction',
+      'cleaned-log',
     ).equals(stays.filter((one) => one < undecided));
     evidence('undecided', stays.filter((one) => one >= undecided).length);
     evidence('rounds');

@@ -43,11 +43,16 @@ export default defineCase({
     const found = recordOffsets(batches);
     const isLate = (offset: bigint): boolean => offset >= young;
     const isEarly = (offset: bigint): boolean => offset < young;
-    expect('CMP-003', found.filter(isLate), 'offsets from the young segment on').equals(
+    expect('CMP-003.1', found.filter(isLate), 'offsets from the young segment on', 'cleaned-log').equals(
       wanted.filter(isLate),
     );
     const lost = wanted.filter((offset) => isEarly(offset) && !found.includes(offset));
-    expect('CMP-003', lost, 'offsets that were removed for a record that is not cleaned').equals([]);
+    expect(
+      'CMP-003.2',
+      lost,
+      'offsets that were removed for a record that is not cleaned',
+      'lost-records',
+    ).equals([]);
     expect('CMP-019', found.filter(isEarly), 'offsets before the young segment').equals(
       wanted.filter(isEarly),
     );

@@ -15,7 +15,7 @@ export default defineCase({
     await client.createTopic(topic);
     for (const value of ['gzip ', ' zstd']) {
       const codes = await errorsOf(client, [[TOPIC, topic, [[name, SET, value]]]]);
-      expect('CFG-030', codes, `error codes of "${value}"`).equals([NONE]).orStop();
+      expect('CFG-030', codes, `error codes of "${value}"`, 'error').equals([NONE]).orStop();
       const shown = await untilValue(client, [TOPIC, topic, name], value.trim());
       expect('CFG-030', shown, name).equals(value.trim());
     }

@@ -52,7 +52,7 @@ export default defineCase({
       expect('CFG-041', synonymsOf(entries.get(name)), `synonyms of ${name}`).equals(synonyms);
 
     const codes = await errorsOf(client, [[BROKER, node, [[millis, SET, '7000000']]]]);
-    expect('CFG-041', codes, 'error codes of the change').equals([NONE]).orStop();
+    expect('CFG-041', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
     const finer = await until(client, [TOPIC, topic, 'retention.ms'], (entry) => entry?.value === '7000000');
     expect('CFG-041', synonymsOf(finer), `synonyms of retention.ms with ${millis}`).equals([
       `${millis}=7000000 (2)`,

@@ -31,12 +31,17 @@ export default defineCase({
     await client.createTopic(own, { configs: { [name]: '100000' } });
     const produce = async (topic: string, what: string, error: string): Promise<void> => {
       const { errorCode } = await client.produce(topic, 0, bytes);
-      expect('CFG-022', errorCode, what).isError(error);
+      expect('CFG-022.1', errorCode, what).isError(error);
       evidence('produced');
     };
     const before = (await described(client, TOPIC, plain, [name])).get(name)?.value;
     const limit = String(bytes.length - 1);
-    expect('CFG-022', await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]), 'error codes')
+    expect(
+      'CFG-022.1',
+      await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]),
+      'error codes',
+      'error',
+    )
       .equals([NONE])
       .orStop();
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);

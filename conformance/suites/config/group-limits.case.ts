@@ -44,7 +44,7 @@ export default defineCase({
     await expectLimits(context, 'CFG-042', [GROUP, ''], ['INVALID_REQUEST'], trialsOf(interval, [], [5_000]));
 
     const codes = await errorsOf(client, [[GROUP, group, [[interval, SET, '2000']]]]);
-    expect('CFG-042', codes, 'error codes of the change').equals([NONE]).orStop();
+    expect('CFG-042', codes, 'error codes of the change', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-042', [GROUP, group, interval], '2000');
     const entries = await described(client, GROUP, group);
     for (const [name, value, source] of [

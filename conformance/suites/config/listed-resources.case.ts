@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 
@@ -28,7 +27,7 @@ export default defineCase({
         ({ type, name }) =>
           isAsked(type) && !resources.some((one) => one.resourceType === type && one.resourceName === name),
       );
-      expect('CFG-036', answer.errorCode, `error code for the types [${types}]`).equals(NONE);
+      expect('CFG-036', answer.errorCode, `error code for the types [${types}]`).isError('NONE');
       expect('CFG-036', missing, `missing resources of the types [${types}]`).equals([]);
       const others = resources.filter(({ resourceType }) => !isAsked(resourceType));
       expect('CFG-036', others, `resources of other types than [${types}]`).equals([]);

@@ -48,7 +48,9 @@ export default defineCase({
     for (const [operation, value, list] of steps) {
       const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
       const what = `after operation ${operation} with ${value}`;
-      expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`).equals([NONE]);
+      expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`, 'error').equals([
+        NONE,
+      ]);
       const entry = await until(
         client,
         [TOPIC, topic, 'cleanup.policy'],

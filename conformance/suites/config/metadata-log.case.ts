@@ -51,7 +51,7 @@ export default defineCase({
     ] as const;
     for (const change of changes) {
       const codes = await errorsOf(client, [[TOPIC, topic, change]]);
-      expect('CFG-026', codes, 'error codes').equals([NONE]).orStop();
+      expect('CFG-026', codes, 'error codes', 'error').equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-007', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
     let records: unknown[] = [];

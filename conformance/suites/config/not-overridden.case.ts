@@ -17,7 +17,7 @@ export default defineCase({
     const overrides = entries
       .filter(({ configSource }) => configSource === ofTheTopic)
       .map(({ name }) => name);
-    expect('CFG-017', overrides, 'overrides reported for a topic that has none').equals([]);
+    expect('CFG-017.2', overrides, 'overrides reported for a topic that has none').equals([]);
 
     const other = topicName('other');
     await client.createTopic(other, {
@@ -26,6 +26,6 @@ export default defineCase({
     });
     const own = (await described(client, TOPIC, other)).get('retention.ms');
     if (own?.value === '123456789')
-      expect('CFG-017', own.configSource, 'source of a value that CreateTopics has set').equals(ofTheTopic);
+      expect('CFG-017.2', own.configSource, 'source of a value that CreateTopics has set').equals(ofTheTopic);
   },
 });

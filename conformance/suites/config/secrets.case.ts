@@ -31,7 +31,7 @@ export default defineCase({
     ]);
     const strange = 'plugin.token';
     const set = await errorsOf(client, [[BROKER, node, [[strange, SET, 'open sesame']]]]);
-    expect('CFG-021', set, 'error codes').equals([NONE]).orStop();
+    expect('CFG-021', set, 'error codes', 'error').equals([NONE]).orStop();
     const row = await until(client, [BROKER, node, strange], (entry) => entry !== undefined);
     const synonyms = (row?.synonyms ?? []) as readonly { value?: unknown }[];
     expect(

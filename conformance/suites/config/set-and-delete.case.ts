@@ -24,9 +24,9 @@ export default defineCase({
     const other = await createWithSomeSetting(client, topic, { configs: { 'retention.ms': '5000' } });
     const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
-    expect('CFG-007', await errorsOf(client, set, { version }), 'SET').equals([NONE]);
+    expect('CFG-007.1', await errorsOf(client, set, { version }), 'SET', 'error').equals([NONE]);
     expect(
-      'CFG-007',
+      'CFG-007.1',
       await untilValue(client, [TOPIC, topic, 'retention.ms'], '6000'),
       'retention.ms after SET',
     ).equals('6000');
@@ -35,22 +35,23 @@ export default defineCase({
     await client.createTopic(fresh, { subjectDefaults: true });
     const byDefault = (await valuesOf(client, fresh, ['retention.ms']))['retention.ms'];
     const remove = [[TOPIC, topic, [['retention.ms', DELETE, null] as const]] as const];
-    expect('CFG-007', await errorsOf(client, remove, { version }), 'DELETE').equals([NONE]);
+    expect('CFG-007.1', await errorsOf(client, remove, { version }), 'DELETE', 'error').equals([NONE]);
     const entry = await until(
       client,
       [TOPIC, topic, 'retention.ms'],
       (row) => row?.configSource !== 1 && row?.value === byDefault,
     );
-    expect('CFG-007', entry?.value, 'retention.ms after DELETE').equals(byDefault);
-    expect('CFG-017', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
+    expect('CFG-007.1', entry?.value, 'retention.ms after DELETE').equals(byDefault);
+    expect('CFG-017.2', entry?.configSource, 'source of retention.ms after DELETE').notEquals(1);
 
     expect(
-      'CFG-007',
+      'CFG-007.2',
       await errorsOf(client, remove, { version }),
       'DELETE of a configuration that is not set',
+      'error',
     ).equals([NONE]);
     const others = await valuesOf(client, topic, [other, 'cleanup.policy']);
-    expect('CFG-007', others, 'configurations that were not requested').equals({
+    expect('CFG-007.3', others, 'configurations that were not requested').equals({
       [other]: '7000',
       'cleanup.policy': policy,
     });

@@ -47,10 +47,10 @@ export default defineCase({
     const others = await defaultsOfAll(client);
     const hasDefault = others.some(([setting, , source]) => setting === broker && source === 3);
     if (hasDefault && fromFile === undefined) untestable(`the cluster has a default for ${broker} already`);
-    expect('CFG-022', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
+    expect('CFG-022.2', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
       const codes = await errorsOf(client, [[type, resource, [line]]]);
-      expect('CFG-017', codes, `error codes of ${line.join(' ')}`)
+      expect('CFG-017.1', codes, `error codes of ${line.join(' ')}`, 'error')
         .equals([NONE])
         .orStop();
     };
@@ -65,7 +65,7 @@ export default defineCase({
         source,
       ]);
       const [first] = entry?.synonyms ?? [];
-      expect('CFG-018', [first?.value, first?.source], 'the first synonym').equals([value, source]);
+      expect('CFG-018.1', [first?.value, first?.source], 'the first synonym').equals([value, source]);
       evidence('layers');
       return entry;
     };
@@ -75,13 +75,13 @@ export default defineCase({
     await inForce(topic, '800000', 3);
     await client.createTopic(other, { subjectDefaults: true });
     const elsewhere = await until(client, [TOPIC, other, name], (row) => row?.value === '800000');
-    expect('CFG-022', elsewhere?.value, 'a topic that was created afterwards').equals('800000');
+    expect('CFG-022.1', elsewhere?.value, 'a topic that was created afterwards').equals('800000');
     const added = (await defaultsOfAll(client)).filter(
       ([setting]) => !others.some(([old]) => old === setting),
     );
-    expect('CFG-022', added, 'new settings of all brokers').equals([[broker, '800000', 3]]);
+    expect('CFG-022.2', added, 'new settings of all brokers').equals([[broker, '800000', 3]]);
     const notForAll = others.filter(([, , source]) => source !== 3);
-    expect('CFG-022', notForAll, 'settings of all brokers that were made elsewhere').equals([]);
+    expect('CFG-022.2', notForAll, 'settings of all brokers that were made elsewhere').equals([]);
     await change(BROKER, node, [broker, SET, '700000']);
     await inForce(topic, '700000', 2);
     await change(TOPIC, topic, [name, SET, '600000']);
@@ -93,14 +93,14 @@ export default defineCase({
             [broker, fromFile, 4],
             [broker, kafkaDefault, 5],
           ];
-    expect('CFG-018', synonymsOf(entry), 'all synonyms, in the order of precedence').equals([
+    expect('CFG-018.1', synonymsOf(entry), 'all synonyms, in the order of precedence').equals([
       [name, '600000', 1],
       [broker, '700000', 2],
       [broker, '800000', 3],
       ...below,
     ]);
     const bare = await described(client, TOPIC, topic, [name]);
-    expect('CFG-018', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
+    expect('CFG-018.2', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
 
     await change(TOPIC, topic, [name, DELETE, null]);
     await inForce(topic, '700000', 2);

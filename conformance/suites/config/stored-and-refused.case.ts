@@ -19,7 +19,7 @@ export default defineCase({
     const [node] = cluster.nodes;
     for (const resource of ['', String(node)]) {
       const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);
-      expect('CFG-032', codes, `error codes for broker "${resource}"`).equals([NONE]).orStop();
+      expect('CFG-032', codes, `error codes for broker "${resource}"`, 'error').equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-017', [BROKER, String(node), name], stored);
     await cluster.stop(node!, 'clean');

@@ -41,7 +41,9 @@ export default defineCase({
       return logAppendTimeMs;
     };
     const changeTo = async (change: Change, wanted: string): Promise<void> => {
-      expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes').equals([NONE]);
+      expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes', 'error').equals([
+        NONE,
+      ]);
       await waitForConfig(client, 'CFG-007', [TOPIC, topic, change[0]], wanted);
     };
     const before = (await until(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;
@@ -50,9 +52,9 @@ export default defineCase({
     await produce('with max.message.bytes below the batch', 'MESSAGE_TOO_LARGE');
     await changeTo(['max.message.bytes', DELETE, null], String(before));
     const own = await produce('with the default again', 'NONE');
-    expect('CFG-014', own, 'append time with CreateTime').equals(-1n);
+    expect('CFG-014', own, 'append time with CreateTime', 'time').equals(-1n);
     await changeTo(['message.timestamp.type', SET, 'LogAppendTime'], 'LogAppendTime');
     const stamped = await produce('with LogAppendTime', 'NONE', true);
-    expect('CFG-014', stamped, 'append time with LogAppendTime').atLeast(0n);
+    expect('CFG-014', stamped, 'append time with LogAppendTime', 'time').atLeast(0n);
   },
 });

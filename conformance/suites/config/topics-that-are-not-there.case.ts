@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { change, changingApis, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
@@ -29,6 +28,6 @@ export default defineCase({
     const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], {
       api: String(axis.api),
     });
-    expect('CFG-004', results[0]?.errorCode, 'once the topic exists').equals(NONE);
+    expect('CFG-004', results[0]?.errorCode, 'once the topic exists').isError('NONE');
   },
 });

@@ -30,13 +30,13 @@ export default defineCase({
       return Object.fromEntries(results.map((row) => [row.resourceName, row.errorCode]));
     };
     const dryRun = await codes(true);
-    expect('CFG-010', dryRun[sound], 'a valid change').equals(0);
+    expect('CFG-010', dryRun[sound], 'a valid change').isError('NONE');
     await client.sleep(200);
     expect('CFG-010', await valuesOf(client, sound, ['retention.ms', other]), 'settings').equals({
       'retention.ms': '5000',
       [other]: '7000',
     });
-    expect('CFG-010', dryRun, 'error codes with validate_only').equals(await codes(false));
+    expect('CFG-010', dryRun, 'error codes with validate_only', 'error').equals(await codes(false));
     evidence('dryRuns', Object.keys(dryRun).length);
     await client.expectAlive();
   },

@@ -28,13 +28,11 @@ export default defineCase({
     const rowsOf = (result: Tree | undefined): readonly Tree[] => (result?.configs ?? []) as readonly Tree[];
 
     const [all] = await describeAll(client, [[TOPIC, topic, null]], { version });
-    expect(
-      'CFG-016',
-      [all?.errorCode, all?.resourceType, all?.resourceName],
-      'error code, type and name',
-    ).equals([NONE, TOPIC, topic]);
+    expect('CFG-016.2', [all?.errorCode, all?.resourceType, all?.resourceName], 'error code, type and name', [
+      'error',
+    ]).equals([NONE, TOPIC, topic]);
     const told = rowsOf(all).map((row) => String(row.name));
-    expect('CFG-016', new Set(told).size, 'different names').equals(told.length);
+    expect('CFG-016.1', new Set(told).size, 'different names').equals(told.length);
     evidence('entries', told.length);
 
     // One that the topic sets, one that the subject lists, and one that does not exist.
@@ -43,11 +41,10 @@ export default defineCase({
     const asked = [...Object.keys(wanted), 'no.such.config'];
     const [some] = await describeAll(client, [[TOPIC, topic, asked]], { version });
     const values = Object.fromEntries(rowsOf(some).map((row) => [row.name, row.value]));
-    expect('CFG-016', values, 'the requested values').equals(wanted);
-    expect('CFG-016', [some?.resourceType, some?.resourceName], 'type and name with a list').equals([
-      TOPIC,
-      topic,
-    ]);
+    expect('CFG-016.1', values, 'the requested values').equals(wanted);
+    expect('CFG-016.2', [some?.resourceType, some?.resourceName], 'type and name with a list', [
+      'error',
+    ]).equals([TOPIC, topic]);
     evidence('entries', rowsOf(some).length);
     if (version < 3) {
       expect('CFG-019', rowsOf(some)[0]?.configType ?? 0, 'no type before version 3').equals(0);

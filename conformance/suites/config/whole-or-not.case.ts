@@ -30,8 +30,9 @@ export default defineCase({
       'CFG-013',
       [bad, none].map((name) => byName.get(name)?.[0]),
       'resource types of the invalid changes',
+      'error',
     ).equals([TOPIC, TOPIC]);
-    expect('CFG-013', byName.get(good), 'the valid change').equals([TOPIC, good, 0]);
+    expect('CFG-013', byName.get(good), 'the valid change', ['error']).equals([TOPIC, good, 0]);
     expect('CFG-013', byName.get(none)?.[2], 'the topic that does not exist').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );

@@ -44,7 +44,7 @@ export default defineCase({
     for (const member of [...members, slow]) member.followCoordinator();
     const codes: unknown[] = [];
     for (const member of members) codes.push((await member.beat()).errorCode);
-    expect('CGP-014', codes, 'error codes of the first heartbeats').equals([0, 0]);
+    expect('CGP-014', codes, 'error codes of the first heartbeats', 'error').equals([0, 0]);
     await settle(context, members, 3);
     const after = members.map((member) => [member.epoch, member.has()]);
     expect('CGP-014', after, 'epochs and partitions after the restart').equals(before);

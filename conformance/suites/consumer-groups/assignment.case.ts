@@ -23,12 +23,12 @@ export default defineCase({
     const all = partitionsOf(topic, 5);
     const [a, b, c] = await openConsumers(context, 3, { topics: [topic] });
     const first = await a!.beat();
-    expect('CGP-001', first.errorCode, 'error code of the first heartbeat').equals(0).orStop();
-    expect('CGP-001', first.memberId, 'member id').equals(a!.id);
-    expect('CGP-001', first.memberEpoch, 'member epoch').atLeast(1);
-    expect('CGP-001', first.heartbeatIntervalMs, 'heartbeat interval').atLeast(1);
+    expect('CGP-001.1', first.errorCode, 'error code of the first heartbeat').isError('NONE').orStop();
+    expect('CGP-001.1', first.memberId, 'member id').equals(a!.id);
+    expect('CGP-001.1', first.memberEpoch, 'member epoch').atLeast(1);
+    expect('CGP-001.1', first.heartbeatIntervalMs, 'heartbeat interval').atLeast(1);
     await settle(context, [a!], 5);
-    expect('CGP-001', a!.has(), 'partitions of the only member').equals(all);
+    expect('CGP-001.2', a!.has(), 'partitions of the only member').equals(all);
 
     a!.hangs = true;
     for (let beat = 0; beat < 12; beat++) {

@@ -54,21 +54,19 @@ export default defineCase({
       topics: [topic],
     });
     const first = await fresh.beat();
-    expect('CGP-016', first.errorCode, 'join with the consumer protocol').equals(0).orStop();
+    expect('CGP-016', first.errorCode, 'join with the consumer protocol').isError('NONE').orStop();
     const sleep = async (): Promise<void> => await client.sleep(250);
     const shared = await follow(old, [fresh], sleep);
     const both = [...shared, ...fresh.has()].sort();
     expect('CGP-016', both, 'partitions of both members').equals(partitionsOf(topic, 4));
     expect('CGP-016', shared.length, 'partitions of the member with the classic protocol').equals(2);
 
-    expect('CGP-016', await fresh.leave(), 'error code when the other member leaves').equals(0);
+    expect('CGP-016', await fresh.leave(), 'error code when the other member leaves').isError('NONE');
     await old.heartbeatUntilError();
     const joined = await old.join();
-    expect(
-      'CGP-016',
-      [joined.errorCode, joined.leader],
-      'error code and leader of the next generation',
-    ).equals([0, old.id]);
+    expect('CGP-016', [joined.errorCode, joined.leader], 'error code and leader of the next generation', [
+      'error',
+    ]).equals([0, old.id]);
     const { groupState } = await group.describe();
     expect('CGP-016', groupState, 'state as a group with the classic protocol').equals('CompletingRebalance');
   },

@@ -27,7 +27,7 @@ export default defineCase({
       'join with the uniform assignor',
     ).isError('UNSUPPORTED_ASSIGNOR');
     expect('CGP-050', (await modern.beat()).errorCode, 'join without an assignor')
-      .equals(0)
+      .isError('NONE')
       .orStop();
     expect(
       'CGP-050',
@@ -38,7 +38,7 @@ export default defineCase({
     const group = await findGroup(context);
     const old = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
     expect('CGP-049', (await old.join()).errorCode, 'JoinGroup in a consumer group')
-      .equals(0)
+      .isError('NONE')
       .orStop();
     await modern.leave();
     const ids = rowsOf((await group.describe()).members).map(({ memberId }) => memberId);

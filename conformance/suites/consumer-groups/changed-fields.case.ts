@@ -32,7 +32,7 @@ export default defineCase({
         'CGP-044',
         (await member.beat(changes)).errorCode,
         `error code of a heartbeat with ${what}`,
-      ).equals(0);
+      ).isError('NONE');
       const { members, assignorName } = await describeConsumers(client, a.groupId);
       const shown = rowsOf(members).find(({ memberId }) => memberId === a.id);
       expect(

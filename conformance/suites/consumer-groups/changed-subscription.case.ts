@@ -39,10 +39,10 @@ export default defineCase({
       ['an empty list of names', { subscribedTopicNames: [] }, []],
     ] as const) {
       const { errorCode } = await member.beat({ ...unchanged, ...changes });
-      expect('CGP-038', errorCode, `error code of a heartbeat with ${what}`).equals(0).orStop();
+      expect('CGP-038', errorCode, `error code of a heartbeat with ${what}`).isError('NONE').orStop();
       const wanted = topics.map((topic) => `${topic}-0`).sort();
       const has = await client.eventually(look, (found) => found.join() === wanted.join());
-      expect('CGP-038', has, `partitions after a heartbeat with ${what}`).equals(wanted).orStop();
+      expect('CGP-038.2', has, `partitions after a heartbeat with ${what}`).equals(wanted).orStop();
     }
   },
 });

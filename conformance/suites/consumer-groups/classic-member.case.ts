@@ -141,9 +141,10 @@ export default defineCase({
       'CGP-027',
       [errorCode, generationId],
       'error code and generation after a restart of the static member',
+      ['error'],
     ).equals([0, old.generation]);
     expect('CGP-027', await old.heartbeat(), 'Heartbeat of its former process').isError('FENCED_INSTANCE_ID');
-    expect('CGP-027', await again.leave(), 'error code of LeaveGroup').equals(0);
+    expect('CGP-027', await again.leave(), 'error code of LeaveGroup').isError('NONE');
     await settle(context, [modern], 2);
     expect('CGP-027', modern.has(), 'partitions of the other member after it').equals(partitionsOf(topic, 2));
   },

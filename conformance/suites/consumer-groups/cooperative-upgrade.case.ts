@@ -50,7 +50,7 @@ export default defineCase({
       own(names);
       await old.join();
       const { errorCode, assignment } = await old.sync();
-      expect('CGP-045', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      expect('CGP-045', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
       return assigned(assignment as Uint8Array);
     };
     own([]);
@@ -59,7 +59,7 @@ export default defineCase({
     const { generation } = old;
 
     expect('CGP-045', (await modern.beat()).errorCode, 'join with the consumer protocol')
-      .equals(0)
+      .isError('NONE')
       .orStop();
     const shown = rowsOf((await describeConsumers(client, group.id)).members).find(
       ({ memberId }) => memberId === old.id,

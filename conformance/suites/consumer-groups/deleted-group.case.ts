@@ -38,18 +38,18 @@ export default defineCase({
 
     await member.leave();
     const { groupState, members } = await describeConsumers(client, groupId);
-    expect('CGP-013', [groupState, members], 'state and members after the last one has left').equals([
+    expect('CGP-013.1', [groupState, members], 'state and members after the last one has left').equals([
       'Empty',
       [],
     ]);
-    expect('CGP-039', await deleteGroup(client, groupId), 'error code of DeleteGroups afterwards')
-      .equals(0)
+    expect('CGP-039.2', await deleteGroup(client, groupId), 'error code of DeleteGroups afterwards')
+      .isError('NONE')
       .orStop();
     expect(
       'CGP-039',
       (await describeConsumers(client, groupId)).errorCode,
       'ConsumerGroupDescribe after it',
     ).isError('GROUP_ID_NOT_FOUND');
-    expect('CGP-039', await offset(), 'committed offset after it').equals(-1n);
+    expect('CGP-039.2', await offset(), 'committed offset after it').equals(-1n);
   },
 });

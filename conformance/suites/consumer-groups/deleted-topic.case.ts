@@ -30,7 +30,7 @@ export default defineCase({
 
     await client.deleteTopic(deleted);
     const rest = [...partitionsOf(kept, 2), ...partitionsOf(replaced, 2)].sort();
-    expect('CGP-037', await beatUntil(context, member, rest), 'partitions after a topic was deleted')
+    expect('CGP-037.1', await beatUntil(context, member, rest), 'partitions after a topic was deleted')
       .equals(rest)
       .orStop();
 
@@ -38,7 +38,7 @@ export default defineCase({
     const { topicId } = await client.createTopic(replaced, { partitions: 2 });
     const wanted = [...partitionsOf(kept, 2), ...partitionsOf(topicId, 2)].sort();
     expect(
-      'CGP-037',
+      'CGP-037.2',
       await beatUntil(context, member, wanted),
       'partitions after a topic was created again',
     ).equals(wanted);

@@ -29,12 +29,12 @@ export default defineCase({
     const options = { topics: [topic] };
     const fresh = new Consumer(client, connection, group.id, new Map(), memberId(context, 0), options);
     const { errorCode } = await fresh.beat();
-    expect('CGP-017', errorCode, 'first join with the consumer protocol').equals(0).orStop();
+    expect('CGP-017', errorCode, 'first join with the consumer protocol').isError('NONE').orStop();
     expect('CGP-017', await offset(), 'committed offset').equals(7n);
     await fresh.leave();
     const next = await group.member();
     const joined = await next.join();
-    expect('CGP-017', joined.errorCode, 'first join with the classic protocol').equals(0);
+    expect('CGP-017', joined.errorCode, 'first join with the classic protocol').isError('NONE');
     expect('CGP-017', await offset(), 'committed offset after that').equals(7n);
   },
 });

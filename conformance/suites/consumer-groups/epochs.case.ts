@@ -30,10 +30,12 @@ export default defineCase({
     expect('CGP-004', later.errorCode, `heartbeat with epoch ${epoch + 1} instead of ${epoch}`).isError(
       'FENCED_MEMBER_EPOCH',
     );
-    expect('CGP-004', (await a!.beat()).errorCode, 'heartbeat with the epoch of the member').equals(0);
+    expect('CGP-004.1', (await a!.beat()).errorCode, 'heartbeat with the epoch of the member').isError(
+      'NONE',
+    );
     a!.begin();
-    expect('CGP-004', (await a!.beat()).errorCode, 'second join').equals(0);
+    expect('CGP-004.2', (await a!.beat()).errorCode, 'second join').isError('NONE');
     await settle(context, [a!], 2);
-    expect('CGP-004', a!.has(), 'partitions after the second join').equals(partitionsOf(topic, 2));
+    expect('CGP-004.2', a!.has(), 'partitions after the second join').equals(partitionsOf(topic, 2));
   },
 });

@@ -27,16 +27,16 @@ export default defineCase({
       'INVALID_REGULAR_EXPRESSION',
     );
     await settle(context, [a!], 2);
-    expect('CGP-011', a!.has(), 'partitions of topics that match').equals(partitionsOf(first, 2));
+    expect('CGP-011.1', a!.has(), 'partitions of topics that match').equals(partitionsOf(first, 2));
     part!.options = { expression: first.slice(0, -1) };
     await settle(context, [a!, part!], 2);
-    expect('CGP-011', part!.has(), 'partitions of a member whose expression matches no whole name').equals(
+    expect('CGP-011.1', part!.has(), 'partitions of a member whose expression matches no whole name').equals(
       [],
     );
 
     const { topicId } = await client.createTopic(second, { partitions: 1 });
     await settle(context, [a!, part!], 3);
-    expect('CGP-011', a!.has(), 'partitions after a matching topic was created').equals(
+    expect('CGP-011.1', a!.has(), 'partitions after a matching topic was created').equals(
       [...partitionsOf(first, 2), `${topicId}-0`].sort(),
     );
   },

@@ -19,7 +19,7 @@ export default defineCase({
     await settle(context, present, 6);
     const before = present.map((member) => member.has());
     expect(
-      'ASG-005',
+      'ASG-005.2',
       before.map(({ length }) => length),
       'numbers of partitions of two members',
     )
@@ -27,12 +27,12 @@ export default defineCase({
       .orStop();
     await settle(context, members, 6);
     expect(
-      'ASG-005',
+      'ASG-005.2',
       members.map((member) => member.has().length),
       'numbers of partitions of three members',
     ).equals([2, 2, 2]);
     const kept = present.map((member, i) => member.has().filter((each) => before[i]!.includes(each)).length);
-    expect('ASG-005', kept, 'numbers of partitions that stay with the first two').equals([2, 2]);
+    expect('ASG-005.3', kept, 'numbers of partitions that stay with the first two').equals([2, 2]);
 
     const [leaving, ...staying] = members;
     const had = staying.map((member) => member.has());
@@ -43,7 +43,7 @@ export default defineCase({
       member.has().filter((each) => had[i]!.includes(each)).length,
     ]);
     expect(
-      'ASG-005',
+      'ASG-005.3',
       counts,
       'numbers of partitions, and of those that stay, after a member has left',
     ).equals([

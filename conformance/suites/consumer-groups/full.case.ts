@@ -44,12 +44,12 @@ export default defineCase({
     ]);
 
     a.begin();
-    expect('CGP-029', (await a.beat()).errorCode, 'error code when a member joins again').equals(0);
+    expect('CGP-029', (await a.beat()).errorCode, 'error code when a member joins again').isError('NONE');
     await b.leave();
     expect(
       'CGP-029',
       (await c.beat()).errorCode,
       'error code for the third after another one has left',
-    ).equals(0);
+    ).isError('NONE');
   },
 });

@@ -29,7 +29,7 @@ export default defineCase({
       );
     const other = await a!.beat({ serverAssignor: 'ktck' });
     expect('CGP-009', other.errorCode, 'heartbeat with an unknown assignor').isError('UNSUPPORTED_ASSIGNOR');
-    expect('CGP-009', (await a!.beat()).errorCode, 'valid heartbeat').equals(0);
+    expect('CGP-009.1', (await a!.beat()).errorCode, 'valid heartbeat').isError('NONE');
     await client.expectAlive();
   },
 });

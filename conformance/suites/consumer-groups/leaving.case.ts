@@ -20,10 +20,10 @@ export default defineCase({
     const [topic, a, b] = await openOnTopic(context, 2, 4);
     await untilAssigned(context, [a!, b!], 4);
     const { epoch } = a!;
-    expect('CGP-005', await a!.leave(), 'error code when a member leaves').equals(0);
+    expect('CGP-005.1', await a!.leave(), 'error code when a member leaves').isError('NONE');
     const late = await a!.beat({ memberEpoch: epoch });
-    expect('CGP-005', late.errorCode, 'heartbeat of the member that has left').isError('UNKNOWN_MEMBER_ID');
+    expect('CGP-005.1', late.errorCode, 'heartbeat of the member that has left').isError('UNKNOWN_MEMBER_ID');
     await settle(context, [b!], 4);
-    expect('CGP-005', b!.has(), 'partitions of the other member').equals(partitionsOf(topic, 4));
+    expect('CGP-005.2', b!.has(), 'partitions of the other member').equals(partitionsOf(topic, 4));
   },
 });

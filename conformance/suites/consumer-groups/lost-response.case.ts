@@ -56,9 +56,10 @@ export default defineCase({
     ]);
     const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });
     expect(
-      'CGP-025',
+      'CGP-025.1',
       [errorCode, memberEpoch],
       'error code and epoch for the previous epoch with its own partition',
+      ['error'],
     ).equals([0, current]);
 
     const own = a.has();
@@ -69,7 +70,7 @@ export default defineCase({
     await b.leave();
     await untilAssigned(context, [a], 2);
     expect(
-      'CGP-025',
+      'CGP-025.2',
       (await a.beat({ memberEpoch: previous })).errorCode,
       'error code for an epoch before the previous one',
     ).isError(fenced);

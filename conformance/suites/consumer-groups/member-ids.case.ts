@@ -37,6 +37,7 @@ export default defineCase({
       'CGP-033',
       joined.map(({ errorCode }) => errorCode),
       'error codes of two joins',
+      'error',
     )
       .equals([0, 0])
       .orStop();
@@ -44,7 +45,7 @@ export default defineCase({
     expect('CGP-033', ids.size, 'number of different member ids').equals(2).orStop();
     for (const { memberId, memberEpoch } of joined) {
       const { errorCode } = await beat({ memberId: memberId!, memberEpoch: memberEpoch! });
-      expect('CGP-033', errorCode, 'error code of a heartbeat with that member id').equals(0);
+      expect('CGP-033', errorCode, 'error code of a heartbeat with that member id').isError('NONE');
     }
 
     for (const [what, changes, version] of [

@@ -40,9 +40,9 @@ export default defineCase({
       if ((await commitAs(own, 5n, name)) !== 0)
         context.untestable('the offsets that the case needs are refused');
 
-    expect('CGP-031', await offsetOf(), 'offset for a client outside of the group').equals(5n);
+    expect('CGP-031.1', await offsetOf(), 'offset for a client outside of the group').equals(5n);
     const withoutMember = await fetchAs({ memberId: null, memberEpoch: -1 });
-    expect('CGP-031', withoutMember, 'error code of OffsetFetch v9 without a member').isError('NONE');
+    expect('CGP-031.1', withoutMember, 'error code of OffsetFetch v9 without a member').isError('NONE');
     const unknown = 'UNKNOWN_MEMBER_ID';
     await expectNoEffect(context, offsetOf, [
       { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },
@@ -59,13 +59,13 @@ export default defineCase({
         send: () => remove(topic),
       },
     ]);
-    expect('GOF-012', await remove(unread), 'error code of OffsetDelete for another topic').isError('NONE');
-    expect('GOF-012', await offsetOf(unread), 'its offset').equals(-1n);
+    expect('GOF-012.2', await remove(unread), 'error code of OffsetDelete for another topic').isError('NONE');
+    expect('GOF-012.2', await offsetOf(unread), 'its offset').equals(-1n);
 
     await member!.leave();
-    expect('CGP-031', await commitAs({}, 7n), 'error code of OffsetCommit in the empty group').isError(
+    expect('CGP-031.2', await commitAs({}, 7n), 'error code of OffsetCommit in the empty group').isError(
       'NONE',
     );
-    expect('CGP-031', await offsetOf(), 'offset after it').equals(7n);
+    expect('CGP-031.2', await offsetOf(), 'offset after it').equals(7n);
   },
 });

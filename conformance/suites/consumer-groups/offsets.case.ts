@@ -39,14 +39,18 @@ export default defineCase({
       return answer.groups![0]!.errorCode;
     };
 
-    expect('CGP-010', await commit(a!, 0), 'commit with the epoch of the member').equals(0);
+    expect('CGP-010.1', await commit(a!, 0), 'commit with the epoch of the member').isError('NONE');
     const later = { generationIdOrMemberEpoch: a!.epoch + 1 };
-    expect('CGP-010', await commit(a!, 0, later), 'commit with a later epoch').isError('STALE_MEMBER_EPOCH');
+    expect('CGP-010.1', await commit(a!, 0, later), 'commit with a later epoch').isError(
+      'STALE_MEMBER_EPOCH',
+    );
     expect('CGP-010', await commit(a!, 0, { memberId: 'ktck' }), 'commit of an unknown member').isError(
       'UNKNOWN_MEMBER_ID',
     );
-    expect('CGP-010', await fetch(a!, a!.epoch), 'OffsetFetch with the epoch of the member').equals(0);
-    expect('CGP-010', await fetch(a!, a!.epoch + 1), 'OffsetFetch with another epoch').isError(
+    expect('CGP-010.2', await fetch(a!, a!.epoch), 'OffsetFetch with the epoch of the member').isError(
+      'NONE',
+    );
+    expect('CGP-010.2', await fetch(a!, a!.epoch + 1), 'OffsetFetch with another epoch').isError(
       'STALE_MEMBER_EPOCH',
     );
 
@@ -57,14 +61,16 @@ export default defineCase({
         'CGP-040',
         await commit(a!, number),
         `commit for partition ${number} before the confirmation`,
-      ).equals(0);
+      ).isError('NONE');
     await untilAssigned(context, [a!, b!], 2);
-    expect('CGP-010', await fetch(a!, before), 'OffsetFetch with an old epoch').isError('STALE_MEMBER_EPOCH');
+    expect('CGP-010.2', await fetch(a!, before), 'OffsetFetch with an old epoch').isError(
+      'STALE_MEMBER_EPOCH',
+    );
     const [partition] = b!.has();
     if (partition === undefined) return untestable('the other member gets no partition');
     const lost = Number(partition.split('-').at(-1));
     const stale = await commit(a!, lost, { generationIdOrMemberEpoch: before });
-    expect('CGP-010', stale, 'commit with an old epoch for a partition that another member has').isError(
+    expect('CGP-010.1', stale, 'commit with an old epoch for a partition that another member has').isError(
       'STALE_MEMBER_EPOCH',
     );
   },

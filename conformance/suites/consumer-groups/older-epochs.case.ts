@@ -53,14 +53,19 @@ export default defineCase({
     expect('CGP-041', await commitIn(older, [first], 1n), 'commit with the epoch of the assignment').equals([
       0,
     ]);
-    expect('CGP-010', await commitIn(older - 1, [first], 2n), 'commit with the epoch before it').equals([
-      stale,
-    ]);
-    expect('CGP-041', await commitIn(older, named, 3n), 'commit that also has a newer partition').equals([
-      stale,
-      stale,
-    ]);
-    expect('CGP-042', await commitIn(newer, [first], 4n, 8), 'commit with version 8').equals([
+    expect(
+      'CGP-010.1',
+      await commitIn(older - 1, [first], 2n),
+      'commit with the epoch before it',
+      'error',
+    ).equals([stale]);
+    expect(
+      'CGP-041',
+      await commitIn(older, named, 3n),
+      'commit that also has a newer partition',
+      'error',
+    ).equals([stale, stale]);
+    expect('CGP-042', await commitIn(newer, [first], 4n, 8), 'commit with version 8', 'error').equals([
       unsupportedVersion,
     ]);
     const { committedOffset } = await fetchOffset(client, member.groupId, first);
@@ -73,6 +78,8 @@ export default defineCase({
       'commit while the member gives up the partition',
     ).equals([0]);
     await member.beat();
-    expect('CGP-041', await commitIn(older, [first], 6n), 'commit after the confirmation').equals([stale]);
+    expect('CGP-041', await commitIn(older, [first], 6n), 'commit after the confirmation', 'error').equals([
+      stale,
+    ]);
   },
 });

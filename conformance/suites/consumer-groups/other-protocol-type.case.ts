@@ -18,7 +18,10 @@ export default defineCase({
     await group.gather([worker]);
     await worker.sync({ [worker.id]: new Uint8Array(0) });
     const { errorCode } = await consumer!.beat();
-    expect('CGP-022', errorCode, 'error code for the consumer').holds((code) => code !== 0, 'an error');
-    expect('CGP-022', await worker.heartbeat(), 'Heartbeat of the member').equals(0);
+    expect('CGP-022', errorCode, 'error code for the consumer', 'error').holds(
+      (code) => code !== 0,
+      'an error',
+    );
+    expect('CGP-022', await worker.heartbeat(), 'Heartbeat of the member').isError('NONE');
   },
 });

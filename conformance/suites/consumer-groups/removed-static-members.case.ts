@@ -33,18 +33,22 @@ export default defineCase({
     await untilAssigned(context, [former, away, other], 3);
 
     const memberEpoch = former.epoch;
-    expect('CGP-035', await former.leave(), 'error code when a static member leaves permanently').equals(0);
+    expect('CGP-035.1', await former.leave(), 'error code when a static member leaves permanently').isError(
+      'NONE',
+    );
     expect('CGP-035', (await former.beat({ memberEpoch })).errorCode, 'its next heartbeat').isError(
       'UNKNOWN_MEMBER_ID',
     );
-    expect('CGP-035', (await next.beat()).errorCode, 'join with its instance id')
-      .equals(0)
+    expect('CGP-035.1', (await next.beat()).errorCode, 'join with its instance id')
+      .isError('NONE')
       .orStop();
     for (const epoch of [-1, -2]) {
       expect('CGP-035', await former.leave(epoch), `epoch ${epoch} with the former member id`).isError(
         'FENCED_INSTANCE_ID',
       );
-      expect('CGP-035', (await next.beat()).errorCode, 'heartbeat of the new member after it').equals(0);
+      expect('CGP-035.2', (await next.beat()).errorCode, 'heartbeat of the new member after it').isError(
+        'NONE',
+      );
     }
 
     await untilAssigned(context, [next, away, other], 3);
@@ -55,10 +59,14 @@ export default defineCase({
       members,
     });
     const codes = rowsOf(answer.members).map((row) => `${row.groupInstanceId}: ${row.errorCode}`);
-    expect('CGP-036', codes.sort(), 'error codes of LeaveGroup').equals(['one: 0', 'two: 0', 'unknown: 25']);
+    expect('CGP-036.1', codes.sort(), 'error codes of LeaveGroup').equals([
+      'one: 0',
+      'two: 0',
+      'unknown: 25',
+    ]);
     const left = rowsOf((await describeConsumers(client, groupId)).members).map(({ memberId }) => memberId);
-    expect('CGP-036', left, 'members after it').equals([other.id]).orStop();
+    expect('CGP-036.1', left, 'members after it').equals([other.id]).orStop();
     const all = partitionsOf(topic, 3);
-    expect('CGP-036', await beatUntil(context, other, all), 'partitions of the last member').equals(all);
+    expect('CGP-036.2', await beatUntil(context, other, all), 'partitions of the last member').equals(all);
   },
 });

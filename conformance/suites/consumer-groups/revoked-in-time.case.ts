@@ -30,7 +30,9 @@ export default defineCase({
     for (let passedMs = 0; passedMs <= rebalanceTimeoutMs; passedMs += beatMs) {
       await client.sleep(beatMs);
       const codes = [(await a.beat()).errorCode, (await b.beat()).errorCode];
-      expect('CGP-024', codes, 'error codes of the heartbeats of both members').equals([0, 0]).orStop();
+      expect('CGP-024', codes, 'error codes of the heartbeats of both members', 'error')
+        .equals([0, 0])
+        .orStop();
     }
   },
 });

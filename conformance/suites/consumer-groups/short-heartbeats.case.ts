@@ -43,13 +43,13 @@ export default defineCase({
     const before = members.map((member) => member.has());
     for (let beat = 0; beat < calmBeats; beat++) {
       for (const member of members)
-        expect('CGP-021', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
-          .equals(0)
+        expect('CGP-021.1', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
+          .isError('NONE')
           .orStop();
       await client.sleep(beatMs);
     }
     expect(
-      'CGP-021',
+      'CGP-021.1',
       members.map((member) => member.has()),
       'partitions after short heartbeats',
     )
@@ -61,6 +61,6 @@ export default defineCase({
       await a.beat(short);
       await client.sleep(beatMs);
     }
-    expect('CGP-021', a.has(), 'partitions after the other member has left').equals(partitionsOf(topic, 4));
+    expect('CGP-021.2', a.has(), 'partitions after the other member has left').equals(partitionsOf(topic, 4));
   },
 });

@@ -39,7 +39,7 @@ export default defineCase({
     await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
     for (const member of [a, b, gone]) member.followCoordinator();
     expect(
-      'CGP-026',
+      'CGP-026.1',
       await describeConsumers(client, groupId),
       'ConsumerGroupDescribe after the kill',
     ).equals(before);
@@ -51,20 +51,20 @@ export default defineCase({
       topicPartitions: null,
     };
     for (const member of [a, b, a, b])
-      expect('CGP-026', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
-        .equals(0)
+      expect('CGP-026.1', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
+        .isError('NONE')
         .orStop();
-    expect('CGP-026', b.has(), 'partitions of the new member before the first member has confirmed').equals(
+    expect('CGP-026.2', b.has(), 'partitions of the new member before the first member has confirmed').equals(
       [],
     );
     expect(
-      'CGP-026',
+      'CGP-026.1',
       (await gone.beat({ instanceId: 'one' })).errorCode,
       'join with the instance id of the first member',
     ).isError('UNRELEASED_INSTANCE_ID');
     await settle(context, [a, b], 4);
     expect(
-      'CGP-026',
+      'CGP-026.2',
       [a.has().length, b.has().length],
       'numbers of partitions after the confirmation',
     ).equals([2, 2]);

@@ -28,13 +28,13 @@ export default defineCase({
       'UNRELEASED_INSTANCE_ID',
     );
     const gone = await a!.beat({ memberId: formerId, memberEpoch: -2, topicPartitions: null });
-    expect('CGP-008', gone.errorCode, 'error code when the member leaves temporarily').equals(0);
+    expect('CGP-008.1', gone.errorCode, 'error code when the member leaves temporarily').isError('NONE');
     a!.begin();
     await settle(context, [b!], others.length);
-    expect('CGP-008', b!.has(), 'partitions of the other member meanwhile').equals(others);
-    expect('CGP-008', (await a!.beat()).errorCode, 'join with the same instance id').equals(0);
+    expect('CGP-008.1', b!.has(), 'partitions of the other member meanwhile').equals(others);
+    expect('CGP-008.1', (await a!.beat()).errorCode, 'join with the same instance id').isError('NONE');
     await settle(context, [a!, b!], 4);
-    expect('CGP-008', a!.has(), 'partitions after the restart').equals(had);
+    expect('CGP-008.1', a!.has(), 'partitions after the restart').equals(had);
     const late = await a!.beat({ memberId: formerId });
     expect('CGP-008', late.errorCode, 'heartbeat with the former member id').isError('FENCED_INSTANCE_ID');
   },

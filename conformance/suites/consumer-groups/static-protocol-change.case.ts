@@ -39,10 +39,10 @@ export default defineCase({
       await member.leave(-2);
       const old = await group.member({ instanceId: member.options.instanceId!, protocols });
       expect('CGP-048', (await old.join()).errorCode, 'error code of JoinGroup')
-        .equals(0)
+        .isError('NONE')
         .orStop();
       const { errorCode, assignment } = await old.sync();
-      expect('CGP-048', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      expect('CGP-048', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
       expect('CGP-048', assigned(assignment as Uint8Array), 'partitions with the classic protocol').equals(
         partitions,
       );
@@ -51,7 +51,7 @@ export default defineCase({
 
     await restartAsClassic(a, ofA);
     expect('CGP-048', (await next.beat()).errorCode, 'join with the consumer protocol')
-      .equals(0)
+      .isError('NONE')
       .orStop();
     expect('CGP-048', next.has(), 'partitions with the consumer protocol').equals(ofA);
     const ids = rowsOf((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);

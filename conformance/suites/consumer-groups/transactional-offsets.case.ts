@@ -34,8 +34,8 @@ export default defineCase({
           member: { memberId, generationId },
         })
       ).errorCode;
-    expect('CGP-043', await commit('', -1, 4n), 'error code without a member').equals(0);
-    expect('TXN-013', await commit(id, epoch, 1n), 'error code for the member').equals(0);
+    expect('CGP-043', await commit('', -1, 4n), 'error code without a member').isError('NONE');
+    expect('TXN-013', await commit(id, epoch, 1n), 'error code for the member').isError('NONE');
     expect('TXN-013', await commit('nobody', epoch, 2n), 'error code for an unknown member').isError(
       'UNKNOWN_MEMBER_ID',
     );

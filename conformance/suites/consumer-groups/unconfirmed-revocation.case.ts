@@ -40,7 +40,7 @@ export default defineCase({
 
     const { groupState, members } = await describeConsumers(client, a.groupId);
     const targets = rowsOf(members).flatMap(({ targetAssignment }) => targetAssignment as readonly string[]);
-    expect('CGP-013', [groupState, targets.sort()], 'state and target partitions of the members').equals([
+    expect('CGP-013.1', [groupState, targets.sort()], 'state and target partitions of the members').equals([
       'Reconciling',
       partitionsOf(topic, 4),
     ]);

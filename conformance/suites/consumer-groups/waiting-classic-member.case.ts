@@ -45,18 +45,17 @@ export default defineCase({
     const follow = async (): Promise<readonly unknown[]> => {
       await old.join();
       const { errorCode, assignment } = await old.sync();
-      expect('CGP-046', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      expect('CGP-046', errorCode, 'error code of SyncGroup').isError('NONE').orStop();
       return [versionOf(assignment as Uint8Array), assigned(assignment as Uint8Array).length];
     };
 
     modern.hangs = true;
     await old.join();
     await untilTargets();
-    expect(
-      'CGP-046',
-      await follow(),
-      'version and size of the assignment while the other member has all',
-    ).equals([0, 0]);
+    expect('CGP-046', await follow(), 'version and size of the assignment while the other member has all', [
+      'other',
+      'other',
+    ]).equals([0, 0]);
     expect('CGP-046', await old.heartbeat(), 'Heartbeat meanwhile').equals(0);
     modern.hangs = false;
     await modern.beat();
@@ -64,15 +63,16 @@ export default defineCase({
     expect('CGP-046', await old.heartbeat(), 'Heartbeat when its partition is free').isError(
       'REBALANCE_IN_PROGRESS',
     );
-    expect('CGP-046', await follow(), 'version and size of the next assignment').equals([0, 1]);
+    expect('CGP-046', await follow(), 'version and size of the next assignment', ['other', 'other']).equals([
+      0, 1,
+    ]);
     expect('CGP-046', await old.heartbeat(), 'Heartbeat with its partition').equals(0);
 
     old.options = { protocols: [{ name: 'range', metadata: subscriptionWith(topic, [], 'west') }] };
-    expect(
-      'CGP-046',
-      await follow(),
-      'version and size of the assignment for a subscription in version 3',
-    ).equals([3, 1]);
+    expect('CGP-046', await follow(), 'version and size of the assignment for a subscription in version 3', [
+      'other',
+      'other',
+    ]).equals([3, 1]);
     await old.join();
     await newcomer.beat();
     await untilTargets();

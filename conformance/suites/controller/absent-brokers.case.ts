@@ -46,7 +46,7 @@ export default defineCase({
       const errorCode = await create(
         aTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
       );
-      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).equals(NONE).orStop();
+      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).isError('NONE').orStop();
       for (let partition = 0; partition < partitions; partition++) {
         const { replicas, isr, leader } = await stateOf(topic, partition);
         expect('TOP-050', [sorted(replicas), isr, leader], 'replicas, ISR and leader').equals([
@@ -89,7 +89,7 @@ export default defineCase({
     for (const [what, send] of refusals)
       expect('TOP-051', await send(), `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
     const codes = [await create(assigned(manual, [[0, [stopping, serving]]])), await grow([fenced, serving])];
-    expect('TOP-051', codes, 'error codes with one active broker').equals([NONE, NONE]).orStop();
+    expect('TOP-051', codes, 'error codes with one active broker', 'error').equals([NONE, NONE]).orStop();
     for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
       expect('TOP-051', [leader, isr], 'leader and ISR').equals([serving, [serving]]);
 

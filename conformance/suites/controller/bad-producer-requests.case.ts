@@ -23,7 +23,7 @@ export default defineCase({
         ...fields,
       });
       expect('TOP-025', answer.errorCode, `error code for ${what}`).isError('INVALID_REQUEST');
-      expect('TOP-025', answer.producerId, `producer id for ${what}`).equals(-1n);
+      expect('TOP-025', answer.producerId, `producer id for ${what}`, 'other').equals(-1n);
       evidence('refused');
     }
     await client.expectAlive();

@@ -39,6 +39,7 @@ export default defineCase({
       'TOP-048',
       codesOf(accepted),
       'error codes of two topics with as many records as the limit',
+      'error',
     ).equals([NONE, NONE]);
     const connection = await client.connect();
     const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
@@ -65,10 +66,10 @@ export default defineCase({
       const reply = await connection.receiveFrame(validation.timeoutMs);
       const results =
         reply.kind === 'frame' ? decodeResponse('CreateTopics', 5, reply.frame).body.topics : [];
-      expect('TOP-048', codesOf(results), `error codes for ${what}`).equals(topics.map(() => 44));
+      expect('TOP-048', codesOf(results), `error codes for ${what}`, 'error').equals(topics.map(() => 44));
     }
     const growth = await grow(client, [[name, 1 + mostRecords]], validation);
-    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).equals(NONE);
+    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).isError('NONE');
 
     const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
       id: 'TOP-049',
@@ -110,7 +111,7 @@ export default defineCase({
       'TOP-049',
       (await partitionState(client, name)).errorCode,
       'error code of the topic afterwards',
-    ).equals(NONE);
+    ).isError('NONE');
     await client.expectAlive();
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 
@@ -21,6 +20,6 @@ export default defineCase({
     const apart = (await create(client, version, [aTopic(topicName('a-b'))], { validateOnly: true }))
       .values()
       .next();
-    expect('TOP-014', apart.value?.errorCode, 'error code of a-b').equals(NONE);
+    expect('TOP-014', apart.value?.errorCode, 'error code of a-b').isError('NONE');
   },
 });

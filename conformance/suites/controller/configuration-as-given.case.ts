@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, createResults } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -17,7 +16,7 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis, topicName }) {
     const [result] = await createResults(client, Number(axis.version), [aTopic(topicName(), { configs })]);
-    expect('TOP-039', result?.errorCode, 'error code').equals(NONE).orStop();
+    expect('TOP-039', result?.errorCode, 'error code').isError('NONE').orStop();
     const values = new Map(((result?.configs ?? []) as readonly Tree[]).map((row) => [row.name, row.value]));
     for (const { name, value } of configs) {
       expect('TOP-039', values.get(name), name).equals(value);

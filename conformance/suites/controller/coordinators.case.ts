@@ -25,16 +25,16 @@ export default defineCase({
     const rows: readonly Tree[] = version >= 4 ? answer.coordinators! : [answer];
     // Before version 4 a response does not repeat its key.
     const answered = rows.map((row) => row.key ?? keys[0]).sort();
-    expect('TOP-026', answered, 'keys in the response').equals(keys);
+    expect('TOP-026.1', answered, 'keys in the response').equals(keys);
     for (const { errorCode, nodeId, host, port } of rows) {
       const place = [nodeId, host, port];
-      if (errorCode === NONE) expect('TOP-026', place, 'coordinator').oneOf(brokers);
+      if (errorCode === NONE) expect('TOP-026.1', place, 'coordinator').oneOf(brokers);
       const isNamed = errorCode !== NONE && (nodeId !== -1 || host !== '' || port !== -1);
       expect('WIRE-021', isNamed ? place : null, `coordinator returned with error ${errorCode}`).equals(null);
       if (version === 0 || keyType === 0 || keyType === 1) {
         const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
-        expect('TOP-026', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');
-        expect('TOP-027', errorCode, 'error code of a valid key type').notEquals(INVALID_REQUEST);
+        expect('TOP-026.2', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');
+        expect('TOP-027', errorCode, 'error code of a valid key type', 'error').notEquals(INVALID_REQUEST);
       } else expect('TOP-027', errorCode, `error code of key type ${keyType}`).isError('INVALID_REQUEST');
       evidence('answers');
     }

@@ -17,7 +17,7 @@ export default defineCase({
     const name = topicName();
     const topic = aTopic(name, { numPartitions: -1, replicationFactor: -1 });
     const result = (await create(client, Number(axis.version), [topic])).get(name);
-    expect('TOP-019', result?.errorCode, 'error code').equals(NONE).orStop();
+    expect('TOP-019', result?.errorCode, 'error code').isError('NONE').orStop();
     const version = client.version('Metadata', 8);
     const answer = await metadataUntil(
       client,

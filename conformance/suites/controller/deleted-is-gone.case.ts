@@ -18,9 +18,11 @@ export default defineCase({
     await client.store(name, 0, await aBatch(client));
     const codes = async (): Promise<readonly unknown[]> =>
       (await deleteByName(client, version, [name])).map((row) => row.errorCode);
-    expect('TOP-010', await codes(), 'error codes of the deletion').equals([NONE]);
-    expect('TOP-010', await existing(client, [name], 0), 'topics of that name').equals([]);
-    expect('TOP-010', await codes(), 'error codes of a second deletion').equals([UNKNOWN_TOPIC_OR_PARTITION]);
+    expect('TOP-010.1', await codes(), 'error codes of the deletion', 'error').equals([NONE]);
+    expect('TOP-010.2', await existing(client, [name], 0), 'topics of that name').equals([]);
+    expect('TOP-010.1', await codes(), 'error codes of a second deletion', 'error').equals([
+      UNKNOWN_TOPIC_OR_PARTITION,
+    ]);
 
     const untilError = async <Result extends { errorCode: number }>(send: () => Promise<Result>) =>
       await client.eventually(send, ({ errorCode }) => errorCode !== NONE, {
@@ -28,14 +30,14 @@ export default defineCase({
         intervalMs: 50,
       });
     const read = await untilError(async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }));
-    expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(NONE);
+    expect('TOP-010.2', read.errorCode, 'error code of a Fetch', 'error').notEquals(NONE);
     if (read.errorCode !== NONE)
       expect('WIRE-021', read.highWatermark, 'high watermark returned with the error').equals(-1n);
     const written = await client.produce(name, 0, await aBatch(client));
-    expect('TOP-010', written.errorCode, 'error code of a Produce').notEquals(NONE);
+    expect('TOP-010.2', written.errorCode, 'error code of a Produce', 'error').notEquals(NONE);
     // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.
     const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
-    expect('TOP-010', listed.errorCode, 'error code of ListOffsets').notEquals(NONE);
+    expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', 'error').notEquals(NONE);
     if (version >= 6) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
       const [row] = (await client.call('DeleteTopics', version, body)).responses;
@@ -44,7 +46,7 @@ export default defineCase({
       const other = topicName('by-id');
       const { topicId } = await client.createTopic(other);
       const byId = await client.call('DeleteTopics', version, { ...body, topics: [{ name: null, topicId }] });
-      expect('TOP-010', byId.responses[0]?.errorCode, 'error code of a deletion by id')
+      expect('TOP-010.1', byId.responses[0]?.errorCode, 'error code of a deletion by id')
         .isError('NONE')
         .orStop();
       await waitForDeletion(client, other);

@@ -19,11 +19,11 @@ export default defineCase({
       [...good, bad].map((name) => rows.filter((row) => row.name === name).map((row) => row.errorCode));
     if (created.every(({ errorCode }) => errorCode === NONE))
       untestable('the broker creates a topic without partitions (TOP-006)');
-    expect('TOP-021', codes(created), 'error codes of CreateTopics').equals([[0], [0], [37]]);
+    expect('TOP-021', codes(created), 'error codes of CreateTopics', 'error').equals([[0], [0], [37]]);
     expect('TOP-021', await existing(client, [...good, bad], 2), 'topics that exist').equals(good);
 
     const deleted = await deleteByName(client, client.version('DeleteTopics'), [good[0]!, bad, good[1]!]);
-    expect('TOP-021', codes(deleted), 'error codes of DeleteTopics').equals([[0], [0], [3]]);
+    expect('TOP-021', codes(deleted), 'error codes of DeleteTopics', 'error').equals([[0], [0], [3]]);
     expect('TOP-021', await existing(client, good, 0), 'remaining topics').equals([]);
     evidence('results', created.length + deleted.length);
   },

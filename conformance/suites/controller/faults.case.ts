@@ -61,7 +61,7 @@ export default defineCase({
       rows.map(({ name, fields }) => aTopic(name, fields)),
     );
     for (const { what, error, alsoPermitted, name } of rows) {
-      const answer = expect('TOP-006', results.get(name)?.errorCode, `error code for ${what}`);
+      const answer = expect('TOP-006', results.get(name)?.errorCode, `error code for ${what}`, 'error');
       if (alsoPermitted === undefined) answer.isError(error);
       else answer.isOneOfErrors([error, alsoPermitted], 'AMB-TOP-5');
       evidence('faults');

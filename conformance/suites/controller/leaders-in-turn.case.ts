@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -24,7 +23,7 @@ export default defineCase({
     const version = client.version('Metadata', 12);
     const firstBrokers = new Set<number>();
     for (const name of names) {
-      expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').equals(NONE).orStop();
+      expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
       const rows = await client.eventually(
         async () => {
           const body = await client.call('Metadata', version, byName(version, [name]));

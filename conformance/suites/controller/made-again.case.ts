@@ -27,27 +27,36 @@ export default defineCase({
     const version = client.version('Metadata', 12);
     const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));
     // A missing topic has the zero id, which also differs from the old one.
-    expect('TOP-023', byName?.errorCode, 'error code of the new topic').isError('NONE').orStop();
-    expect('TOP-023', byName?.topicId, 'id of the new topic').notEquals(oldId);
+    expect('TOP-023.1', byName?.errorCode, 'error code of the new topic').isError('NONE').orStop();
+    expect('TOP-023.1', byName?.topicId, 'id of the new topic').notEquals(oldId);
     const asked = { topics: [{ name: null, topicId: oldId }] };
     const [byId] = topicsOf(await client.call('Metadata', version, asked));
-    expect('TOP-023', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
+    expect('TOP-023.2', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
     const listed = await client.listOffset(name, 0, -1n);
-    expect('TOP-023', [listed.errorCode, listed.offset], 'log end of the new topic').equals([NONE, 0n]);
+    expect('TOP-023.1', [listed.errorCode, listed.offset], 'log end of the new topic', ['error']).equals([
+      NONE,
+      0n,
+    ]);
 
     if ((client.versions('Fetch')?.max ?? 0) >= 13) {
       const fetching = client.version('Fetch');
       const body = fetchBody(fetching, { topic: name, id: oldId, partition: 0, offset: 0n, maxWaitMs: 0 });
       const leader = await client.connect(await client.leaderOf(name));
       expect(
-        'TOP-023',
+        'TOP-023.2',
         firstErrorIn(await leader.call('Fetch', fetching, body)),
         'error code of a Fetch by the old id',
+        'error',
       ).notEquals(NONE);
     }
     if (client.version('DeleteTopics') >= 6) {
       const deleted = await client.call('DeleteTopics', { ...asked, timeoutMs: 15_000 });
-      expect('TOP-023', firstErrorIn(deleted), 'error code of DeleteTopics by the old id').notEquals(NONE);
+      expect(
+        'TOP-023.2',
+        firstErrorIn(deleted),
+        'error code of DeleteTopics by the old id',
+        'error',
+      ).notEquals(NONE);
     }
   },
 });

@@ -17,14 +17,14 @@ export default defineCase({
     await fill(client, topic, { batches: 2, recordsEach: 2 });
     const before = await grown(client, topic, 1);
     const codes = await grow(client, [[topic, 3]], { version: Number(axis.version) });
-    expect('TOP-030', codes.get(topic), 'error code').equals(NONE).orStop();
+    expect('TOP-030.1', codes.get(topic), 'error code').isError('NONE').orStop();
     const after = await grown(client, topic, 3);
     const rows = (after?.partitions ?? []) as readonly Tree[];
     const numbers = rows.map((row) => Number(row.partitionIndex)).sort((a, b) => a - b);
-    expect('TOP-030', numbers, 'partitions').equals([0, 1, 2]);
-    expect('TOP-030', after?.topicId, 'topic id').equals(before?.topicId);
+    expect('TOP-030.1', numbers, 'partitions').equals([0, 1, 2]);
+    expect('TOP-030.3', after?.topicId, 'topic id').equals(before?.topicId);
     for (const row of rows) {
-      expect('TOP-030', row.leaderEpoch, `leader epoch of partition ${row.partitionIndex}`).equals(0);
+      expect('TOP-030.2', row.leaderEpoch, `leader epoch of partition ${row.partitionIndex}`).equals(0);
       evidence('partitions');
     }
     const ends: unknown[] = [];
@@ -36,7 +36,9 @@ export default defineCase({
       );
       ends.push(listed.offset);
     }
-    expect('TOP-030', ends, 'end offsets').equals([4n, 0n, 0n]);
-    expect('TOP-030', (await client.fetchAll(topic, 0)).length, 'batches of partition 0').equals(2);
+    expect('TOP-030', ends, 'end offsets', 'offset').equals([4n, 0n, 0n]);
+    expect('TOP-030.3', (await client.fetchAll(topic, 0)).length, 'batches of partition 0', 'records').equals(
+      2,
+    );
   },
 });

@@ -1,6 +1,5 @@
 import {
   INVALID_TOPIC_EXCEPTION,
-  NONE,
   TOPIC_ALREADY_EXISTS,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
@@ -24,8 +23,8 @@ export default defineCase({
       async () => (await create(client, client.version('CreateTopics'), [aTopic(next)])).get(next)?.errorCode,
       (code) => code !== TOPIC_ALREADY_EXISTS && code !== INVALID_TOPIC_EXCEPTION,
     );
-    expect('TOP-045', errorCode, `error code of CreateTopics for ${axis.next} after a.b was deleted`).equals(
-      NONE,
+    expect('TOP-045', errorCode, `error code of CreateTopics for ${axis.next} after a.b was deleted`).isError(
+      'NONE',
     );
   },
 });

@@ -6,6 +6,7 @@ export default defineCase({
   id: 'controller/name-twice',
   why: `The broker cannot know which of two entries for one topic is correct; other topics are not affected.`,
   checks: ['TOP-017', 'TOP-021'],
+  trigger: 'invalid',
   axes: { version: { api: 'CreateTopics' } },
   minEvidence: { results: 2 },
 
@@ -16,7 +17,7 @@ export default defineCase({
     const results = await createResults(client, Number(axis.version), asked);
     const ofTwice = results.filter((result) => result.name === twice);
     const codes = new Set(ofTwice.map((result) => result.errorCode));
-    expect('TOP-017', [...codes], 'error codes of the name that was requested twice').equals([
+    expect('TOP-017', [...codes], 'error codes of the name that was requested twice', 'error').equals([
       INVALID_REQUEST,
     ]);
     const ofOnce = results.filter((result) => result.name === once);
@@ -24,6 +25,7 @@ export default defineCase({
       'TOP-021',
       ofOnce.map((result) => result.errorCode),
       'error codes of the other topic',
+      'error',
     ).equals([NONE]);
     evidence('results', results.length);
     const created = await existing(

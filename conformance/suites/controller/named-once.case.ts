@@ -29,7 +29,7 @@ export default defineCase({
     const body = { topics: requests[String(axis.way)]!, timeoutMs: 15_000 };
     const answer = await client.call('DeleteTopics', client.version('DeleteTopics', 6), body);
     const codes = answer.responses.map((row) => row.errorCode);
-    expect('TOP-022', codes, `error codes for ${axis.way}`).equals([INVALID_REQUEST]);
+    expect('TOP-022', codes, `error codes for ${axis.way}`, 'error').equals([INVALID_REQUEST]);
     await client.sleep(100);
     expect('TOP-022', await existing(client, [name], 1), 'the topic afterwards').equals([name]);
   },

@@ -36,11 +36,13 @@ export default defineCase({
     const both = await grow(client, [[topic, 2, [[unknown], []]]], { version });
     expect('TOP-032', both.get(topic), 'no increase, and bad assignments').isError('INVALID_PARTITIONS');
     evidence('refused');
-    expect('TOP-031', await partitionsOf(client, topic), 'partitions after the rejected requests').equals(2);
+    expect('TOP-031.1', await partitionsOf(client, topic), 'partitions after the rejected requests').equals(
+      2,
+    );
 
     const fitting = await grow(client, [[topic, 4, [[node], [node]]]], { version });
-    expect('TOP-031', fitting.get(topic), 'a valid assignment').equals(0).orStop();
-    expect('TOP-031', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
+    expect('TOP-031.2', fitting.get(topic), 'a valid assignment').isError('NONE').orStop();
+    expect('TOP-031.2', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
     await client.expectAlive();
   },
 });

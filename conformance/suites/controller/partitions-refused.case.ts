@@ -26,7 +26,7 @@ export default defineCase({
       { version },
     );
     expect('TOP-013', codes.get(none), 'a topic that does not exist').isError('UNKNOWN_TOPIC_OR_PARTITION');
-    expect('TOP-036', codes.get(fine), 'the other topic of the request').equals(0);
+    expect('TOP-036', codes.get(fine), 'the other topic of the request').isError('NONE');
     const partitions = (await grown(client, fine, 2))?.partitions as readonly unknown[] | undefined;
     expect('TOP-036', partitions?.length, 'partitions of the other topic').equals(2);
 

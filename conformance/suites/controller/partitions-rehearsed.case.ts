@@ -21,7 +21,7 @@ export default defineCase({
       [none, 2],
     ] as const;
     const codes = await grow(client, increases, { version, validateOnly: true });
-    expect('TOP-033', codes.get(sound), 'a valid increase').equals(0);
+    expect('TOP-033', codes.get(sound), 'a valid increase').isError('NONE');
     evidence('verdicts', codes.size);
     for (const timeoutMs of [0, -1]) {
       const expired = await grow(client, [[late, 2]], { version, timeoutMs });
@@ -32,7 +32,7 @@ export default defineCase({
     expect('TOP-033', await partitionsOf(client, sound), 'partitions after validate_only').equals(1);
     expect('TOP-035', await partitionsOf(client, late), 'partitions after the timeout').equals(1);
     const real = await grow(client, increases, { version });
-    expect('TOP-033', Object.fromEntries(codes), 'error codes with validate_only').equals(
+    expect('TOP-033', Object.fromEntries(codes), 'error codes with validate_only', 'error').equals(
       Object.fromEntries(real),
     );
     await client.expectAlive();

@@ -22,7 +22,7 @@ export default defineCase({
           { timeoutMs: 60_000 },
         );
         expect('TOP-024', answer.errorCode, 'error code').isOneOfErrors(['NONE'], 'AMB-TOP-1').orStop();
-        expect('TOP-024', answer.producerId, 'producer id').atLeast(0n);
+        expect('TOP-024', answer.producerId, 'producer id', 'other').atLeast(0n);
         expect('TOP-024', answer.producerEpoch, 'producer epoch').equals(0);
         given.push(answer.producerId);
         evidence('ids');

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
@@ -31,7 +30,7 @@ export default defineCase({
     const name = topicName();
     const topic = aTopic(name, { numPartitions: partitions, replicationFactor: 2 });
     const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
-    expect('TOP-042', result?.errorCode, 'error code of CreateTopics').equals(NONE).orStop();
+    expect('TOP-042', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
 
     const replicas = await client.eventually(
       async () => topicNamed(await metadata([name]), name)?.partitions ?? [],

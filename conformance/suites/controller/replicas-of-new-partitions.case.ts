@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
@@ -30,14 +29,14 @@ export default defineCase({
       [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
     );
     const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
-    expect('TOP-053', result?.errorCode, 'error code of CreateTopics').equals(NONE).orStop();
+    expect('TOP-053.1', result?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
     expect(
-      'TOP-053',
+      'TOP-053.2',
       [result?.numPartitions, result?.replicationFactor],
       'partitions and replicas in the response',
     ).equals([3, 2]);
     const placed = await replicasOf(3);
-    expect('TOP-053', placed, 'replicas').equals(given);
+    expect('TOP-053.1', placed, 'replicas').equals(given);
     if (placed.map(({ length }) => length).join() !== '2,2,2')
       untestable('Metadata does not show as many replicas as were assigned');
 
@@ -51,13 +50,20 @@ export default defineCase({
         'INVALID_REPLICA_ASSIGNMENT',
       );
     }
-    expect('TOP-053', (await grow(client, [[name, 5, further]])).get(name), 'error code of CreatePartitions')
-      .equals(NONE)
+    expect(
+      'TOP-053.1',
+      (await grow(client, [[name, 5, further]])).get(name),
+      'error code of CreatePartitions',
+    )
+      .isError('NONE')
       .orStop();
-    expect('TOP-053', await replicasOf(5), 'replicas after CreatePartitions').equals([...given, ...further]);
+    expect('TOP-053.1', await replicasOf(5), 'replicas after CreatePartitions').equals([
+      ...given,
+      ...further,
+    ]);
 
     expect('TOP-054', (await grow(client, [[name, 9]])).get(name), 'error code without assignments')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     expect(
       'TOP-054',

@@ -13,7 +13,9 @@ export default defineCase({
     const timeoutMs = Number(axis.timeoutMs);
     const results = await createResults(client, Number(axis.version), [aTopic(name)], { timeoutMs });
     const codes = results.map((row) => row.errorCode);
-    expect('TOP-028', codes, `error codes with a timeout of ${timeoutMs} ms`).equals([REQUEST_TIMED_OUT]);
+    expect('TOP-028', codes, `error codes with a timeout of ${timeoutMs} ms`, 'error').equals([
+      REQUEST_TIMED_OUT,
+    ]);
     await client.sleep(300);
     expect('TOP-028', await existing(client, [name], 0), 'topics that exist afterwards').equals([]);
   },

@@ -35,10 +35,10 @@ export default defineCase({
     );
     for (const name of [long, odd]) {
       expect(
-        'TOP-001',
+        'TOP-001.2',
         made.get(name)?.errorCode,
         `error code of a name of ${name.length} characters`,
-      ).equals(NONE);
+      ).isError('NONE');
       evidence('names');
     }
     const wrong = refused.filter((name) => results.get(name)?.errorCode === NONE);

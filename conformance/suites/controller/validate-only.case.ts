@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 
@@ -17,7 +16,7 @@ export default defineCase({
     await client.createTopic(there);
     const asked = [aTopic(there), aTopic(sound, { numPartitions: 5 }), aTopic(unsound, { numPartitions: 0 })];
     const results = await create(client, version, asked, { validateOnly: true });
-    expect('TOP-018', results.get(sound)?.errorCode, 'a valid topic').equals(NONE);
+    expect('TOP-018', results.get(sound)?.errorCode, 'a valid topic').isError('NONE');
     if (version >= 5)
       expect('TOP-018', results.get(sound)?.numPartitions, 'its number of partitions').equals(5);
     await client.sleep(200);
@@ -25,7 +24,7 @@ export default defineCase({
     const codesOf = (rows: typeof results): readonly unknown[] =>
       [there, sound, unsound].map((name) => rows.get(name)?.errorCode);
     const real = await create(client, version, asked);
-    expect('TOP-018', codesOf(results), 'error codes with validate_only').equals(codesOf(real));
+    expect('TOP-018', codesOf(results), 'error codes with validate_only', 'error').equals(codesOf(real));
     const sizesOf = (rows: typeof results): readonly unknown[] => {
       const { numPartitions, replicationFactor, configs } = rows.get(sound) ?? {};
       return [numPartitions, replicationFactor, configs?.length];

@@ -17,7 +17,7 @@ export default defineCase({
     const name = topicName();
     const configs = [{ name: 'retention.ms', value: '123456789' }];
     const result = (await create(client, version, [aTopic(name, { numPartitions: 2, configs })])).get(name);
-    expect('TOP-020', result?.errorCode, 'error code').equals(NONE).orStop();
+    expect('TOP-020', result?.errorCode, 'error code').isError('NONE').orStop();
     const metadata = client.version('Metadata', 12);
     const whole = (body: MetadataResponse): boolean => {
       const topic = topicNamed(body, name);
@@ -30,7 +30,9 @@ export default defineCase({
       );
       const values = (result?.configs ?? []) as readonly Tree[];
       const found = values.find((row) => row.name === 'retention.ms');
-      expect('TOP-020', found?.value, 'retention.ms in the response').equals('123456789');
+      expect('TOP-020', found?.value, 'retention.ms in the response', { field: 'configs' }).equals(
+        '123456789',
+      );
     }
     if (version >= 7) expect('TOP-020', result?.topicId, 'topic id').equals(topic?.topicId);
     for (const row of topic?.partitions ?? []) {
@@ -57,6 +59,7 @@ export default defineCase({
           'TOP-007',
           [listed.errorCode, listed.offset],
           `ListOffsets ${timestamp} of partition ${partition}`,
+          ['error'],
         ).equals([0, 0n]);
       }
   },

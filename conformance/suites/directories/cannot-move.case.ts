@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { served, writtenTopic } from '../../testkit/records/log-contents.ts';
@@ -25,11 +24,11 @@ export default defineCase({
     const strange = await move(broker, `${path}-that-is-not-there`, topic, [0], version);
     expect('DIR-015', strange.get(0), 'error code for an invalid path').isError('LOG_DIR_NOT_FOUND');
     const missing = await move(broker, path, topic, [0, 7], version);
-    expect('DIR-015', missing.get(0), 'error code for the current directory').equals(NONE);
+    expect('DIR-015.2', missing.get(0), 'error code for the current directory').isError('NONE');
     expect('DIR-015', missing.get(7), 'error code for a partition that does not exist').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
-    expect('DIR-015', await places(), 'directories of the partition').equals([path]);
-    expect('DIR-015', await served(context, topic), 'records').equals(before);
+    expect('DIR-015.2', await places(), 'directories of the partition').equals([path]);
+    expect('DIR-015.2', await served(context, topic), 'records').equals(before);
   },
 });

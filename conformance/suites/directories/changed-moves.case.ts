@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { BROKER, DELETE, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -49,7 +48,7 @@ async function written(
 /** Asks for the move, and returns the directories of the partition. */
 async function ask(context: CaseContext, { topic, to }: Moving): Promise<string[]> {
   const codes = await move(context.client, to, topic, [0]);
-  context.expect('DIR-024', codes.get(0), `error code of the move of ${topic}`).equals(NONE).orStop();
+  context.expect('DIR-024', codes.get(0), `error code of the move of ${topic}`).isError('NONE').orStop();
   return await placesOf(context, topic);
 }
 

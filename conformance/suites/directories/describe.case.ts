@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -24,27 +23,27 @@ export default defineCase({
     const isConfigured = config['log.dirs'] !== undefined;
     const all = await describe(broker, null, version);
     const count = isConfigured ? 3 : Math.max(1, all.length);
-    expect('DIR-011', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);
-    expect('DIR-011', all.length, 'listed directories').equals(count);
+    expect('DIR-011.1', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);
+    expect('DIR-011.1', all.length, 'listed directories').equals(count);
     const mine = all.flatMap(({ replicas }) => replicas.filter((one) => one.topic === topic));
-    expect('DIR-011', mine.map(({ partition }) => partition).sort(), 'partitions of the topic').equals([
+    expect('DIR-011.1', mine.map(({ partition }) => partition).sort(), 'partitions of the topic').equals([
       0, 1, 2, 3,
     ]);
     const first = mine.find(({ partition }) => partition === 0);
     // A product with other files than Kafka's needs another number of bytes for the same batches.
-    const size = expect('DIR-011', first?.sizeBytes, 'bytes of partition 0');
+    const size = expect('DIR-011.1', first?.sizeBytes, 'bytes of partition 0', 'other');
     if (isConfigured) size.equals(BigInt(bytes));
     else size.atLeast(0n);
     for (const { partition, offsetLag, isFuture } of mine) {
-      expect('DIR-012', offsetLag, `offset lag of partition ${partition}`).equals(0n);
-      expect('DIR-012', isFuture, `whether partition ${partition} is a future replica`).equals(false);
+      expect('DIR-012.1', offsetLag, `offset lag of partition ${partition}`).equals(0n);
+      expect('DIR-012.1', isFuture, `whether partition ${partition} is a future replica`).equals(false);
       evidence('partitions');
     }
     for (const { path, errorCode, totalBytes, usableBytes } of all) {
-      expect('DIR-011', errorCode, `error code of ${path}`).equals(NONE);
+      expect('DIR-011.1', errorCode, `error code of ${path}`).isError('NONE');
       if (version < 4) continue;
       const isRoom = usableBytes >= 0n && usableBytes <= totalBytes;
-      expect('DIR-012', isRoom, `${usableBytes} of ${totalBytes} bytes are left in ${path}`).equals(true);
+      expect('DIR-012.2', isRoom, `${usableBytes} of ${totalBytes} bytes are left in ${path}`).equals(true);
     }
 
     const asked = [
@@ -53,14 +52,14 @@ export default defineCase({
     ];
     const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
     expect(
-      'DIR-011',
+      'DIR-011.1',
       some.map((one) => `${one.topic}-${one.partition}`),
       'replicas in a request for one that exists and two that do not',
     ).equals([`${topic}-1`]);
     const none = await describe(broker, [], version);
-    expect('DIR-011', none.length, 'directories in a request without topics').equals(count);
+    expect('DIR-011.1', none.length, 'directories in a request without topics').equals(count);
     expect(
-      'DIR-011',
+      'DIR-011.1',
       none.flatMap(({ replicas }) => replicas).length,
       'replicas in a request without topics',
     ).equals(0);

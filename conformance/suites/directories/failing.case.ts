@@ -96,16 +96,16 @@ export default defineCase({
     for (const [directory, partitions] of places) {
       for (const partition of directory === lost ? [] : partitions) {
         const sent = await client.produce(topic, partition, bytes);
-        expect('RCV-011', sent.errorCode, `error code of Produce to partition ${partition}`).equals(NONE);
+        expect('RCV-011', sent.errorCode, `error code of Produce to partition ${partition}`).isError('NONE');
         const count = (await served(context, topic, partition)).length;
-        expect('DIR-005', count, `records of partition ${partition}`).equals(4);
+        expect('DIR-005', count, `records of partition ${partition}`, 'log').equals(4);
         evidence('served');
       }
     }
     for (const { path, errorCode, replicas } of await describe(client, null)) {
       const isLost = directoryNumber(path) === lost;
       if (isLost) expect('DIR-013', errorCode, `error code of ${path}`).isError('KAFKA_STORAGE_ERROR');
-      else expect('DIR-013', errorCode, `error code of ${path}`).equals(NONE);
+      else expect('DIR-013', errorCode, `error code of ${path}`).isError('NONE');
       expect('DIR-013', replicas.length > 0, `whether ${path} lists replicas`).equals(!isLost);
     }
 
@@ -115,8 +115,8 @@ export default defineCase({
     await cluster.start(node!);
     await untilServed(client, topic, gone);
     const back = await served(context, topic, gone);
-    expect('RCV-011', back.slice(0, 2).length, 'records that were flushed before').equals(2);
+    expect('RCV-011', back.slice(0, 2).length, 'records that were flushed before', 'log').equals(2);
     for (const { path, errorCode } of await describe(client, null))
-      expect('DIR-013', errorCode, `error code of ${path} when it is back`).equals(NONE);
+      expect('DIR-013', errorCode, `error code of ${path} when it is back`).isError('NONE');
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import {
@@ -55,7 +54,7 @@ export default defineCase({
     const meanwhile = await servedDuringMove(context, topic);
     expect('DIR-016', meanwhile, 'records while an incomplete copy exists').equals(before);
     const codes = await move(client, to, topic, [0]);
-    expect('DIR-016', codes.get(0), 'error code of the repeated move').equals(NONE);
+    expect('DIR-016', codes.get(0), 'error code of the repeated move').isError('NONE');
     await expectMoved(context, 'DIR-016', to, topic);
     await expectUnchanged(context, 'DIR-016', topic, before);
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describe, directoryNumber, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
@@ -18,7 +17,7 @@ export default defineCase({
     const [node] = cluster.nodes;
     const { topic, before } = await writtenTopic(context, 3);
     const first = (await describe(client, null)).find(({ path }) => directoryNumber(path) === 0);
-    expect('DIR-004', first?.errorCode, 'error code of the first directory').equals(NONE);
+    expect('DIR-004', first?.errorCode, 'error code of the first directory').isError('NONE');
 
     await cluster.failDirectory(node!, 0);
     await client.sleep(100);

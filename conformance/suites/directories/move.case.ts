@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
@@ -31,17 +30,17 @@ export default defineCase({
       const from = await placeOf(context, topic);
       const to = await anotherThan(context, from.path);
       const codes = await move(client, to, topic, [0], Number(axis.version));
-      expect('DIR-014', [...codes], `response to move ${round}`).equals([[0, 0]]);
+      expect('DIR-014.1', [...codes], `response to move ${round}`).equals([[0, 0]]);
       await expectMoved(context, 'DIR-014', to, topic);
-      expect('DIR-014', await served(context, topic), `records after move ${round}`).equals(before);
-      expect('DIR-014', await epochOf(), `end of epoch 0 after move ${round}`).equals(epoch);
-      expect('DIR-014', await endOffset(client, topic), `log end offset after move ${round}`).equals(
+      expect('DIR-014.2', await served(context, topic), `records after move ${round}`, 'log').equals(before);
+      expect('DIR-014.2', await epochOf(), `end of epoch 0 after move ${round}`).equals(epoch);
+      expect('DIR-014.2', await endOffset(client, topic), `log end offset after move ${round}`).equals(
         BigInt(before.length),
       );
     }
     const again = await producer.send(5);
-    expect('DIR-014', again.errorCode, 'error code of the last batch sent again').equals(NONE);
-    expect('DIR-014', await endOffset(client, topic), 'log end offset after that').equals(
+    expect('DIR-014.2', again.errorCode, 'error code of the last batch sent again').isError('NONE');
+    expect('DIR-014.2', await endOffset(client, topic), 'log end offset after that', 'records').equals(
       BigInt(before.length),
     );
     await expectAppended(context, 'DIR-014', topic, producer.bytes(6), { what: 'the next batch' });

@@ -58,13 +58,15 @@ export default defineCase({
         .flatMap(({ partitions }) => partitions)
         .filter(({ partitionIndex }) => partitionIndex === partition)
         .map(({ errorCode }) => errorCode);
-    expect('DIR-015', codesOf(refused), 'error codes for an invalid path').equals([LOG_DIR_NOT_FOUND]);
+    expect('DIR-015.1', codesOf(refused), 'error codes for an invalid path', 'error').equals([
+      LOG_DIR_NOT_FOUND,
+    ]);
     for (const [at, one] of plan.entries()) {
       const name = `${one.topic}-${one.partition}`;
-      expect('DIR-014', codesOf(one), `error codes of ${name}`).equals([NONE]).orStop();
+      expect('DIR-014.1', codesOf(one), `error codes of ${name}`, 'error').equals([NONE]).orStop();
       const moved = await hasMoved(client, one.path, one.topic, one.partition);
-      expect('DIR-014', moved, `${name} is served from ${one.path}`).equals(true).orStop();
-      expect('DIR-014', await read(one), `records of ${name}`).equals(before[at]);
+      expect('DIR-014.1', moved, `${name} is served from ${one.path}`).equals(true).orStop();
+      expect('DIR-014.2', await read(one), `records of ${name}`, 'log').equals(before[at]);
     }
 
     // Of each topic other partitions are asked for.
@@ -78,7 +80,7 @@ export default defineCase({
         ({ topic, partition, sizeBytes }) => `${topic}-${partition}: ${sizeBytes} bytes in ${path}`,
       ),
     );
-    expect('DIR-011', found.sort(), 'replicas after the moves').equals(
+    expect('DIR-011.1', found.sort(), 'replicas after the moves').equals(
       wanted
         .map(({ topic, partition, bytes, path }) => `${topic}-${partition}: ${bytes.length} bytes in ${path}`)
         .sort(),

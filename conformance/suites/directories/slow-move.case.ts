@@ -36,13 +36,13 @@ export default defineCase({
     const before = valuesOf(await readUpTo(client, topic, BigInt(batches)));
     // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, `${first}`, [[rate, SET, '1000']]]]);
-    expect('DIR-022', codes, 'error code of setting the rate').equals([NONE]).orStop();
+    expect('DIR-022', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.
     const from = (await placeOf(context, topic)).path;
     const to = await anotherThan(context, from);
-    expect('DIR-022', (await move(client, to, topic, [0])).get(0), 'error code of the move').equals(NONE);
+    expect('DIR-022', (await move(client, to, topic, [0])).get(0), 'error code of the move').isError('NONE');
     const look = async () => {
       const described = await describe(client, [{ topic, partitions: [0] }]);
       const rowIn = (path: string) => described.find((one) => one.path === path)?.replicas[0];
@@ -59,6 +59,6 @@ export default defineCase({
     expect('DIR-023', await hasMoved(client, to, topic), 'the move has ended after a restart').equals(true);
     const connection = await client.connect(first);
     const after = valuesOf(await readUpTo(client, topic, BigInt(batches), { connection }));
-    expect('DIR-023', after, 'records in the new directory').equals(before);
+    expect('DIR-023', after, 'records in the new directory', 'log').equals(before);
   },
 });

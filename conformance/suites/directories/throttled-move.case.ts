@@ -22,16 +22,16 @@ export default defineCase({
     const rate = ['replica.alter.log.dirs.io.max.bytes.per.second', SET, `${bytesPerSecond}`] as const;
     const broker = `${cluster.nodes[0]}`; // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, broker, [rate]]]);
-    expect('DIR-021', codes, 'error code of setting the rate').equals([NONE]).orStop();
+    expect('DIR-021', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-017', [BROKER, broker, rate[0]], rate[2]);
     const topic = topicName();
     await client.createTopic(topic);
     await fill(client, topic, { batches, recordsEach: 1, valueBytes });
     const to = await anotherThan(context, (await placeOf(context, topic)).path);
     const { monotonicMs: startMs } = await client.now();
-    expect('DIR-021', (await move(client, to, topic, [0])).get(0), 'error code of the move').equals(NONE);
+    expect('DIR-021', (await move(client, to, topic, [0])).get(0), 'error code of the move').isError('NONE');
     expect('DIR-021', await hasMoved(client, to, topic), 'the move has ended').equals(true);
     const { monotonicMs: endMs } = await client.now();
-    expect('DIR-021', endMs - startMs, 'milliseconds until the move ended').atLeast(leastMs);
+    expect('DIR-021', endMs - startMs, 'milliseconds until the move ended', 'duration').atLeast(leastMs);
   },
 });

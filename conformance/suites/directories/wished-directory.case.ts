@@ -28,7 +28,7 @@ export default defineCase({
     const to = await anotherThan(context, place.path);
     const later = topicName('later');
     const wished = await move(client, to, later, [0, 1, 2, 3], version);
-    expect('DIR-019', new Set(wished.values()), 'error codes before there is such a topic').equals(
+    expect('DIR-019', new Set(wished.values()), 'error codes before there is such a topic', 'error').equals(
       new Set([3]),
     );
     await client.createTopic(later, { partitions: 4 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
@@ -51,7 +50,7 @@ export default defineCase({
     }
 
     const accepted = await broker.alterPartition(topicId, current);
-    expect('FEN-003', accepted, 'error code with all current epochs').equals(NONE);
+    expect('FEN-003', accepted, 'error code with all current epochs').isError('NONE');
     const after = await eventualIsr(client, topic, [leader]);
     expect('FEN-003', after.isr, 'ISR after the accepted request').equals([leader]);
     evidence('accepted');

@@ -128,7 +128,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBroker
 async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
     const codes = await errorsOf(client, [[type, name, [[minimum, SET, value]]]]);
-    expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`)
+    expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`, 'error')
       .equals([NONE])
       .orStop();
   };
@@ -160,7 +160,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     'INVALID_UPDATE_VERSION',
   );
   expect('ELE-031', await update(0, downgrade), 'error code when the feature is switched off')
-    .equals(NONE)
+    .isError('NONE')
     .orStop();
   const changes = [
     [BROKER, node, [[minimum, SET, '3']]],
@@ -170,6 +170,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     'ELE-031',
     await errorsOf(client, changes),
     'error codes of a minimum for one broker, and of none for all',
+    'error',
   )
     .equals([NONE, NONE])
     .orStop();
@@ -186,7 +187,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
   );
   await old.request('UnregisterBroker', { brokerId: old.id });
   expect('ELE-031', await update(1, upgrade), 'error code when the feature is switched on')
-    .equals(NONE)
+    .isError('NONE')
     .orStop();
   const clusterDefault = 3;
   const inForce = await client.eventually(

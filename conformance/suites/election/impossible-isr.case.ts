@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
@@ -52,7 +51,7 @@ export default defineCase({
 
     // The partition epoch is still 0, so nothing was written.
     const errorCode = await broker.alterPartition(topicId, { ...current, ...isr(leader, other) });
-    expect('ELE-013', errorCode, 'error code for a valid ISR').equals(NONE);
+    expect('ELE-013', errorCode, 'error code for a valid ISR').isError('NONE');
     const after = await eventualIsr(client, topic, [leader, other]);
     expect('ELE-013', after.isr, 'ISR after the accepted request').equals(sorted([leader, other]));
     evidence('accepted');

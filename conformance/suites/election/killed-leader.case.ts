@@ -56,7 +56,7 @@ export default defineCase({
       const listed = await eventualBrokers(client, (ids) => ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
       const { offline } = await eventualPartition(client, topic, (state) => state.offline.includes(killed));
-      expect('REG-043', [listed, offline], 'brokers and offline replicas after a kill').equals([
+      expect('REG-043.1', [listed, offline], 'brokers and offline replicas after a kill').equals([
         others,
         [killed],
       ]);
@@ -68,12 +68,12 @@ export default defineCase({
       ).equals(false);
       const { baseOffset } = await producer.write(2, `b${killed}-`);
       const read = valuesOf(await readUpTo(client, topic, baseOffset + 2n));
-      expect('ELE-001', read, 'records at the new leader').equals(producer.acknowledged);
+      expect('ELE-001', read, 'records at the new leader', 'log').equals(producer.acknowledged);
       evidence('killedLeaders');
       await cluster.start(killed);
       await untilInSync(client, topic, cluster.nodes, 'ISR-003');
       const back = await eventualPartition(client, topic, (state) => state.offline.length === 0);
-      expect('REG-043', back.offline, 'offline replicas after the broker returns').equals([]);
+      expect('REG-043.2', back.offline, 'offline replicas after the broker returns').equals([]);
     }
   },
 });

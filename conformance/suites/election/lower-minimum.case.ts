@@ -49,7 +49,7 @@ export default defineCase({
     const later = await IdempotentProducer.open(client, topic);
     const { baseOffset } = await later.write(1, 'c');
     const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
-    expect('ELE-017', read, 'records after both replicas returned').equals([
+    expect('ELE-017', read, 'records after both replicas returned', 'log').equals([
       ...producer.acknowledged,
       ...later.acknowledged,
     ]);

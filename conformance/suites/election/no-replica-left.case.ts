@@ -41,7 +41,7 @@ export default defineCase({
     await cluster.start(last);
     await untilInSync(client, topic, [last, behind], 'ISR-003');
     const read = valuesOf(await readUpTo(client, topic, 3n));
-    expect('ELE-002', read, 'records after the last leader returned').equals(producer.acknowledged);
+    expect('ELE-002', read, 'records after the last leader returned', 'log').equals(producer.acknowledged);
     evidence('returned');
   },
 });

@@ -48,7 +48,7 @@ export default defineCase({
       elect,
       (errorCode) => errorCode === NONE || errorCode === ELECTION_NOT_NEEDED,
     );
-    expect('ELE-021', last, 'error code when the preferred replica is in sync again').equals(NONE);
+    expect('ELE-021', last, 'error code when the preferred replica is in sync again').isError('NONE');
     const elected = await eventualPartition(client, topic, ({ leader }) => leader === second);
     expect('ELE-021', elected.leader, 'leader after the election').equals(second);
   },

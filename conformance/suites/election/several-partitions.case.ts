@@ -44,25 +44,25 @@ export default defineCase({
       { topic: missing, partitions: [0] },
       { topic: named, partitions: [1, 0] },
     ]);
-    expect('ELE-027', codes, 'error codes with a missing topic and partition').equals({
+    expect('ELE-027.1', codes, 'error codes with a missing topic and partition', 'error').equals({
       [`${missing}-0`]: UNKNOWN_TOPIC_OR_PARTITION,
       [`${named}-1`]: UNKNOWN_TOPIC_OR_PARTITION,
       [`${named}-0`]: NONE,
     });
-    expect('ELE-027', await leaderOf(named), 'leader of the named partition').equals(second);
+    expect('ELE-027.1', await leaderOf(named), 'leader of the named partition').equals(second);
     expect(
-      'ELE-027',
+      'ELE-027.1',
       (await partitionState(client, unnamed)).leader,
       'leader of a partition that was not named',
     ).equals(first);
 
     const all = await elect(null);
     const own = [named, unnamed, balanced].map((topic) => all[`${topic}-0`] ?? 'not listed');
-    expect('ELE-027', own, 'error codes of an election for all partitions').equals([
+    expect('ELE-027.2', own, 'error codes of an election for all partitions').equals([
       'not listed',
       0,
       'not listed',
     ]);
-    expect('ELE-027', await leaderOf(unnamed), 'leader after it').equals(second);
+    expect('ELE-027.2', await leaderOf(unnamed), 'leader after it').equals(second);
   },
 });

@@ -44,7 +44,7 @@ export default defineCase({
     const allowed = await errorsOf(client, [
       [TOPIC, topic, [['unclean.leader.election.enable', SET, 'true']]],
     ]);
-    expect('ELE-023', allowed, 'error code of the change').equals([NONE]).orStop();
+    expect('ELE-023', allowed, 'error code of the change', 'error').equals([NONE]).orStop();
     const elected = await eventualPartition(client, topic, ({ leader }) => leader !== -1);
     expect('ELE-023', elected.leader, 'leader afterwards').equals(behind);
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
@@ -29,7 +28,7 @@ export default defineCase({
     );
     await unfence(behind);
     expect('ELE-026', await elect(), 'error code when a replica outside the ISR is online')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const elected = await eventualPartition(client, topic, (state) => state.leader !== -1);
     expect(
@@ -52,8 +51,8 @@ export default defineCase({
       'ELE-026',
       await alter(3, { leaderRecoveryState: 1 }),
       'error code while the leader recovers',
-    ).equals(NONE);
-    expect('ELE-026', await alter(3, {}), 'error code when it has recovered').equals(NONE);
+    ).isError('NONE');
+    expect('ELE-026', await alter(3, {}), 'error code when it has recovered').isError('NONE');
     expect(
       'ELE-014',
       await alter(4, { leaderRecoveryState: 1 }),

@@ -54,12 +54,12 @@ export default defineCase({
 
     await cluster.start(behind);
     await untilListed(client, behind);
-    expect('ELE-032', await elect(), 'error code of the election')
+    expect('ELE-032.1', await elect(), 'error code of the election')
       .isError('NONE')
       .orStop();
     for (const topic of topics) {
       const { leader, isr } = await eventualPartition(client, topic, (state) => state.leader === behind);
-      expect('ELE-032', [leader, isr], `leader and ISR of ${topic}`)
+      expect('ELE-032.1', [leader, isr], `leader and ISR of ${topic}`)
         .equals([behind, [behind]])
         .orStop();
       await store(topic, 'new');
@@ -71,7 +71,11 @@ export default defineCase({
       await untilInSync(client, topic, [last, behind], 'REP-001');
       await store(topic, 'last');
       const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
-      expect('REP-001', read, `records of ${topic} at the former leader`).equals(['both', 'new', 'last']);
+      expect('REP-001', read, `records of ${topic} at the former leader`, 'records').equals([
+        'both',
+        'new',
+        'last',
+      ]);
     }
   },
 });

@@ -19,7 +19,7 @@ export default defineCase({
     const session = await openSession(client, untestable, { version, read });
 
     const second = await session.fetch({ read: [] });
-    expect('FSN-001', [second.errorCode, second.sessionId], 'error code and session id').equals([
+    expect('FSN-001.1', [second.errorCode, second.sessionId], 'error code and session id', ['error']).equals([
       NONE,
       session.id,
     ]);
@@ -27,11 +27,13 @@ export default defineCase({
 
     await fill(client, busy, { batches: 1, recordsEach: 2 });
     const third = await session.fetch({ read: [{ topic: busy, offset: 0n }] });
-    expect('FSN-001', [third.errorCode, third.sessionId], 'error code and session id').equals([
+    expect('FSN-001.1', [third.errorCode, third.sessionId], 'error code and session id', ['error']).equals([
       NONE,
       session.id,
     ]);
-    expect('FSN-005', third.partitions.get(`${busy}-0`)?.offsets, 'offsets of new records').equals([0n, 1n]);
+    expect('FSN-005', third.partitions.get(`${busy}-0`)?.offsets, 'offsets of new records', 'records').equals(
+      [0n, 1n],
+    );
     expect('FSN-004', third.partitions.has(`${idle}-0`), 'the idle partition is in the response').equals(
       false,
     );

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
@@ -15,7 +14,7 @@ export default defineCase({
     const read = [{ topic, offset: 0n }];
     const session = await openSession(client, untestable, { read });
     const answered = await fetchWith(client, { id: session.id, epoch: Number(axis.epoch) }, { read });
-    expect('FSN-010', answered.errorCode, 'error code').equals(NONE);
+    expect('FSN-010', answered.errorCode, 'error code').isError('NONE');
     expect('FSN-010', [...answered.partitions.keys()], 'partitions').equals([`${topic}-0`]);
     if (axis.epoch === 0) {
       expect('FSN-010', answered.sessionId, 'id of the new session').notEquals(session.id);

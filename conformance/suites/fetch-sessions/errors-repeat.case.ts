@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 
@@ -14,18 +13,18 @@ export default defineCase({
     const key = `${topic}-0`;
     await client.createTopic(topic);
     const session = await openSession(client, untestable, { read: [{ topic, offset: 77n }] });
-    expect('FSN-006', session.opening.partitions.get(key)?.errorCode, 'error code').isError(
+    expect('FSN-006.1', session.opening.partitions.get(key)?.errorCode, 'error code').isError(
       'OFFSET_OUT_OF_RANGE',
     );
     evidence('errors');
     for (let i = 0; i < 2; i++) {
       const again = (await session.fetch()).partitions.get(key);
-      expect('FSN-006', again?.errorCode, 'error code in the next response').isError('OFFSET_OUT_OF_RANGE');
+      expect('FSN-006.1', again?.errorCode, 'error code in the next response').isError('OFFSET_OUT_OF_RANGE');
       evidence('errors');
     }
     const mended = (await session.fetch({ read: [{ topic, offset: 0n }] })).partitions.get(key);
-    expect('FSN-006', mended?.errorCode, 'error code after the offset was corrected').equals(NONE);
-    expect('FSN-006', mended?.highWatermark, 'high watermark after the offset was corrected').equals(0n);
+    expect('FSN-006.2', mended?.errorCode, 'error code after the offset was corrected').isError('NONE');
+    expect('FSN-006.2', mended?.highWatermark, 'high watermark after the offset was corrected').equals(0n);
     await session.close();
   },
 });

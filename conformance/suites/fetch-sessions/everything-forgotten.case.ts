@@ -13,7 +13,10 @@ export default defineCase({
     await client.createTopic(topic);
     const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }] });
     const last = await session.fetch({ forget: [{ topic }], maxWaitMs: 1_000 });
-    expect('FSN-011', [last.errorCode, last.sessionId], 'error code and session id').equals([NONE, 0]);
+    expect('FSN-011', [last.errorCode, last.sessionId], 'error code and session id', ['error']).equals([
+      NONE,
+      0,
+    ]);
     const next = await session.fetch();
     expect('FSN-011', next.errorCode, 'error code of the next Fetch').isError('FETCH_SESSION_ID_NOT_FOUND');
   },

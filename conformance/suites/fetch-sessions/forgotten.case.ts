@@ -26,6 +26,7 @@ export default defineCase({
       'FSN-008',
       again.partitions.get(`${dropped}-0`)?.offsets,
       'offsets after it is listed again',
+      'records',
     ).equals([0n]);
     await session.close();
   },

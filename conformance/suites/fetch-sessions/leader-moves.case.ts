@@ -40,15 +40,16 @@ export default defineCase({
       untestable('the former leader responds without an error');
     for (const which of ['first', 'second'])
       expect(
-        'FSN-006',
+        'FSN-006.1',
         (await next())?.errorCode ?? 0,
         `error code in the ${which} response of the former leader`,
+        'error',
       ).notEquals(NONE);
 
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     await untilInSync(client, topic, [first, second]);
     await moveLeader(context, topic, first);
     const served = await client.eventually(next, (found) => Boolean(found?.offsets.length));
-    expect('FSN-005', served?.offsets, 'offsets when the broker leads again').equals([0n]);
+    expect('FSN-005', served?.offsets, 'offsets when the broker leads again', 'records').equals([0n]);
   },
 });

@@ -24,7 +24,7 @@ export default defineCase({
     const read = [{ topic, offset: 6n }];
     const ended = (await session.fetch({ read })).partitions.get(key);
     expect('FSN-005', ended?.highWatermark, 'high watermark after records were appended').equals(6n);
-    expect('FSN-005', ended?.offsets, 'offsets of the records at the end of the log').equals([]);
+    expect('FSN-005', ended?.offsets, 'offsets of the records at the end of the log', 'records').equals([]);
     await session.close();
   },
 });

@@ -20,11 +20,12 @@ export default defineCase({
 
     for (const when of ['while its connection is open', 'after its connection was closed']) {
       const next = await session.fetch({}, await client.connect());
-      expect('FSN-009', [next.errorCode, next.sessionId], `error code and session id ${when}`).equals([
-        NONE,
-        session.id,
+      expect('FSN-009', [next.errorCode, next.sessionId], `error code and session id ${when}`, [
+        'error',
+      ]).equals([NONE, session.id]);
+      expect('FSN-009', next.partitions.get(`${topic}-0`)?.offsets, `offsets ${when}`, 'records').equals([
+        0n,
       ]);
-      expect('FSN-009', next.partitions.get(`${topic}-0`)?.offsets, `offsets ${when}`).equals([0n]);
       await first.close();
     }
     await session.close();

@@ -41,11 +41,12 @@ export default defineCase({
       const found = [moved, forgotten, added].map(
         (topic) => next.partitions.get(`${topic}-0`)?.offsets ?? [],
       );
-      expect('FSN-024', found, `offsets of the three partitions after a Fetch with ${what}`).equals([
-        [1n],
-        [1n],
-        [],
-      ]);
+      expect(
+        'FSN-024',
+        found,
+        `offsets of the three partitions after a Fetch with ${what}`,
+        'records',
+      ).equals([[1n], [1n], []]);
     }
     if (continued === 0) untestable('the broker continues no session after it has refused a Fetch');
   },

@@ -22,12 +22,23 @@ export default defineCase({
       evidence('reads');
       return (await session.fetch(read)).partitions.get(key)?.offsets;
     };
-    expect('FSN-007', await offsets({}), 'offsets with the offset and limit of the first request').equals([
-      1n,
-    ]);
+    expect(
+      'FSN-007',
+      await offsets({}),
+      'offsets with the offset and limit of the first request',
+      'records',
+    ).equals([1n]);
     const whole = { read: [{ topic, offset: 0n }] };
-    expect('FSN-007', await offsets(whole), 'offsets with a new offset and limit').equals([0n, 1n, 2n]);
-    expect('FSN-007', await offsets({}), 'offsets with the last offset and limit').equals([0n, 1n, 2n]);
+    expect('FSN-007', await offsets(whole), 'offsets with a new offset and limit', 'records').equals([
+      0n,
+      1n,
+      2n,
+    ]);
+    expect('FSN-007', await offsets({}), 'offsets with the last offset and limit', 'records').equals([
+      0n,
+      1n,
+      2n,
+    ]);
 
     const wrongEpoch = { read: [{ topic, offset: 0n, currentLeaderEpoch: 1_000 }] };
     for (const request of [wrongEpoch, {}]) {

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
@@ -36,11 +35,11 @@ export default defineCase({
     expect('FSN-016', await created(one), 'new sessions while all existing ones are recent').equals(0);
     for (let i = 0; i < 2; i++) {
       await client.sleep(61_000);
-      expect('FSN-016', (await used.fetch()).errorCode, 'error code of the session in use').equals(NONE);
+      expect('FSN-016', (await used.fetch()).errorCode, 'error code of the session in use').isError('NONE');
     }
     const afterTwoMinutes = await created(one);
     expect('FSN-016', afterTwoMinutes, 'new sessions after the others were unused').equals(slots - 1);
-    expect('FSN-016', (await used.fetch()).errorCode, 'error code of the session in use').equals(NONE);
+    expect('FSN-016', (await used.fetch()).errorCode, 'error code of the session in use').isError('NONE');
     const larger = await created(two);
     expect('FSN-017', larger, 'new sessions with more partitions').equals(1);
     const old = await used.fetch();

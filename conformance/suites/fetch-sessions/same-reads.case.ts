@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -38,7 +37,7 @@ export default defineCase({
         evidence('recordsRead', Number(last + 1n - next.get(topic)!));
         next.set(topic, last + 1n);
       }
-      expect('FSN-007', response.errorCode, 'error code').equals(NONE);
+      expect('FSN-007', response.errorCode, 'error code').isError('NONE');
     }
     await session.close();
   },

@@ -20,7 +20,12 @@ export default defineCase({
     await client.createTopic(later);
     await fill(client, later, { batches: 1, recordsEach: 1 });
     const next = await session.fetch();
-    expect('FSN-013', next.partitions.get(`${later}-0`)?.offsets, 'offsets in the new topic').equals([0n]);
+    expect(
+      'FSN-013',
+      next.partitions.get(`${later}-0`)?.offsets,
+      'offsets in the new topic',
+      'records',
+    ).equals([0n]);
     evidence('records', next.partitions.get(`${later}-0`)?.offsets.length ?? 0);
     await session.close();
   },

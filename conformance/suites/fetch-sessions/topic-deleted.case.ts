@@ -26,7 +26,7 @@ export default defineCase({
       next,
       ({ errorCode }) => errorCode !== NONE && errorCode !== NOT_LEADER_OR_FOLLOWER,
     );
-    expect('FSN-022', deleted.errorCode, 'error code after the deletion').notEquals(NONE);
+    expect('FSN-022.1', deleted.errorCode, 'error code after the deletion', 'error').notEquals(NONE);
     expect('FSN-023', deleted.errorCode, 'error code after the deletion').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
@@ -34,8 +34,8 @@ export default defineCase({
     await client.createTopic(topic);
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     const replaced = await next();
-    expect('FSN-022', replaced.offsets, 'offsets from the new topic').equals([]);
-    expect('FSN-022', replaced.errorCode, 'error code with the new topic').notEquals(NONE);
+    expect('FSN-022.2', replaced.offsets, 'offsets from the new topic', 'records').equals([]);
+    expect('FSN-022.1', replaced.errorCode, 'error code with the new topic', 'error').notEquals(NONE);
     expect('FSN-023', replaced.errorCode, 'error code with the new topic').isError('INCONSISTENT_TOPIC_ID');
     await session.close();
   },

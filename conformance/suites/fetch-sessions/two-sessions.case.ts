@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -21,7 +20,7 @@ export default defineCase({
       return await openSession(client, untestable, { read });
     };
     const [behind, ahead] = [await open(0n), await open(2n)];
-    expect('FSN-001', ahead.id, 'id of the second session').notEquals(behind.id);
+    expect('FSN-001.2', ahead.id, 'id of the second session').notEquals(behind.id);
     const offsetsOf = async (session: ClientSession): Promise<unknown> =>
       (await session.fetch()).partitions.get(`${topic}-0`)?.offsets[0];
 
@@ -37,7 +36,9 @@ export default defineCase({
       'first offset in the second session after the first has forgotten the partition',
     ).equals(2n);
     await behind.close();
-    expect('FSN-001', (await ahead.fetch()).errorCode, 'error code when the first is closed').equals(NONE);
+    expect('FSN-001.1', (await ahead.fetch()).errorCode, 'error code when the first is closed').isError(
+      'NONE',
+    );
     await ahead.close();
   },
 });

@@ -32,7 +32,7 @@ export default defineCase({
       session.epoch++;
       // A broker may answer before the write, and returns the record in the next response then.
       const told = answer.partitions.get(`${topic}-0`)?.offsets.length ? answer : await session.fetch();
-      expect('FSN-005', told.partitions.get(`${topic}-0`)?.offsets, 'its offsets').equals([0n]);
+      expect('FSN-005', told.partitions.get(`${topic}-0`)?.offsets, 'its offsets', 'records').equals([0n]);
       await session.fetch({ read: [{ topic, offset: 1n }] });
     }
     await session.close();

@@ -25,10 +25,9 @@ export default defineCase({
       ]);
     }
     const next = await session.fetch();
-    expect('FSN-003', [next.errorCode, next.sessionId], 'error code and session id for epoch 2').equals([
-      NONE,
-      session.id,
-    ]);
+    expect('FSN-003', [next.errorCode, next.sessionId], 'error code and session id for epoch 2', [
+      'error',
+    ]).equals([NONE, session.id]);
     await session.close();
   },
 });

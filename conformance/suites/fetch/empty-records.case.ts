@@ -23,6 +23,7 @@ export default defineCase({
         'FET-042',
         [answer.errorCode, answer.partition.records],
         `error code and records of a Fetch ${what}`,
+        { compares: ['error'], field: 'records' },
       ).equals([NONE, new Uint8Array()]);
     }
   },

@@ -36,19 +36,20 @@ export default defineCase({
         highWatermark,
       );
       expect(
-        'FET-009',
+        'FET-009.1',
         logStartOffset <= lastStableOffset && lastStableOffset <= highWatermark,
         `${logStartOffset} ≤ ${lastStableOffset} ≤ ${highWatermark}`,
       ).equals(true);
-      expect('FET-009', highWatermark, 'high watermark, compared with the previous one').atLeast(highest);
-      expect('FET-009', lastStableOffset, 'last stable offset, compared with the previous one').atLeast(
+      expect('FET-009.2', highWatermark, 'high watermark, compared with the previous one').atLeast(highest);
+      expect('FET-009.2', lastStableOffset, 'last stable offset, compared with the previous one').atLeast(
         stable,
       );
-      expect('FET-009', logStartOffset, 'log start offset').equals(0n);
+      expect('FET-009.1', logStartOffset, 'log start offset').equals(0n);
       expect(
-        'FET-003',
+        'FET-003.1',
         offsetsOf(result).every((offset) => offset < highWatermark),
         'every offset is below the high watermark',
+        'records',
       ).equals(true);
       [highest, stable] = [highWatermark, lastStableOffset];
       evidence('answers');

@@ -29,7 +29,7 @@ export default defineCase({
     const { monotonicMs } = await client.now();
     const partitions = partitionsOf(await connection.call('Fetch', version, body));
     const elapsed = (await client.now()).monotonicMs - monotonicMs;
-    expect('FET-008', elapsed, 'milliseconds until the response').atMost(patienceMs);
+    expect('FET-008', elapsed, 'milliseconds until the response', 'duration').atMost(patienceMs);
     expect('FET-008', partitions.get(1)?.errorCode, 'error code at offset 77 of an empty log').isError(
       'OFFSET_OUT_OF_RANGE',
     );

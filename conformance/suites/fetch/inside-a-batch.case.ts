@@ -23,7 +23,7 @@ export default defineCase({
     const whole: ParsedBatch[] = [];
     while (whole.length < 3) {
       const { batches } = await client.fetch(topic, 0, after(whole.at(-1)), options);
-      expect('FET-015', batches.length, 'batches fetched below the log end').atLeast(1).orStop();
+      expect('FET-015', batches.length, 'batches fetched below the log end', 'records').atLeast(1).orStop();
       whole.push(...batches);
     }
     for (let offset = 0; offset < 15; offset++) {
@@ -35,7 +35,9 @@ export default defineCase({
       );
       const same = whole.find(({ baseOffset }) => baseOffset === first?.baseOffset);
       if (same)
-        expect('FET-015', first?.bytes, `bytes of the batch at ${same.baseOffset}`).equals(same.bytes);
+        expect('FET-015', first?.bytes, `bytes of the batch at ${same.baseOffset}`, 'records').equals(
+          same.bytes,
+        );
       if (first) evidence('starts');
     }
     expect(

@@ -22,11 +22,12 @@ export default defineCase({
         'FET-027',
         result.partition.abortedTransactions,
         `aborted transactions at level ${isolationLevel}`,
+        'detail',
       ).oneOf(allowed);
-      expect('FET-027', result.batches.length, `batches at level ${isolationLevel}`).equals(1);
+      expect('FET-027', result.batches.length, `batches at level ${isolationLevel}`, 'records').equals(1);
       const { partition } = await client.fetch(topic, 0, 2n, { version, isolationLevel, maxWaitMs: 0 });
       const what = `aborted transactions at the end of the log at level ${isolationLevel}`;
-      expect('FET-027', partition.abortedTransactions, what).oneOf(allowed);
+      expect('FET-027', partition.abortedTransactions, what, 'detail').oneOf(allowed);
     }
   },
 });

@@ -29,9 +29,10 @@ export default defineCase({
     for (const accepted of [-1, epoch]) {
       const result = await ask(accepted);
       expect(
-        'FET-010',
+        'FET-010.2',
         [result.errorCode, result.batches.length],
         `error code and batches with epoch ${accepted}`,
+        ['error', 'records'],
       ).equals([NONE, 1]);
     }
     const refused: [number, string][] = [
@@ -42,11 +43,11 @@ export default defineCase({
     for (const [wrong, error] of refused) {
       const result = await ask(wrong);
       expect(
-        'FET-010',
+        'FET-010.1',
         result.errorCode,
         `error code with epoch ${wrong} when the leader epoch is ${epoch}`,
       ).isError(error);
-      expect('FET-010', result.records.length, `bytes with epoch ${wrong}`).equals(0);
+      expect('FET-010.1', result.records.length, `bytes with epoch ${wrong}`, 'detail').equals(0);
     }
   },
 });

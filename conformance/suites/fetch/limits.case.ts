@@ -28,11 +28,13 @@ export default defineCase({
     };
     const each = await ask(1_000_000, limit, limit);
     for (const records of each) {
-      expect('FET-005', records.length, 'bytes of one partition').atMost(limit);
+      expect('FET-005', records.length, 'bytes of one partition', 'detail').atMost(limit);
       if (records.length > 0) evidence('limited');
     }
     const [, second] = await ask(1_000_000, 100_000, limit);
-    expect('FET-005', second!.length, 'bytes of a partition after one with a higher limit').atMost(limit);
+    expect('FET-005', second!.length, 'bytes of a partition after one with a higher limit', 'detail').atMost(
+      limit,
+    );
     const all = await ask(limit, 1_000_000, 1_000_000);
     for (const records of [...each, ...all]) {
       const bases = parseBatches(records, { tolerant: true }).map(({ baseOffset }) => baseOffset);
@@ -46,7 +48,7 @@ export default defineCase({
       ).equals(true);
     }
     const total = all.reduce((sum, records) => sum + records.length, 0);
-    expect('FET-005', total, 'bytes of the whole response').atMost(limit);
+    expect('FET-005', total, 'bytes of the whole response', 'detail').atMost(limit);
     expect('FET-005', total, 'bytes of the whole response').atLeast(sent[0]!.length);
   },
 });

@@ -28,20 +28,21 @@ export default defineCase({
     ]) {
       const elapsed = await elapsedOf(() => client.fetch(topic, 0, 0n, quick));
       expect(
-        'FET-007',
+        'FET-007.2',
         elapsed,
         `milliseconds with min_bytes ${quick.minBytes}, max_wait ${quick.maxWaitMs}`,
+        { compares: 'duration', consequence: 'timing' },
       ).atMost(patienceMs);
     }
     await client.store(topic, 0, small);
     const waited = await elapsedOf(async () => {
       const { errorCode, batches } = await client.fetch(topic, 0, 0n, { minBytes: 100_000, maxWaitMs: 400 });
-      expect('PURG-002', [errorCode, batches.length], 'error code and batches after max_wait_ms').equals([
-        NONE,
-        1,
-      ]);
+      expect('PURG-002.2', [errorCode, batches.length], 'error code and batches after max_wait_ms', [
+        'error',
+        'records',
+      ]).equals([NONE, 1]);
     });
-    expect('FET-007', waited, 'milliseconds with less than min_bytes').atLeast(399);
+    expect('FET-007.1', waited, 'milliseconds with less than min_bytes', 'duration').atLeast(399);
 
     await sendFetch(client, connection, {
       topic,
@@ -50,13 +51,13 @@ export default defineCase({
       maxWaitMs: longWaitMs,
     });
     const early = await connection.receiveFrame(300);
-    expect('FET-007', early.kind, 'result after one of the two batches that min_bytes requires')
+    expect('FET-007.1', early.kind, 'result after one of the two batches that min_bytes requires')
       .equals('timeout')
       .orStop();
     await client.store(topic, 0, small);
     const reply = await connection.receive(patienceMs);
     const response = expectResponse(expect, 'FET-021', reply, 'response after the second batch');
-    expect('FET-007', readFetch(response).records.length, 'bytes').atLeast(small.length * 2);
+    expect('FET-007.1', readFetch(response).records.length, 'bytes').atLeast(small.length * 2);
     evidence('woken');
   },
 });

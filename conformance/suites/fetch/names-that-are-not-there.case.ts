@@ -5,6 +5,7 @@ export default defineCase({
   id: 'fetch/names-that-are-not-there',
   why: 'Reading an unknown topic returns an error and does not create it.',
   checks: ['FET-024'],
+  trigger: 'fault',
   axes: { version: { api: 'Fetch', from: 4, to: 12 } },
 
   async run({ client, expect, axis, topicName }) {

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
@@ -26,8 +25,9 @@ export default defineCase({
       'FET-023',
       (await client.now()).monotonicMs - monotonicMs,
       'milliseconds until the response',
+      'duration',
     ).atMost(patienceMs);
     expect('FET-023', answer.responses, 'topics').equals([]);
-    if (version >= 7) expect('FET-023', answer.errorCode, 'error code').equals(NONE);
+    if (version >= 7) expect('FET-023', answer.errorCode, 'error code').isError('NONE');
   },
 });

@@ -16,19 +16,21 @@ export default defineCase({
     const version = versionAt(client, 'Fetch', axis.version);
     for (const offset of [-1n, -2n, 7n, 9_223_372_036_854_775_807n]) {
       const result = await client.fetch(topic, 0, offset, { version, maxWaitMs: 500 });
-      expect('FET-001', result.errorCode, `error code at offset ${offset}`).isError('OFFSET_OUT_OF_RANGE');
-      expect('FET-001', result.records.length, `bytes of records at offset ${offset}`).equals(0);
+      const trigger = offset < 0n ? 'invalid' : 'ordinary';
+      expect('FET-001', result.errorCode, `error code at offset ${offset}`, { trigger }).isError(
+        'OFFSET_OUT_OF_RANGE',
+      );
+      expect('FET-001.1', result.records.length, `bytes of records at offset ${offset}`, 'detail').equals(0);
       expect('WIRE-021', result.highWatermark, `high watermark at offset ${offset}`).equals(-1n);
     }
     const atTheEnd = await client.fetch(topic, 0, 6n, { version, maxWaitMs: 0 });
-    expect(
-      'FET-001',
-      [atTheEnd.errorCode, atTheEnd.records.length],
-      'error code and bytes at the end',
-    ).equals([NONE, 0]);
-    expect('FET-009', atTheEnd.highWatermark, 'high watermark').equals(6n);
-    expect('FET-009', atTheEnd.lastStableOffset, 'last stable offset').equals(6n);
-    if (version >= 5) expect('FET-009', atTheEnd.logStartOffset, 'log start offset').equals(0n);
+    expect('FET-001.2', [atTheEnd.errorCode, atTheEnd.records.length], 'error code and bytes at the end', [
+      'error',
+      'other',
+    ]).equals([NONE, 0]);
+    expect('FET-009.1', atTheEnd.highWatermark, 'high watermark').equals(6n);
+    expect('FET-009.1', atTheEnd.lastStableOffset, 'last stable offset').equals(6n);
+    if (version >= 5) expect('FET-009.1', atTheEnd.logStartOffset, 'log start offset').equals(0n);
     await client.expectAlive();
   },
 });

@@ -32,12 +32,15 @@ export default defineCase({
     const partitions = partitionsOf(await client.call('Fetch', version, body));
     const bytesOf = (index: number): number =>
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
-    expect('FET-004', bytesOf(2), 'bytes of the first partition that has data').atLeast(sent!.length);
-    expect('FET-005', bytesOf(0), 'bytes of the partition after it').equals(0);
+    expect('FET-004', bytesOf(2), `bytes of the first partition that has data, with a limit of ${limit}`, {
+      consequence: 'stall',
+      trigger: limit <= 1 ? 'fault' : 'ordinary',
+    }).atLeast(sent!.length);
+    expect('FET-005', bytesOf(0), 'bytes of the partition after it', 'detail').equals(0);
     const isNull = [...partitions.values()].some((one) => one.errorCode === NONE && one.records === null);
-    expect('FET-042', isNull, 'a partition for which the limits leave no room has null records').equals(
-      false,
-    );
+    expect('FET-042', isNull, 'a partition for which the limits leave no room has null records', {
+      field: 'records',
+    }).equals(false);
     if (bytesOf(2) >= sent!.length) evidence('wholeBatches');
   },
 });

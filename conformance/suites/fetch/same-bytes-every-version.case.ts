@@ -19,7 +19,7 @@ export default defineCase({
     const oldest = codec === 'zstd' ? 10 : 4; // Clients below version 10 need not support zstd.
     for (let version = Math.max(range.min, oldest); version <= range.max; version++) {
       const result = await client.fetch(topic, 0, 0n, { version, maxWaitMs: 0 });
-      expect('FET-015', result.records, `bytes in version ${version}`).equals(newest.records);
+      expect('FET-015', result.records, `bytes in version ${version}`, 'records').equals(newest.records);
       expect('FET-015', result.batches[0]?.crcValid, `checksum in version ${version}`).equals(true);
       evidence('versions');
     }

@@ -24,11 +24,17 @@ export default defineCase({
     };
     const sessionless = await ask(0, -1);
     expect(
-      'FET-025',
+      'FET-025.2',
       [sessionless.errorCode, sessionless.sessionId],
       'error code and session id of a sessionless fetch',
+      ['error'],
     ).equals([NONE, 0]);
-    expect('FET-025', readFetch(sessionless).batches.length, 'batches of a sessionless fetch').equals(1);
+    expect(
+      'FET-025.3',
+      readFetch(sessionless).batches.length,
+      'batches of a sessionless fetch',
+      'records',
+    ).equals(1);
     const asked = [
       { index: 0, offset: 2n },
       { index: 1_000, offset: 0n },
@@ -37,17 +43,18 @@ export default defineCase({
     for (const sessionEpoch of [-1, 0]) {
       const answered = partitionsOf(await client.call('Fetch', version, { ...withoutRecords, sessionEpoch }));
       const what = `partitions without records in the response to session epoch ${sessionEpoch}`;
-      expect('FET-025', [...answered.keys()].sort(), what).equals([0, 1_000]);
+      expect('FET-025.3', [...answered.keys()].sort(), what).equals([0, 1_000]);
     }
     const opened = await ask(0, 0);
-    expect('FET-025', opened.sessionId, 'session id').atLeast(0);
+    expect('FET-025.1', opened.sessionId, 'session id').atLeast(0);
     expect(
-      'FET-025',
+      'FET-025.3',
       readFetch(opened).batches.length,
       'batches of the fetch that requests a session',
+      'records',
     ).equals(1);
     if (opened.sessionId! === 0) return;
     const again = await ask(opened.sessionId!, 1);
-    expect('FET-025', again.errorCode, 'error code of the next fetch of the session').equals(NONE);
+    expect('FET-025.1', again.errorCode, 'error code of the next fetch of the session').isError('NONE');
   },
 });

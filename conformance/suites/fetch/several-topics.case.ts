@@ -37,14 +37,16 @@ export default defineCase({
       for (const place of places) {
         const results = resultsFor(place, answered, responses);
         const found = results.map(({ errorCode, highWatermark }) => [errorCode, highWatermark]);
-        expect('FET-041', found, `error code and high watermark of ${place.label}`)
+        expect('FET-041', found, `error code and high watermark of ${place.label}`, 'error')
           .equals([[0, BigInt(place.count)]])
           .orStop();
         const bytes = (results[0]!.records ?? new Uint8Array(0)) as Uint8Array;
         const values = valuesOf(parseBatches(bytes, { tolerant: true }));
         // A broker may leave the records of some partitions to the next Fetch.
         if (values.length === 0) continue;
-        expect('FET-041', values, `records of ${place.label}`).equals(valuesOf(parseBatches(place.bytes)));
+        expect('FET-041', values, `records of ${place.label}`, 'records').equals(
+          valuesOf(parseBatches(place.bytes)),
+        );
         evidence('read');
       }
     }

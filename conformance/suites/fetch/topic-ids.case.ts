@@ -25,11 +25,10 @@ export default defineCase({
         ),
       );
     const served = await ask(first.topicId);
-    expect(
-      'FET-014',
-      [served.errorCode, served.batches.length],
-      'error code and batches under its own id',
-    ).equals([NONE, 1]);
+    expect('FET-014', [served.errorCode, served.batches.length], 'error code and batches under its own id', [
+      'error',
+      'records',
+    ]).equals([NONE, 1]);
     await client.deleteTopic(topic);
     const second = await client.createTopic(topic);
     expect('FET-014', second.topicId, 'id of the topic that was created again').notEquals(first.topicId);
@@ -52,7 +51,7 @@ export default defineCase({
         'UNKNOWN_TOPIC_ID',
         'INCONSISTENT_TOPIC_ID',
       ]);
-      expect('FET-014', result.records.length, `bytes of records under ${what}`).equals(0);
+      expect('FET-014', result.records.length, `bytes of records under ${what}`, 'records').equals(0);
     }
     await client.expectAlive();
   },

@@ -18,7 +18,7 @@ export default defineCase({
     const connection = await client.connect();
     const reply = await connection.tryRequest('Fetch', version, fetchBody(version, asked));
     if (reply.kind === 'answer') {
-      expect('FET-020', readFetch(reply.body).errorCode, 'error code').notEquals(NONE);
+      expect('FET-020', readFetch(reply.body).errorCode, 'error code', 'error').notEquals(NONE);
     } else {
       expect('FET-020', reply, 'a response with an error, or a closed connection').isClosed();
     }

@@ -52,12 +52,12 @@ export default defineCase({
       axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
     const waited = await ask(asked(waitMs, true));
-    expect('FET-031', waited.elapsedMs, 'milliseconds until the response').atLeast(waitMs - 1);
-    expect('FET-031', waited.errors, 'error codes after the wait').equals([NONE, isUnknown]);
+    expect('FET-031', waited.elapsedMs, 'milliseconds until the response', 'duration').atLeast(waitMs - 1);
+    expect('FET-031', waited.errors, 'error codes after the wait', 'error').equals([NONE, isUnknown]);
 
     const alone = await ask(asked(longWaitMs, false));
-    expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists').atMost(patienceMs);
-    expect('FET-031', alone.errors, 'error code when nothing exists').equals([isUnknown]);
+    expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists', 'duration').atMost(patienceMs);
+    expect('FET-031', alone.errors, 'error code when nothing exists', 'error').equals([isUnknown]);
 
     await connection.send('Fetch', version, asked(longWaitMs, true));
     await client.store(name, 0, await aBatch(client));
@@ -68,7 +68,7 @@ export default defineCase({
       reply,
       'response after an append to the partition that exists',
     );
-    expect('FET-031', errorsOf(response), 'error codes after the append').equals([NONE, isUnknown]);
+    expect('FET-031', errorsOf(response), 'error codes after the append', 'error').equals([NONE, isUnknown]);
     evidence('woken');
   },
 });

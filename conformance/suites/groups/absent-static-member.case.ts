@@ -20,17 +20,20 @@ export default defineCase({
     );
     present!.options = { ...present!.options, protocols: [{ name: 'range', metadata: bytes('') }] };
     const { errorCode, leader, members } = await present!.join();
-    expect('GRP-032', [errorCode, leader], 'error code and leader after the rebalance timeout')
+    expect('GRP-032.1', [errorCode, leader], 'error code and leader after the rebalance timeout', ['error'])
       .equals([0, present!.id])
       .orStop();
     const instances = rowsOf(members).map(({ groupInstanceId }) => groupInstanceId);
-    expect('GRP-032', instances.sort(), 'instance ids returned to the leader').equals(['absent', 'present']);
+    expect('GRP-032.1', instances.sort(), 'instance ids returned to the leader').equals([
+      'absent',
+      'present',
+    ]);
 
     // The leader has not sent the assignment, and would give it to the former member id.
     const again = await group.member(absent!.options);
     await again.sendJoin();
     expect(
-      'GRP-032',
+      'GRP-032.2',
       await present!.heartbeatUntilError(),
       'Heartbeat after a restart of the other before SyncGroup',
     )
@@ -41,6 +44,8 @@ export default defineCase({
     const ids = [present!, again]
       .flatMap(({ joined }) => rowsOf(joined.members))
       .map(({ memberId }) => memberId);
-    expect('GRP-032', ids.sort(), 'member ids returned to the leader').equals([again.id, present!.id].sort());
+    expect('GRP-032.2', ids.sort(), 'member ids returned to the leader').equals(
+      [again.id, present!.id].sort(),
+    );
   },
 });

@@ -35,12 +35,12 @@ export default defineCase({
     };
     const state = async (wanted: string, ...members: readonly Member[]): Promise<Tree> => {
       const described = await group.describe();
-      expect('GRP-022', described.groupState, 'state').equals(wanted);
+      expect('GRP-022.1', described.groupState, 'state').equals(wanted);
       // A member has no id before its first response to JoinGroup v0 to v3.
       const ids = described.members.map(({ memberId }) => memberId);
       const missing = members.filter(({ id }) => id !== '' && !ids.includes(id)).length;
       expect(
-        'GRP-022',
+        'GRP-022.1',
         [ids.length, missing],
         `member count and missing member count in state ${wanted}`,
       ).equals([members.length, 0]);
@@ -49,58 +49,71 @@ export default defineCase({
     };
 
     const stable = await state('Stable', a!);
-    expect('GRP-022', [stable.protocolType, stable.protocolData], 'protocol').equals(['consumer', 'range']);
+    expect('GRP-022.2', [stable.protocolType, stable.protocolData], 'protocol').equals(['consumer', 'range']);
     const [member] = stable.members as readonly Tree[];
-    expect('GRP-022', member?.memberMetadata, 'metadata of the member').equals(metadata);
-    expect('GRP-022', text(member?.memberAssignment), 'assignment of the member').equals('m0');
-    expect('GRP-023', (await list())?.protocolType, 'protocol type in the list').equals('consumer');
+    expect('GRP-022.2', member?.memberMetadata, 'metadata of the member').equals(metadata);
+    expect('GRP-022.2', text(member?.memberAssignment), 'assignment of the member').equals('m0');
+    expect('GRP-023.1', (await list())?.protocolType, 'protocol type in the list').equals('consumer');
     if (listVersion >= 4) {
       const stableOnly = await list({ statesFilter: ['Stable'] });
-      expect('GRP-023', stableOnly?.groupState, 'state in the list of stable groups').equals('Stable');
+      expect('GRP-023.2', stableOnly?.groupState, 'state in the list of stable groups').equals('Stable');
       expect(
-        'GRP-023',
+        'GRP-023.2',
         await list({ statesFilter: ['Empty'] }),
         'the group in a list of empty ones',
       ).isAbsent();
     }
     const refused = await remove(group.id, `${group.id}-unknown`);
-    expect('GRP-021', refused, 'DeleteGroups').equals({ [group.id]: 68, [`${group.id}-unknown`]: 69 });
+    expect('GRP-021.1', refused, 'DeleteGroups', 'error').equals({
+      [group.id]: 68,
+      [`${group.id}-unknown`]: 69,
+    });
 
     const b = await group.member();
     await b.sendJoin();
     await a!.heartbeatUntilError();
     await state('PreparingRebalance', a!, b);
-    expect('GRP-021', await remove(group.id), 'DeleteGroups while members join').equals({ [group.id]: 68 });
+    expect('GRP-021.1', await remove(group.id), 'DeleteGroups while members join', 'error').equals({
+      [group.id]: 68,
+    });
     await a!.storeOffset(topic, 7n);
     await a!.leave();
     await b.receiveJoin();
     await state('CompletingRebalance', b);
-    expect('GRP-021', await remove(group.id), 'DeleteGroups before SyncGroup').equals({ [group.id]: 68 });
+    expect('GRP-021.1', await remove(group.id), 'DeleteGroups before SyncGroup', 'error').equals({
+      [group.id]: 68,
+    });
     if (listVersion >= 4) {
       const listed = await list({ statesFilter: ['Empty', 'CompletingRebalance'] });
-      expect('GRP-023', listed?.groupState, 'state in the list for two states').equals('CompletingRebalance');
+      expect('GRP-023.2', listed?.groupState, 'state in the list for two states').equals(
+        'CompletingRebalance',
+      );
     }
     await b.leave();
     await state('Empty');
-    expect('GRP-023', (await list())?.protocolType, 'protocol type of the empty group').equals('consumer');
+    expect('GRP-023.1', (await list())?.protocolType, 'protocol type of the empty group').equals('consumer');
     if (client.version('JoinGroup') >= 4) await (await group.member()).takeId(); // It never joins.
 
-    expect('GRP-021', await remove(group.id), 'DeleteGroups without members').equals({ [group.id]: 0 });
+    expect('GRP-021.2', await remove(group.id), 'DeleteGroups without members', 'error').equals({
+      [group.id]: 0,
+    });
     const { groupState } = await state('Dead');
-    expect('GRP-021', groupState, 'state after DeleteGroups').equals('Dead');
-    expect('GRP-023', await list(), 'the deleted group in the list').isAbsent();
+    expect('GRP-021.2', groupState, 'state after DeleteGroups').equals('Dead');
+    expect('GRP-023.1', await list(), 'the deleted group in the list').isAbsent();
     const version = client.version('OffsetFetch', 7);
     const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };
     const [fetched] = (await client.call('OffsetFetch', version, asked)).topics!;
     const [partition] = fetched?.partitions ?? [];
-    expect('GRP-021', partition?.committedOffset ?? -1n, 'offset of the deleted group').equals(-1n);
+    expect('GRP-021.2', partition?.committedOffset ?? -1n, 'offset of the deleted group').equals(-1n);
 
     await storeOffsets(client, group.id, [{ topic, offset: 8n }]);
-    expect('GRP-023', (await list())?.groupId, 'a group that only has offsets in the list').equals(group.id);
+    expect('GRP-023.1', (await list())?.groupId, 'a group that only has offsets in the list').equals(
+      group.id,
+    );
     await state('Empty');
-    expect('GRP-021', await remove(group.id), 'DeleteGroups for it').equals({ [group.id]: 0 });
+    expect('GRP-021.2', await remove(group.id), 'DeleteGroups for it', 'error').equals({ [group.id]: 0 });
     expect(
-      'GRP-021',
+      'GRP-021.2',
       (await fetchOffset(client, group.id, topic)).committedOffset ?? -1n,
       'its offset afterwards',
     ).equals(-1n);

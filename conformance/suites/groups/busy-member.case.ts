@@ -23,11 +23,11 @@ export default defineCase({
       await (await group.member({ ...impatient, sessionTimeoutMs: shortSessionMs })).takeId();
 
     const [codes] = await heartbeatFor(context, beyondSessionMs, [busy!]);
-    expect('GRP-039', codes, 'error codes of Heartbeat of the member that has not joined')
+    expect('GRP-039', codes, 'error codes of Heartbeat of the member that has not joined', 'error')
       .equals([27])
       .orStop();
     const { errorCode, generationId } = await busy!.join();
-    expect('GRP-039', errorCode, 'error code of its JoinGroup').equals(0).orStop();
+    expect('GRP-039', errorCode, 'error code of its JoinGroup').isError('NONE').orStop();
     for (const other of [quick!, newcomer])
       expect('GRP-039', (await other.receiveJoin()).generationId, 'generation of another member').equals(
         generationId,

@@ -46,23 +46,24 @@ export default defineCase({
         .orStop();
       const { protocolName } = await upgraded.join();
       await changing.receiveJoin();
-      expect('GRP-043', protocolName, `protocol ${what}`).equals(protocol).orStop();
+      expect('GRP-043.1', protocolName, `protocol ${what}`).equals(protocol).orStop();
       const told = members.flatMap(({ joined }) => rowsOf(joined.members)).map(({ metadata }) => metadata);
-      expect('GRP-004', told, `metadata for the leader ${what}`).equals(
+      expect('GRP-004.2', told, `metadata for the leader ${what}`).equals(
         members.map(() => subscription(protocol)),
       );
     }
 
     await changing.leave();
-    expect('GRP-043', (await upgraded.join()).protocolName, 'protocol after this member has left').equals(
+    expect('GRP-043.1', (await upgraded.join()).protocolName, 'protocol after this member has left').equals(
       'new',
     );
     await upgraded.leave();
     const [next] = await group.stable({ ...supporting('other'), protocolType: 'connect' });
     expect(
-      'GRP-043',
+      'GRP-043.2',
       [next!.joined.errorCode, next!.joined.protocolName],
       'JoinGroup with another protocol type after all have left',
+      { compares: ['error'], api: 'JoinGroup' },
     ).equals([0, 'other']);
   },
 });

@@ -24,12 +24,14 @@ export default defineCase({
     await second.sendJoin();
     for (const member of [first, second]) {
       const { errorCode, generationId } = await member.receiveJoin();
-      expect('GRP-018', [errorCode, generationId], 'JoinGroup').equals([0, 1]);
+      expect('GRP-018', [errorCode, generationId], 'JoinGroup', ['error']).equals([0, 1]);
       const waitedMs = (await client.now()).monotonicMs - begin;
-      expect('GRP-018', waitedMs, 'milliseconds until the first generation').atLeast(delayMs).orStop();
+      expect('GRP-018', waitedMs, 'milliseconds until the first generation', 'duration')
+        .atLeast(delayMs)
+        .orStop();
       evidence('joined');
     }
     const end = (await client.now()).monotonicMs;
-    expect('GRP-045', end - secondAt, 'milliseconds after the second JoinGroup').atLeast(delayMs);
+    expect('GRP-045', end - secondAt, 'milliseconds after the second JoinGroup', 'duration').atLeast(delayMs);
   },
 });

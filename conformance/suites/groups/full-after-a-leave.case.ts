@@ -13,7 +13,9 @@ export default defineCase({
     const { client, expect } = context;
     const group = await findGroup(context);
     const [a, late] = await group.stable({}, {});
-    expect('GRP-046', (await late!.join()).errorCode, 'JoinGroup of a member of the full group').equals(0);
+    expect('GRP-046', (await late!.join()).errorCode, 'JoinGroup of a member of the full group').isError(
+      'NONE',
+    );
     await a!.leave();
     for (let newcomer = 0; newcomer < 2; newcomer++) await (await group.member()).sendJoin();
     const count = async () => ((await group.describe()).members as readonly unknown[]).length;

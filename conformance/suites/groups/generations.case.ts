@@ -30,13 +30,15 @@ export default defineCase({
         protocols,
         rebalanceTimeoutMs: 10_000,
       });
-      expect('GRP-003', first.errorCode, 'error code of a JoinGroup without member id').equals(79);
-      expect('GRP-003', first.memberId, 'member id').notEquals('');
+      expect('GRP-003.1', first.errorCode, 'error code of a JoinGroup without member id').isError(
+        'MEMBER_ID_REQUIRED',
+      );
+      expect('GRP-003.1', first.memberId, 'member id').notEquals('');
       const { members: present } = await group.describe();
-      expect('GRP-003', present, 'members before the client joined with its id').equals([]);
+      expect('GRP-003.2', present, 'members before the client joined with its id').equals([]);
       const leave = { groupId: group.id, members: [{ memberId: first.memberId }] };
       await asking.connection.call('LeaveGroup', 3, leave);
-    } else expect('GRP-003', version, 'version without MEMBER_ID_REQUIRED').atMost(3);
+    } else expect('GRP-003.1', version, 'version without MEMBER_ID_REQUIRED').atMost(3);
 
     await group.gather(members);
     const answers = members.map(({ joined }) => joined);
@@ -44,12 +46,12 @@ export default defineCase({
     for (const [index, answer] of answers.entries()) {
       const { errorCode, generationId, protocolName, leader, members: told } = answer;
       const sent = `JoinGroup v${members[index]!.options.joinVersion}`;
-      expect('GRP-004', errorCode, `error code of ${sent}`).isError('NONE').orStop();
-      expect('GRP-004', leader, 'the leader that JoinGroup names')
+      expect('GRP-004.1', errorCode, `error code of ${sent}`).isError('NONE').orStop();
+      expect('GRP-004.1', leader, 'the leader that JoinGroup names')
         .oneOf(members.map(({ id }) => id))
         .orStop();
       const common = [generationId, protocolName, leader];
-      expect('GRP-004', common, `generation, protocol and leader of member ${index}`).equals([
+      expect('GRP-004.1', common, `generation, protocol and leader of member ${index}`).equals([
         first.generationId,
         'range',
         first.leader,
@@ -58,7 +60,7 @@ export default defineCase({
         .map(({ memberId, metadata }) => `${text(metadata).slice(8, 9)} ${memberId}`)
         .sort();
       const wanted = answer.memberId === leader ? members.map(({ id }, at) => `${'abc'[at]} ${id}`) : [];
-      expect('GRP-004', names, `member list returned to member ${index}`).equals(wanted);
+      expect('GRP-004.2', names, `member list returned to member ${index}`).equals(wanted);
       evidence('joined');
     }
     const leader = members.find(({ id }) => id === first.leader)!;

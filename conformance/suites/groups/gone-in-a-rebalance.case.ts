@@ -37,7 +37,10 @@ export default defineCase({
       const joined = await leader.poll(patienceMs);
       await client.expectAlive();
       const ids = rowsOf(joined?.members).map(({ memberId }) => memberId);
-      expect('GRP-038', [joined?.errorCode, ids], `error code and members of JoinGroup after ${what}`)
+      expect('GRP-038', [joined?.errorCode, ids], `error code and members of JoinGroup after ${what}`, {
+        compares: ['error'],
+        api: 'JoinGroup',
+      })
         .equals([0, [leader.id]])
         .orStop();
     };

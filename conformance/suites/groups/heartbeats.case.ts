@@ -13,11 +13,11 @@ export default defineCase({
     const { expect, evidence, client } = context;
     const alone = await (await findGroup(context, 'alone')).member();
     await alone.join();
-    expect('GRP-006', await alone.heartbeat(), 'Heartbeat before SyncGroup').equals(0);
+    expect('GRP-006.1', await alone.heartbeat(), 'Heartbeat before SyncGroup').isError('NONE');
 
     const group = await findGroup(context);
     const [a, b] = await group.stable({}, {});
-    expect('GRP-006', await a!.heartbeat(), 'Heartbeat in a stable group').equals(0);
+    expect('GRP-006.1', await a!.heartbeat(), 'Heartbeat in a stable group').isError('NONE');
     for (const generationId of [a!.generation - 1, a!.generation + 1]) {
       const what = `for generation ${generationId} instead of ${a!.generation}`;
       expect('GRP-006', await a!.heartbeat({ generationId }), `Heartbeat ${what}`).isError(
@@ -54,7 +54,7 @@ export default defineCase({
     await a!.sendJoin();
     await b!.sendJoin();
     for (const member of [a!, b!, c]) await member.receiveJoin();
-    expect('GRP-006', await a!.heartbeat(), 'Heartbeat when all have joined').equals(0);
+    expect('GRP-006.1', await a!.heartbeat(), 'Heartbeat when all have joined').isError('NONE');
     evidence('states');
 
     const follower = [a!, b!, c].find(({ id, joined }) => joined.leader !== id);

@@ -18,10 +18,13 @@ export default defineCase({
       'GRP-026',
       (await member.join()).errorCode,
       'JoinGroup with instance id and the id of a dynamic member',
+      'error',
     ).notEquals(0);
     const { members } = await group.describe();
     expect('GRP-026', (members as readonly unknown[]).length, 'members afterwards').equals(1);
-    expect('GRP-026', await present!.heartbeat(), 'Heartbeat of the member with this instance id').equals(0);
+    expect('GRP-026', await present!.heartbeat(), 'Heartbeat of the member with this instance id').isError(
+      'NONE',
+    );
     await client.expectAlive();
   },
 });

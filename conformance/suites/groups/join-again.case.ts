@@ -17,32 +17,43 @@ export default defineCase({
     const { generation } = follower;
     const place = members.indexOf(follower);
 
-    const again = await follower.join();
-    expect('GRP-005', [again.errorCode, again.generationId], 'JoinGroup of an unchanged follower').equals([
-      0,
-      generation,
-    ]);
-    expect('GRP-005', await leader.heartbeat(), 'Heartbeat of the leader after it').equals(0);
+    await follower.sendJoin();
+    const early = await follower.poll(2_000);
+    // If this JoinGroup has started a rebalance, it waits for the leader.
+    if (early === undefined)
+      expect(
+        'GRP-005.1',
+        await leader.heartbeat(),
+        'Heartbeat of the leader while an unchanged follower joins',
+        { consequence: 'state' },
+      )
+        .isError('NONE')
+        .orStop();
+    const again = early ? follower.took(early) : await follower.receiveJoin();
+    expect('GRP-005.1', [again.errorCode, again.generationId], 'JoinGroup of an unchanged follower', [
+      'error',
+    ]).equals([0, generation]);
+    expect('GRP-005.1', await leader.heartbeat(), 'Heartbeat of the leader after it').isError('NONE');
     const assignment = text((await follower.sync()).assignment);
-    expect('GRP-005', assignment, 'assignment of the follower').equals(`m${place}`);
+    expect('GRP-005.1', assignment, 'assignment of the follower').equals(`m${place}`);
 
     follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] }; // As many bytes as before.
     await follower.sendJoin();
     const changed = await leader.heartbeatUntilError();
-    expect('GRP-005', changed, 'Heartbeat after a follower changed its topics').isError(
+    expect('GRP-005.2', changed, 'Heartbeat after a follower changed its topics').isError(
       'REBALANCE_IN_PROGRESS',
     );
     await leader.sendJoin();
     await follower.receiveJoin();
     await leader.receiveJoin();
-    expect('GRP-005', leader.generation, 'generation after it').equals(generation + 1);
+    expect('GRP-005.2', leader.generation, 'generation after it').equals(generation + 1);
     evidence('rebalances');
     await leader.sync();
     await follower.sync();
 
     await leader.sendJoin();
     const led = await follower.heartbeatUntilError();
-    expect('GRP-005', led, 'Heartbeat after the leader joined again').isError('REBALANCE_IN_PROGRESS');
+    expect('GRP-005.2', led, 'Heartbeat after the leader joined again').isError('REBALANCE_IN_PROGRESS');
     evidence('rebalances');
   },
 });

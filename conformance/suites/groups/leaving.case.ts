@@ -21,14 +21,17 @@ export default defineCase({
       if (version < 3) return [answer.errorCode];
       return ids.map((id) => answer.members!.find(({ memberId }) => memberId === id)?.errorCode);
     };
-    expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of an unknown member').equals([25]);
-    expect('GRP-016', await a!.heartbeat(), 'Heartbeat after it').equals(0);
+    expect('GRP-016.2', await ask('ktck-nobody'), 'LeaveGroup of an unknown member', 'error').equals([25]);
+    expect('GRP-016.1', await a!.heartbeat(), 'Heartbeat after it').isError('NONE');
     if (version >= 3)
-      expect('GRP-016', await ask('ktck-nobody', b!.id, c!.id), 'LeaveGroup of three members').equals([
-        25, 0, 0,
-      ]);
-    else expect('GRP-016', await ask(b!.id), 'LeaveGroup of a member').equals([0]);
-    expect('GRP-016', await a!.heartbeat(), 'Heartbeat of another member').isError('REBALANCE_IN_PROGRESS');
+      expect(
+        'GRP-016.2',
+        await ask('ktck-nobody', b!.id, c!.id),
+        'LeaveGroup of three members',
+        'error',
+      ).equals([25, 0, 0]);
+    else expect('GRP-016.1', await ask(b!.id), 'LeaveGroup of a member', 'error').equals([0]);
+    expect('GRP-016.1', await a!.heartbeat(), 'Heartbeat of another member').isError('REBALANCE_IN_PROGRESS');
     expect('GRP-016', await b!.heartbeat(), 'Heartbeat of the one that left').isError('UNKNOWN_MEMBER_ID');
     evidence('left');
   },

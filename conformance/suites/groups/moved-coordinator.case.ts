@@ -59,12 +59,12 @@ export default defineCase({
     await moveCoordinator(context, 'group', group.id);
     const retriable = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'];
     expect(
-      'GRP-035',
+      'GRP-035.1',
       (await waiting.receiveJoin()).errorCode,
       'error code of the JoinGroup that waited',
     ).isOneOfErrors(retriable);
     expect(
-      'GRP-035',
+      'GRP-035.1',
       await member!.commit(topic, 99n),
       'error code of OffsetCommit at the former coordinator',
     ).isOneOfErrors(retriable);
@@ -73,8 +73,12 @@ export default defineCase({
       generation: member!.generation,
     });
     const committed = await settled(client, async () => ({ errorCode: await moved.commit(topic, 2n) }));
-    expect('GRP-035', committed.errorCode, 'error code of OffsetCommit of the member at the next coordinator')
-      .equals(0)
+    expect(
+      'GRP-035.2',
+      committed.errorCode,
+      'error code of OffsetCommit of the member at the next coordinator',
+    )
+      .isError('NONE')
       .orStop();
     // A coordinator may have stored the member that waited, and would wait for it in the next rebalance.
     await Object.assign(await (await findGroup(context)).member(long), { id: waiting.id }).leave();
@@ -90,7 +94,9 @@ export default defineCase({
       (await follower.receiveSync()).errorCode,
       'error code of the SyncGroup that waited',
     ).isOneOfErrors([...retriable, 'REBALANCE_IN_PROGRESS']);
-    expect('GRP-035', await stableOffset(client, group.id, topic), 'offset after the second move').equals(2n);
+    expect('GRP-035.2', await stableOffset(client, group.id, topic), 'offset after the second move').equals(
+      2n,
+    );
 
     const timeoutMs = 600_000;
     let producer = await openProducer(context, { timeoutMs });
@@ -113,9 +119,9 @@ export default defineCase({
         await endedWith(client, producer, value === 'b'),
         'error code of EndTxn at the next coordinator',
       )
-        .equals(0)
+        .isError('NONE')
         .orStop();
     }
-    expect('TXN-032', await committedValues(client, topic, 1), 'committed records').equals(['b0']);
+    expect('TXN-032', await committedValues(client, topic, 1), 'committed records', 'log').equals(['b0']);
   },
 });

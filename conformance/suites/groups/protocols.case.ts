@@ -27,7 +27,7 @@ export default defineCase({
       supporting('only-one', 'new', 'old'),
       supporting('only-one', 'new', 'old'),
     );
-    for (const { joined } of members) expect('GRP-008', joined.protocolName, 'protocol').equals('new');
+    for (const { joined } of members) expect('GRP-008.1', joined.protocolName, 'protocol').equals('new');
     // The same votes with the names exchanged, and with the majority first.
     const exchanged = await findGroup(context, 'exchanged');
     const [voter] = await exchanged.stable(
@@ -35,7 +35,7 @@ export default defineCase({
       supporting('old', 'new'),
       supporting('new', 'old'),
     );
-    expect('GRP-008', voter!.joined.protocolName, 'protocol of the second group').equals('old');
+    expect('GRP-008.1', voter!.joined.protocolName, 'protocol of the second group').equals('old');
     evidence('votes');
 
     const refused: readonly (readonly [string, MemberOptions])[] = [
@@ -49,7 +49,7 @@ export default defineCase({
       expect('GRP-008', errorCode, `JoinGroup with ${what}`).isError('INCONSISTENT_GROUP_PROTOCOL');
       evidence('refused');
     }
-    expect('GRP-008', await members[0]!.heartbeat(), 'Heartbeat of a member after them').equals(0);
+    expect('GRP-008.2', await members[0]!.heartbeat(), 'Heartbeat of a member after them').isError('NONE');
     const first = await (await findGroup(context, 'new')).member(supporting());
     expect(
       'GRP-008',

@@ -87,6 +87,6 @@ export default defineCase({
       { what: 'LeaveGroup for an unknown group', error, send: async () => await unknownMember.leave() },
     ];
     await expectNoEffect(context, async () => (await unknown.describe()).groupState, ofUnknown.map(withId));
-    expect('GRP-030', await leader.heartbeat(), 'error code of the final Heartbeat').equals(0);
+    expect('GRP-030.2', await leader.heartbeat(), 'error code of the final Heartbeat').isError('NONE');
   },
 });

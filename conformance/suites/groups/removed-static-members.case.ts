@@ -40,16 +40,16 @@ export default defineCase({
       },
     ]);
 
-    expect('GRP-031', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
-      .equals(0)
+    expect('GRP-031.1', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
+      .isError('NONE')
       .orStop();
     expect('GRP-031', await removed!.heartbeat(), 'Heartbeat of the removed member').isError(
       'UNKNOWN_MEMBER_ID',
     );
-    expect('GRP-031', await staying!.heartbeat(), 'Heartbeat of the other member').isError(
+    expect('GRP-031.1', await staying!.heartbeat(), 'Heartbeat of the other member').isError(
       'REBALANCE_IN_PROGRESS',
     );
     const instances = rowsOf((await staying!.join()).members).map(({ groupInstanceId }) => groupInstanceId);
-    expect('GRP-031', instances, 'instance ids in the next generation').equals(['staying']);
+    expect('GRP-031.1', instances, 'instance ids in the next generation').equals(['staying']);
   },
 });

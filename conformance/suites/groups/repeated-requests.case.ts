@@ -33,7 +33,9 @@ export default defineCase({
     // A busy broker may have read the two requests in the other order.
     if (repeated.errorCode !== 0 && (await first.poll(arrivalMs))?.errorCode === 0)
       untestable('the first JoinGroup has returned the generation');
-    expect('GRP-041', [repeated.errorCode, repeated.generationId], 'JoinGroup on the second connection')
+    expect('GRP-041.1', [repeated.errorCode, repeated.generationId], 'JoinGroup on the second connection', [
+      'error',
+    ])
       .equals([0, generationId])
       .orStop();
 
@@ -42,9 +44,10 @@ export default defineCase({
       const { leader } = member.joined;
       const joined = await member.join();
       expect(
-        'GRP-041',
+        'GRP-041.2',
         [joined.errorCode, joined.generationId, joined.leader, rowsOf(joined.members).length],
         'error code, generation, leader and number of members in a JoinGroup before SyncGroup',
+        ['error'],
       )
         .equals([0, generationId, leader, leader === member.id ? members.length : 0])
         .orStop();
@@ -61,15 +64,13 @@ export default defineCase({
     const synced = await second.receiveSync();
     if (synced.errorCode !== 0 && (await follower.poll(arrivalMs))?.errorCode === 0)
       untestable('the first SyncGroup has returned the assignment');
-    expect(
-      'GRP-041',
-      [synced.errorCode, text(synced.assignment)],
-      'SyncGroup on the second connection',
-    ).equals([0, 'follower']);
+    expect('GRP-041.1', [synced.errorCode, text(synced.assignment)], 'SyncGroup on the second connection', [
+      'error',
+    ]).equals([0, 'follower']);
 
     const own = await leader.sync({ [leader.id]: bytes('other'), [follower.id]: bytes('other') });
     expect(
-      'GRP-041',
+      'GRP-041.3',
       [text(own.assignment), text((await second.sync()).assignment)],
       'assignments after a second SyncGroup of the leader',
     ).equals(['leader', 'follower']);

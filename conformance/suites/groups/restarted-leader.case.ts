@@ -31,12 +31,12 @@ export default defineCase({
       .map(({ memberId }) => memberId)
       .sort();
     if (joinVersion >= skipsSince)
-      expect('GRP-033', [leader, skipAssignment, ids], 'leader, skip_assignment and members').equals([
+      expect('GRP-033.1', [leader, skipAssignment, ids], 'leader, skip_assignment and members').equals([
         again.id,
         true,
         [again.id, follower.id].sort(),
       ]);
-    else expect('GRP-033', [leader === again.id, ids], 'leader status and members').equals([false, []]);
+    else expect('GRP-033.1', [leader === again.id, ids], 'leader status and members').equals([false, []]);
     await again.sync();
 
     const changed = await group.member({ ...options, protocols: [other!] });
@@ -45,7 +45,7 @@ export default defineCase({
     await follower.sendJoin();
     const { generationId, protocolName } = await changed.receiveJoin();
     expect(
-      'GRP-033',
+      'GRP-033.2',
       [generationId, protocolName],
       'generation and protocol after a restart with another protocol',
     ).equals([former.generation + 1, 'other']);

@@ -22,11 +22,15 @@ export default defineCase({
       (found) => found.code !== NONE,
       { timeoutMs: 19_000, intervalMs: 1_000 },
     );
-    expect('GRP-007', code, 'Heartbeat after a member was silent').isError('REBALANCE_IN_PROGRESS');
-    expect('GRP-007', committed, 'OffsetCommit of a member that only commits').equals(0);
-    expect('GRP-007', await silent!.heartbeat(), 'Heartbeat of the silent one').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-007.1', code, 'Heartbeat after a member was silent').isError('REBALANCE_IN_PROGRESS');
+    expect('GRP-007.2', committed, 'OffsetCommit of a member that only commits', {
+      api: 'OffsetCommit',
+    }).isError('NONE');
+    expect('GRP-007.1', await silent!.heartbeat(), 'Heartbeat of the silent one').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
     const alive = await committing!.heartbeat();
-    expect('GRP-007', alive, 'Heartbeat of the member that commits').isError('REBALANCE_IN_PROGRESS');
+    expect('GRP-007.2', alive, 'Heartbeat of the member that commits').isError('REBALANCE_IN_PROGRESS');
     evidence('removed');
   },
 });

@@ -21,13 +21,13 @@ export default defineCase({
     await a!.sendJoin();
     for (const member of [a!, c]) {
       const { errorCode, generationId } = await member.receiveJoin();
-      expect('GRP-010', errorCode, 'JoinGroup while another member does not join').equals(0).orStop();
-      expect('GRP-010', generationId, 'its generation').equals(generation + 1);
+      expect('GRP-010.2', errorCode, 'JoinGroup while another member does not join').isError('NONE').orStop();
+      expect('GRP-010.2', generationId, 'its generation').equals(generation + 1);
     }
     const left =
       (a!.joined.members as readonly unknown[]).length + (c.joined.members as readonly unknown[]).length;
-    expect('GRP-010', left, 'members returned to the leader').equals(2);
-    expect('GRP-010', await slow!.heartbeat(), 'Heartbeat of the slow one').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-010.2', left, 'members returned to the leader').equals(2);
+    expect('GRP-010.1', await slow!.heartbeat(), 'Heartbeat of the slow one').isError('UNKNOWN_MEMBER_ID');
     evidence('removed');
 
     // The leader of this generation never sends SyncGroup; the other one waits.
@@ -43,7 +43,7 @@ export default defineCase({
     const { errorCode } = await waiting.receiveSync();
     expect('GRP-011', errorCode, 'SyncGroup that waited for it').isError('REBALANCE_IN_PROGRESS');
     const next = await waiting.join();
-    expect('GRP-011', [next.errorCode, next.leader], 'next generation').equals([0, waiting.id]);
+    expect('GRP-011', [next.errorCode, next.leader], 'next generation', ['error']).equals([0, waiting.id]);
     evidence('removed');
 
     // Now the leader sends SyncGroup, and the follower does not.

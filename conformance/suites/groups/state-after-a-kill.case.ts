@@ -61,7 +61,7 @@ export default defineCase({
     for (const { id } of Object.values(groups)) coordinators.add(await client.coordinatorOf('group', id));
     for (const node of coordinators) await cluster.restart(node, 'kill');
 
-    expect('GRP-034', await describe(), 'DescribeGroups after the kill').equals(described);
+    expect('GRP-034.1', await describe(), 'DescribeGroups after the kill').equals(described);
     const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(
       client,
       groups.empty.id,
@@ -73,33 +73,33 @@ export default defineCase({
       'offset, metadata and leader epoch',
     ).equals([5n, 'five', 3]);
     const leader = replacement.followCoordinator();
-    expect('GRP-034', await leader.heartbeat(), 'Heartbeat of a static member')
-      .equals(0)
+    expect('GRP-034.1', await leader.heartbeat(), 'Heartbeat of a static member')
+      .isError('NONE')
       .orStop();
     // A coordinator that is loading may answer Heartbeat without an error.
     expect(
-      'GRP-034',
+      'GRP-034.2',
       await first!.followCoordinator().heartbeatUntilError(),
       'Heartbeat of the member that it has replaced',
     ).isError('FENCED_INSTANCE_ID');
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
     const deleted = await client.call('OffsetDelete', 0, { groupId: groups.static.id, topics });
     expect(
-      'GRP-034',
+      'GRP-034.1',
       onlyRow(deleted.topics)?.errorCode,
       'OffsetDelete for the topic of the members',
     ).isError('GROUP_SUBSCRIBED_TO_TOPIC');
     const second = await groups.static.member({ instanceId: 'second', protocols });
     const joined = await second.followCoordinator().join();
     expect(
-      'GRP-034',
+      'GRP-034.1',
       [joined.generationId, joined.leader],
       'generation and leader for a static member that restarts',
     ).equals([leader.generation, leader.id]);
     // New members are static, because a coordinator that moves forgets an id from MEMBER_ID_REQUIRED.
     const next = await groups.empty.member({ instanceId: 'next' });
     await next.followCoordinator().join();
-    expect('GRP-034', next.generation, 'next generation of the group that was empty').atLeast(
+    expect('GRP-034.1', next.generation, 'next generation of the group that was empty').atLeast(
       visitor!.generation + 1,
     );
 
@@ -108,15 +108,16 @@ export default defineCase({
     const alone = await newcomer.poll(40_000);
     await client.expectAlive();
     expect(
-      'GRP-010',
+      'GRP-010.1',
       [alone?.errorCode, rowsOf(alone?.members).length],
       'error code and number of members when a stored member does not join again',
+      ['error'],
     ).equals([0, 1]);
 
     const { groupState: state } = await client.eventually(
       async () => await groups.silent.describe(),
       ({ errorCode, groupState }) => errorCode === 0 && groupState !== 'Stable',
     );
-    expect('GRP-034', state, 'state of a group whose only member stays silent').oneOf(['Empty', 'Dead']);
+    expect('GRP-034.2', state, 'state of a group whose only member stays silent').oneOf(['Empty', 'Dead']);
   },
 });

@@ -26,20 +26,24 @@ export default defineCase({
       metadata,
     }));
     for (const code of await commit(client, groupId, offsets))
-      expect('GOF-020', code, 'error code of a partition').notEquals(0);
+      expect('GOF-020', code, 'error code of a partition', 'error').notEquals(0);
     expect('GOF-020', (await fetchOffset(client, groupId, topic)).committedOffset, 'offset').equals(-1n);
     expect(
       'GOF-020',
       await commit(client, groupId, offsets.slice(0, 2)),
       'error codes of fewer offsets',
+      'error',
     ).equals([0, 0]);
 
     const [leader, follower] = [await group.member(), await group.member({ instanceId: 'static' })];
     await group.gather([leader, follower]);
     await leader.sendSync({ [follower.id]: new Uint8Array(tooManyBytes) });
-    expect('GRP-036', (await leader.receiveSync()).errorCode, 'error code of the large SyncGroup').notEquals(
-      0,
-    );
+    expect(
+      'GRP-036',
+      (await leader.receiveSync()).errorCode,
+      'error code of the large SyncGroup',
+      'error',
+    ).notEquals(0);
     expect('GRP-036', await follower.heartbeatUntilError(), 'error code of Heartbeat after it')
       .isError('REBALANCE_IN_PROGRESS')
       .orStop();
@@ -51,7 +55,9 @@ export default defineCase({
 
     const protocols = [{ name: 'range', metadata: new Uint8Array(tooManyBytes) }];
     const large = await group.member({ instanceId: 'static', protocols });
-    expect('GRP-036', (await large.join()).errorCode, 'error code of the large JoinGroup').notEquals(0);
+    expect('GRP-036', (await large.join()).errorCode, 'error code of the large JoinGroup', 'error').notEquals(
+      0,
+    );
     expect('GRP-036', await follower.heartbeat(), 'error code of Heartbeat of the static member').isError(
       'NONE',
     );

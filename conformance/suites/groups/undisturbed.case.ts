@@ -60,6 +60,8 @@ export default defineCase({
     }
     const codes = await heartbeatFor(context, beyondSessionMs, [...members.values()]);
     for (const [index, what] of [...members.keys()].entries())
-      context.expect('GRP-029', codes[index], `error codes of Heartbeat after ${what}`).equals([0]);
+      context
+        .expect('GRP-029.2', codes[index], `error codes of Heartbeat after ${what}`, 'error')
+        .equals([0]);
   },
 });

@@ -21,17 +21,19 @@ export default defineCase({
       rebalanceTimeoutMs: 60_000,
       protocols: [{ name: 'range', metadata: subscription('ktck') }],
     });
-    expect('GRP-024', errorCode, 'JoinGroup of a client that does not continue').equals(79).orStop();
+    expect('GRP-024', errorCode, 'JoinGroup of a client that does not continue')
+      .isError('MEMBER_ID_REQUIRED')
+      .orStop();
     const c = await group.member(times);
     const begin = (await client.now()).monotonicMs;
     await c.sendJoin();
     await a!.heartbeatUntilError();
     await a!.sendJoin();
     for (const member of [a!, c]) {
-      expect('GRP-024', (await member.receiveJoin()).errorCode, 'JoinGroup of the others').equals(0);
+      expect('GRP-024', (await member.receiveJoin()).errorCode, 'JoinGroup of the others').isError('NONE');
       evidence('joined');
     }
     const took = (await client.now()).monotonicMs - begin;
-    expect('GRP-024', took, 'milliseconds until they had joined').atMost(30_000);
+    expect('GRP-024', took, 'milliseconds until they had joined', 'duration').atMost(30_000);
   },
 });

@@ -22,7 +22,7 @@ export default defineCase({
     for (const member of members) {
       const { errorCode } = await member.receiveJoin();
       expect('GRP-028', errorCode, 'error code of a JoinGroup that waited beyond the session timeout')
-        .equals(0)
+        .isError('NONE')
         .orStop();
     }
 
@@ -33,15 +33,19 @@ export default defineCase({
     await leader.sync(Object.fromEntries(members.map(({ id }) => [id, bytes('late')])));
     for (const follower of followers) {
       const { errorCode, assignment } = await follower.receiveSync();
-      expect('GRP-028', [errorCode, text(assignment)], 'a SyncGroup that waited beyond the session timeout')
+      expect('GRP-028', [errorCode, text(assignment)], 'a SyncGroup that waited beyond the session timeout', [
+        'error',
+      ])
         .equals([0, 'late'])
         .orStop();
     }
 
     const [codes] = await heartbeatFor(context, beyondSessionMs, [slow!]);
-    expect('GRP-007', codes, 'error codes of Heartbeat while the others stay silent after their wait').holds(
-      (found: readonly unknown[]) => found.includes(27),
-      'REBALANCE_IN_PROGRESS among them',
-    );
+    expect(
+      'GRP-007.1',
+      codes,
+      'error codes of Heartbeat while the others stay silent after their wait',
+      'error',
+    ).holds((found: readonly unknown[]) => found.includes(27), 'REBALANCE_IN_PROGRESS among them');
   },
 });

@@ -35,7 +35,7 @@ export default defineCase({
       asked,
       (view) => view.partitions.length === partitions && view.brokers.length >= cluster.nodes.length,
     );
-    expect('GUA-002', first?.partitions.length, `number of partitions at broker ${asked}`)
+    expect('GUA-002.1', first?.partitions.length, `number of partitions at broker ${asked}`)
       .equals(partitions)
       .orStop();
     const wanted = { cluster: clusterIn(first!), topic: topicIn(first!) };
@@ -44,7 +44,7 @@ export default defineCase({
         isDeepStrictEqual({ cluster: clusterIn(found), topic: topicIn(found) }, wanted),
       );
       expect('GUA-001', view && clusterIn(view), `cluster at broker ${node}`).equals(wanted.cluster);
-      expect('GUA-002', view && topicIn(view), `new topic at broker ${node}`).equals(wanted.topic);
+      expect('GUA-002.1', view && topicIn(view), `new topic at broker ${node}`).equals(wanted.topic);
     }
 
     await deleteTopic(brokers, topic);
@@ -53,7 +53,7 @@ export default defineCase({
         node,
         ({ errorCode }) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
       );
-      expect('GUA-002', view?.errorCode, `error code of the deleted topic at broker ${node}`)
+      expect('GUA-002.2', view?.errorCode, `error code of the deleted topic at broker ${node}`)
         .isError('UNKNOWN_TOPIC_OR_PARTITION')
         .orStop();
     }

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/empty-disk',
@@ -26,16 +26,18 @@ export default defineCase({
     await cluster.wipe(emptied);
     await brokers.start(emptied);
     evidence('emptiedDisks');
-    const lost = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-012', lost, `acknowledged records that are lost with the disk of broker ${emptied}`)
-      .equals([])
+    const afterWipe = await traffic.finalLog();
+    expect('GUA-012', afterWipe, `acknowledged records after the loss of the disk of broker ${emptied}`)
+      .containsRecords(traffic.acknowledged)
       .orStop();
 
     // The emptied broker may be elected now, and must have copied the records by then.
     const second = await traffic.killLeader();
     if ((await brokers.within(2 * brokers.failoverMs, traffic.tryWrite)) === undefined)
       await brokers.start(second);
-    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-012', missing, 'acknowledged records that are lost after the next election').equals([]);
+    const log = await traffic.finalLog();
+    expect('GUA-012', log, 'acknowledged records after the next election').containsRecords(
+      traffic.acknowledged,
+    );
   },
 });

@@ -3,7 +3,7 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { isInSync, isListed, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 import { TopicChanges, topicChangeApis } from './topic-changes.ts';
 
 async function expectGone(
@@ -67,7 +67,7 @@ export default defineCase({
     const expectNewProducerIds = async (): Promise<void> => {
       for (const node of brokers.running) {
         const { producerId } = await producerIdFrom(brokers, node);
-        expect('GUA-011', producerId, `producer id from broker ${node}`).holds(
+        expect('GUA-011', producerId, `producer id from broker ${node}`, 'other').holds(
           () => !producerIds.has(producerId),
           'an id that no broker has returned before',
         );
@@ -99,7 +99,7 @@ export default defineCase({
       await changes.expectAtEveryBroker('GUA-010');
       await expectNewProducerIds();
     }
-    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-014', missing, 'acknowledged records that are lost').equals([]);
+    const log = await traffic.finalLog();
+    expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
   },
 });

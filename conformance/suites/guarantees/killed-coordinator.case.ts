@@ -48,10 +48,10 @@ export default defineCase({
       fetched && errorCodeOf('OffsetFetch', fetched),
       `error code of OffsetFetch after broker ${lost} was killed`,
     )
-      .equals(0)
+      .isError('NONE')
       .orStop();
     if (isOnLost) evidence('newCoordinators');
-    expect('GUA-030', commits.wrongIn(fetched!), 'wrong offsets at the new coordinator').equals([]);
+    expect('GUA-030', commits.wrongIn(fetched!), 'wrong offsets at the new coordinator', 'offset').equals([]);
     const node = await brokers.eventually(async () => await commits.tryCommit());
     expect('GUA-029', node, 'broker that acknowledges a commit').oneOf(brokers.running);
 
@@ -75,6 +75,6 @@ export default defineCase({
       generation: generation - 1,
     });
     const refused = errorCodeOf('OffsetCommit', await ofMembers.ask(late));
-    expect('GUA-032', refused, 'error code of a commit with the previous generation').notEquals(0);
+    expect('GUA-032', refused, 'error code of a commit with the previous generation', 'error').notEquals(0);
   },
 });

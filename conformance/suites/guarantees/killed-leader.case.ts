@@ -8,7 +8,7 @@ import { Partition, partitionApis, succeeded } from '../../testkit/cluster/parti
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/killed-leader',
@@ -69,12 +69,12 @@ export default defineCase({
     expect('GUA-021', next, 'error code of the next batch').isError('NONE');
 
     const log = await traffic.finalLog();
-    expect('GUA-014', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
-    expect('GUA-015', missingIn(log, traffic.read), 'records that were read and are lost').equals([]);
+    expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
+    expect('GUA-015', log, 'records that were read').containsRecords(traffic.read);
     const stored = [...log.values()].filter((value) => values.includes(value!));
     const newest = values.at(-1);
     const earlier = stored.filter((value) => value !== newest);
-    expect('GUA-020', earlier, 'records of the idempotent producer').equals(values.slice(0, -1));
-    expect('GUA-021', stored.at(-1), 'last record of the idempotent producer').equals(newest);
+    expect('GUA-020', earlier, 'records of the idempotent producer', 'log').equals(values.slice(0, -1));
+    expect('GUA-021', stored.at(-1), 'last record of the idempotent producer', 'records').equals(newest);
   },
 });

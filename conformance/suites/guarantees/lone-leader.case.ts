@@ -4,7 +4,7 @@ import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
 
 const writes = 3;
@@ -81,7 +81,7 @@ export default defineCase({
     }
 
     const log = await traffic.finalLog();
-    expect('GUA-016', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
-    expect('GUA-015', missingIn(log, traffic.read), 'records that were read and are lost').equals([]);
+    expect('GUA-016', log, 'acknowledged records').containsRecords(traffic.acknowledged);
+    expect('GUA-015', log, 'records that were read').containsRecords(traffic.read);
   },
 });

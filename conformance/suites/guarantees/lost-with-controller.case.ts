@@ -3,7 +3,7 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/lost-with-controller',
@@ -32,7 +32,7 @@ export default defineCase({
     await brokers.start(...controllers);
     const record = await brokers.eventually(traffic.tryWrite);
     expect('GUA-063', record, `an acknowledged record without broker ${lost}`).isPresent().orStop();
-    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-014', missing, 'acknowledged records that are lost').equals([]);
+    const log = await traffic.finalLog();
+    expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
   },
 });

@@ -35,16 +35,19 @@ export default defineCase({
         async () => await brokers.ask(node, ...commits.fetchRequest),
       );
       if (!isRefused(errorCodeOf('OffsetFetch', fetched), `OffsetFetch at broker ${node}`))
-        expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`).equals([]);
+        expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`, 'offset').equals([]);
       const errorCode = await brokers.waitFor(
         preparation('a response to OffsetCommit'),
         async () => await commits.commitAt(node),
       );
       isRefused(errorCode, `OffsetCommit at broker ${node}`);
       const wrong = await commits.wrongAtCoordinator();
-      expect('GUA-027', wrong, `wrong offsets at the coordinator after a commit at broker ${node}`).equals(
-        [],
-      );
+      expect(
+        'GUA-027',
+        wrong,
+        `wrong offsets at the coordinator after a commit at broker ${node}`,
+        'offset',
+      ).equals([]);
     }
 
     const group = await findGroup(context);

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 const partitions = 3;
 
@@ -35,8 +35,8 @@ export default defineCase({
       await traffic.write();
       for (const node of brokers.others(traffic.leader))
         for (const acks of [1, -1]) await traffic.writeAt(node, { acks });
-      const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-      expect('GUA-004', missing, 'acknowledged records that the leader does not have').equals([]);
+      const log = await traffic.finalLog();
+      expect('GUA-004', log, 'acknowledged records at the leader').containsRecords(traffic.acknowledged);
     }
   },
 });

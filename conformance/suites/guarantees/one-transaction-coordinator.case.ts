@@ -29,7 +29,7 @@ export default defineCase({
       if (errorCode === 0) {
         const added = await first.tryAddOne(topic);
         const what = `error code for the first producer after broker ${node} has admitted a second`;
-        expect('GUA-028', added, what).notEquals(0);
+        expect('GUA-028', added, what, 'error').notEquals(0);
       } else
         expect('GUA-028', errorCode, `error code of InitProducerId at broker ${node}`).isOneOfErrors(
           elsewhere,

@@ -3,7 +3,7 @@ import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 import { TopicChanges, topicChangeApis } from './topic-changes.ts';
 
 export default defineCase({
@@ -42,7 +42,7 @@ export default defineCase({
     await changes.next();
     await changes.expectAtEveryBroker('GUA-080');
     await traffic.write();
-    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-014', missing, 'acknowledged records that are lost').equals([]);
+    const log = await traffic.finalLog();
+    expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
   },
 });

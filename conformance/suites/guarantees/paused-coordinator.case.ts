@@ -55,6 +55,11 @@ export default defineCase({
       }
     }
     evidence('commitsOutOfTouch', partitions);
-    expect('GUA-031', await commits.wrongAtCoordinator(), 'wrong offsets at the coordinator').equals([]);
+    expect(
+      'GUA-031',
+      await commits.wrongAtCoordinator(),
+      'wrong offsets at the coordinator',
+      'offset',
+    ).equals([]);
   },
 });

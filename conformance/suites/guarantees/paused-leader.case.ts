@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, recordsOf, Traffic } from '../../testkit/records/traffic.ts';
+import { recordsOf, Traffic } from '../../testkit/records/traffic.ts';
 
 const waiting = 4;
 
@@ -40,7 +40,7 @@ export default defineCase({
     await traffic.write();
     served.push(...recordsOf(await partition.fetch(former, 0n)));
     const log = await traffic.finalLog();
-    expect('GUA-017', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
-    expect('GUA-019', missingIn(log, served), `records that only broker ${former} returns`).equals([]);
+    expect('GUA-017', log, 'acknowledged records').containsRecords(traffic.acknowledged);
+    expect('GUA-019', log, `records that only broker ${former} returns`).containsRecords(served);
   },
 });

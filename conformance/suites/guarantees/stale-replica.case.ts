@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 /** More batches than a leader that pushes sends to a follower that does not answer. */
 const missed = 20;
@@ -45,9 +45,9 @@ export default defineCase({
     // A cluster may wait for the last leader, if it cannot tell that the others have all records.
     if ((await brokers.within(brokers.failoverMs, traffic.tryWrite)) === undefined)
       await brokers.start(leader);
-    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-018', missing, `acknowledged records that are lost after broker ${stale} was alone`).equals(
-      [],
+    const log = await traffic.finalLog();
+    expect('GUA-018', log, `acknowledged records after broker ${stale} was alone`).containsRecords(
+      traffic.acknowledged,
     );
   },
 });

@@ -69,11 +69,13 @@ async function expectFenced(
     'GUA-036',
     await fenced.tryAddOne(partition.topic),
     'error code of AddPartitionsToTxn of a fenced producer',
+    'error',
   ).notEquals(0);
   expect(
     'GUA-036',
     (await fenced.tryEnd(true)).errorCode,
     'error code of EndTxn of a fenced producer',
+    'error',
   ).notEquals(0);
   const { identity } = await openFailoverProducer(coordinator);
   for (const earlier of [fenced, successor])
@@ -152,16 +154,21 @@ export default defineCase({
       await new Traffic(partition).write();
       const visible = await visibleIn(partition, 'committed');
       const what = `records of partition ${partition.index}`;
-      expect('GUA-035', visible.includes('open'), `an open transaction is among the ${what}`).equals(false);
+      expect(
+        'GUA-035.1',
+        visible.includes('open'),
+        `an open transaction is among the ${what}`,
+        'records',
+      ).equals(false);
       const ended = visible.filter((value) => ['fenced', 'aborted', 'committed'].includes(value!));
-      expect('GUA-034', ended, `ended transactions among the ${what}`).equals(['committed']).orStop();
+      expect('GUA-034', ended, `ended transactions among the ${what}`, 'records')
+        .equals(['committed'])
+        .orStop();
     }
     const offsets = await offsetsAt(group, topic, committed);
-    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction').equals([
-      offset,
-      -1n,
-      -1n,
-    ]);
+    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction', 'offset').equals(
+      [offset, -1n, -1n],
+    );
     await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
 
     // A cluster may abort what was open. The application then begins again, with InitProducerId.
@@ -175,11 +182,11 @@ export default defineCase({
       );
       const visible = await visibleIn(partition, 'behind');
       const what = `a record behind the ended transaction is visible in partition ${partition.index}`;
-      expect('GUA-035', visible.includes('behind'), what).equals(true).orStop();
+      expect('GUA-035.3', visible.includes('behind'), what, 'records').equals(true).orStop();
       found.push(visible.includes('open'));
     }
     const isVisible = isCommitted || found[0]!;
-    expect('GUA-035', found, 'the transaction that was open is visible, by partition').equals(
+    expect('GUA-035.3', found, 'the transaction that was open is visible, by partition', 'records').equals(
       found.map(() => isVisible),
     );
     const last = (await offsetsAt(group, topic, isVisible ? open : committed))[open];

@@ -28,7 +28,9 @@ export default defineCase({
       const early = await expectRefused(context, 'IDM-004', topic, producer.bytes(sequence, second), {
         what,
       });
-      expect('IDM-004', early.errorCode, `error code for ${what}`).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+      expect('IDM-004', early.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
     }
     await expectAppended(context, 'IDM-004', topic, producer.bytes(0, second), {
       what: 'a new epoch at sequence 0',
@@ -36,7 +38,9 @@ export default defineCase({
     for (const sequence of [2, 1, 0]) {
       const what = `the old epoch at sequence ${sequence}`;
       const ghost = await expectRefused(context, 'IDM-003', topic, producer.bytes(sequence, first), { what });
-      expect('IDM-003', ghost.errorCode, `error code for ${what}`).isError('INVALID_PRODUCER_EPOCH');
+      expect('IDM-003', ghost.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'INVALID_PRODUCER_EPOCH',
+      );
     }
     await expectAppended(context, 'IDM-004', topic, producer.bytes(1, second), {
       what: 'the new epoch at sequence 1',

@@ -48,11 +48,12 @@ export default defineCase({
       (result) => result.errorCode === NONE,
       { timeoutMs: 60_000, intervalMs: 500 },
     );
-    expect('IDM-009', errorCode, 'error code of the same batch after the producer expired').equals(0);
+    expect('IDM-009', errorCode, 'error code of the same batch after the producer expired').isError('NONE');
     expect(
       'IDM-021',
       (await wallClock(client)) - latestMs,
       'milliseconds from the latest batch until expiry',
+      'duration',
     ).atLeast(BigInt(expirationMs - toleranceMs));
   },
 });

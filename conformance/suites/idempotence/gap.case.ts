@@ -26,7 +26,9 @@ export default defineCase({
         what,
         version,
       });
-      expect('IDM-002', result.errorCode, `error code for ${what}`).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+      expect('IDM-002', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
     }
     await expectAppended(context, 'IDM-002', topic, producer.bytes(2), {
       what: 'sequence 2 after 1',

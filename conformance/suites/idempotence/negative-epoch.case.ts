@@ -18,7 +18,9 @@ export default defineCase({
     const negative = producer.bytes(0, { epoch: Number(axis.epoch) });
     const refuse = async (what: string): Promise<void> => {
       const { errorCode } = await expectRefused(context, 'IDM-019', topic, negative, { what });
-      expect('IDM-019', errorCode, `error code for ${what}`).isError('INVALID_PRODUCER_EPOCH');
+      expect('IDM-019', errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'INVALID_PRODUCER_EPOCH',
+      );
     };
     await refuse(`epoch ${axis.epoch} of an unknown producer`);
     await expectAppended(context, 'IDM-019', topic, producer.bytes(0), { what: 'the epoch it was given' });

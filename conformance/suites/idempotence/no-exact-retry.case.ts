@@ -16,7 +16,7 @@ export default defineCase({
     const producer = await IdempotentProducer.openManual(client, topic);
     for (let i = 0; i < 7; i++) {
       const { errorCode } = await producer.send(i * 3, { count: 3 });
-      expect('IDM-014', errorCode, `error code of batch ${i}`).equals(0).orStop();
+      expect('IDM-014', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
     }
     const past = {
       'the sixth batch from the end': { sequence: 3, count: 3 },
@@ -29,7 +29,9 @@ export default defineCase({
     for (const [what, { sequence, count }] of Object.entries(past)) {
       const bytes = producer.bytes(sequence, { count });
       const result = await expectRefused(context, 'IDM-014', topic, bytes, { what });
-      expect('IDM-015', result.errorCode, `error code for ${what}`).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
+      expect('IDM-015', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
     }
     await client.expectAlive();
   },

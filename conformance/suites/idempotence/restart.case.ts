@@ -74,16 +74,20 @@ export default defineCase({
     for (const { name, producer, last, baseOffset } of written) {
       const end = await endOffset(client, topic);
       const retry = await client.produce(topic, 0, bytesOf(producer, last));
-      expect('IDM-007', retry.errorCode, `error code of the last batch of ${name} sent again`).equals(0);
+      expect('IDM-007', retry.errorCode, `error code of the last batch of ${name} sent again`).isError(
+        'NONE',
+      );
       expect('IDM-007', retry.baseOffset, 'its base offset').equals(baseOffset);
-      expect('IDM-007', await endOffset(client, topic), 'log end offset after the retry').equals(end);
+      expect('IDM-007', await endOffset(client, topic), 'log end offset after the retry', 'records').equals(
+        end,
+      );
       if (retry.errorCode === 0) evidence('recognised');
       const after = (gap: number): Uint8Array =>
         bytesOf(producer, { ...last, sequence: (last.sequence + last.count + gap) % sequences, count: 1 });
       const gap = await expectRefused(context, 'IDM-007', topic, after(2), {
         what: `a gap of ${name} after the restart`,
       });
-      expect('IDM-007', gap.errorCode, 'error code of the batch after a gap').isError(
+      expect('IDM-007', gap.errorCode, 'error code of the batch after a gap', { api: 'Produce' }).isError(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
       );
       await expectAppended(context, 'IDM-007', topic, after(0), { what: `the next sequence of ${name}` });

@@ -23,23 +23,25 @@ export default defineCase({
     const offsets: bigint[] = [];
     for (let i = 0; i < 7; i++) {
       const { errorCode, baseOffset } = await send(i);
-      expect('IDM-001', errorCode, `error code of batch ${i}`).equals(0).orStop();
+      expect('IDM-001', errorCode, `error code of batch ${i}`).isError('NONE').orStop();
       offsets.push(baseOffset);
     }
     const end = await endOffset(client, topic);
     for (const i of [2, 3, 4, 5, 6, 6, 2, 5, 3, 4]) {
       const retry = await send(i);
-      expect('IDM-001', retry.errorCode, `error code of batch ${i} sent again`).equals(0);
+      expect('IDM-001', retry.errorCode, `error code of batch ${i} sent again`).isError('NONE');
       expect('IDM-001', retry.baseOffset, `base offset of batch ${i} sent again`).equals(offsets[i]);
-      expect('IDM-016', retry.logAppendTimeMs, `log append time of batch ${i} sent again`).equals(
+      expect('IDM-016', retry.logAppendTimeMs, `log append time of batch ${i} sent again`, 'time').equals(
         producer.newest,
       );
       const start = Number(axis.version) >= 5 && retry.errorCode === 0 ? retry.logStartOffset : 0n;
-      expect('PRD-020', start, `log start offset of batch ${i} sent again`).equals(0n);
+      expect('PRD-020.2', start, `log start offset of batch ${i} sent again`).equals(0n);
       if (retry.errorCode === 0) evidence('recognised');
     }
-    expect('IDM-001', await endOffset(client, topic), 'log end offset after ten retries').equals(end);
+    expect('IDM-001', await endOffset(client, topic), 'log end offset after ten retries', 'records').equals(
+      end,
+    );
     const next = await send(7);
-    expect('IDM-001', next.errorCode, 'error code of the next batch after the retries').equals(0);
+    expect('IDM-001', next.errorCode, 'error code of the next batch after the retries').isError('NONE');
   },
 });

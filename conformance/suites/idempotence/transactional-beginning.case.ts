@@ -58,7 +58,7 @@ export default defineCase({
       evidence('refused');
     }
     const first = await send(0);
-    expect('IDM-018', first.errorCode, 'error code for sequence 0').equals(0);
+    expect('IDM-018', first.errorCode, 'error code for sequence 0').isError('NONE');
     evidence('appended');
   },
 });

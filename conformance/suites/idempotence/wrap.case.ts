@@ -49,7 +49,7 @@ export default defineCase({
     }
     for (const [i, [sequence, count]] of steps.entries()) {
       const retry = await producer.send(sequence, { count });
-      expect('IDM-001', retry.errorCode, `error code of ${sequence} sent again`).equals(0);
+      expect('IDM-001', retry.errorCode, `error code of ${sequence} sent again`).isError('NONE');
       expect('IDM-001', retry.baseOffset, `base offset of ${sequence} sent again`).equals(offsets[i]);
       evidence('recognised');
     }

@@ -48,11 +48,11 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
 
   const newest = stored.find(({ timestamp }) => stored.every((other) => other.timestamp <= timestamp));
   const { errorCode, offset, timestamp } = await lookUp(client, one, special.largest);
-  expect(
-    'LOF-005',
-    [errorCode, offset, timestamp],
-    `error code, offset and largest timestamp ${what}`,
-  ).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
+  expect('LOF-005.1', [errorCode, offset, timestamp], `error code, offset and largest timestamp ${what}`, [
+    'error',
+    'offset',
+    'time',
+  ]).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
 
   for (const record of stored.filter((each) => each.offset > each.baseOffset)) {
     const { batches } = await client.eventually(

@@ -73,7 +73,7 @@ export function expectSameAnswers(
   expect(id, after.batchAt, `first batch of a Fetch at each offset of partition ${partition}`).equals(
     before.batchAt,
   );
-  expect(id, after.byTime, `offset and timestamp for each time in partition ${partition}`).equals(
+  expect(id, after.byTime, `offset and timestamp for each time in partition ${partition}`, 'offset').equals(
     before.byTime,
   );
   return after.batchAt.length + after.byTime.length;

@@ -29,7 +29,7 @@ export default defineCase({
     const targets = [0n, ...new Set(timestamps)].flatMap((time) => [time, time + 1n]);
     for (const [at, target] of targets.entries()) {
       const expected = firstAtOrAfter(timestamps, target);
-      expect('LOF-003', byTime[at], `offset and timestamp for time ${target}`).equals([
+      expect('LOF-003.1', byTime[at], `offset and timestamp for time ${target}`, ['offset', 'time']).equals([
         expected.offset,
         expected.timestamp,
       ]);
@@ -38,9 +38,9 @@ export default defineCase({
     const largest = timestamps.reduce((max, one) => (one > max ? one : max), -1n);
     const first = firstAtOrAfter(timestamps, largest);
     const answered = byTime[targets.length] ?? [first.offset, first.timestamp];
-    expect('LOF-005', answered, 'offset and timestamp for the largest timestamp').equals([
-      first.offset,
-      first.timestamp,
-    ]);
+    expect('LOF-005.1', answered, 'offset and timestamp for the largest timestamp', [
+      'offset',
+      'time',
+    ]).equals([first.offset, first.timestamp]);
   },
 });

@@ -50,5 +50,6 @@ export async function expectFound(
     wanted === undefined ? 'LOF-004' : 'LOF-003',
     [errorCode, offset, timestamp],
     `error code, offset and timestamp for the time ${time} ${what}`,
+    ['error', 'offset', 'time'],
   ).equals([NONE, wanted?.offset ?? -1n, wanted?.timestamp ?? -1n]);
 }

@@ -1,5 +1,4 @@
 import {
-  NONE,
   NOT_ENOUGH_REPLICAS,
   NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   REQUEST_TIMED_OUT,
@@ -42,7 +41,7 @@ export default defineCase({
     evidence('unreplicated');
 
     const alone = await eventualIsr(client, topic, [leader]);
-    expect('ISR-021', alone.isr, 'ISR without followers').equals([leader]).orStop();
+    expect('ISR-021.1', alone.isr, 'ISR without followers').equals([leader]).orStop();
     // Metadata can show the new ISR before the leader has the controller's response. Until then the leader still appends.
     const first = await send('c', -1, 15_000);
     const wasAppended =
@@ -54,8 +53,8 @@ export default defineCase({
       'NOT_ENOUGH_REPLICAS',
     );
     const accepted = await send('d', 1, 15_000);
-    expect('ISR-021', accepted.errorCode, 'error code of acks=1 with one in-sync replica').equals(NONE);
-    expect('ISR-021', accepted.baseOffset, 'base offset after the refused record').equals(endOffset);
+    expect('ISR-021.2', accepted.errorCode, 'error code of acks=1 with one in-sync replica').isError('NONE');
+    expect('ISR-021.1', accepted.baseOffset, 'base offset after the refused record').equals(endOffset);
     expect('ISR-005', await highWatermark(), 'high watermark below min.insync.replicas').equals(2n);
     evidence('unreplicated');
 

@@ -50,12 +50,12 @@ export default defineCase({
         .orStop();
     }
     expect(
-      'ISR-001',
+      'ISR-001.2',
       (await partitionState(client, idle)).isr,
       'ISR with a silent follower that has all records',
     ).equals(both);
     expect(
-      'ISR-001',
+      'ISR-001.1',
       (await eventualIsr(client, stuck, [node])).isr,
       'ISR with a follower that fetches and does not advance',
     ).equals([node]);

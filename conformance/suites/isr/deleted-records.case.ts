@@ -32,9 +32,9 @@ export default defineCase({
     const waited = await deleteAtLeader(client, topic, 2n, 1_500);
     const { isr } = await partitionState(client, topic);
     if (!isr.includes(slow)) untestable('the slow broker was fenced before the request ended');
-    expect('DRC-008', waited.errorCode, 'error code while a follower has not deleted them').isError(
-      'REQUEST_TIMED_OUT',
-    );
+    expect('DRC-008', waited.errorCode, 'error code while a follower has not deleted them', {
+      api: 'DeleteRecords',
+    }).isError('REQUEST_TIMED_OUT');
     evidence('waited');
 
     await cluster.mend(leader, slow);
@@ -42,15 +42,15 @@ export default defineCase({
       async () => await deleteAtLeader(client, topic, 2n),
       ({ errorCode }) => errorCode === NONE,
     );
-    expect('DRC-007', deleted.errorCode, 'error code when all followers have deleted them').equals(NONE);
-    expect('DRC-007', deleted.lowWatermark, 'low watermark').equals(2n);
+    expect('DRC-007.1', deleted.errorCode, 'error code when all followers have deleted them').isError('NONE');
+    expect('DRC-007.1', deleted.lowWatermark, 'low watermark').equals(2n);
     for (const node of cluster.nodes) {
       const connection = await client.connect(node);
       const { logStartOffset } = await client.fetch(topic, 0, 2n, { connection });
-      expect('DRC-007', logStartOffset, `log start offset at broker ${node}`).equals(2n);
+      expect('DRC-007.1', logStartOffset, `log start offset at broker ${node}`).equals(2n);
     }
     const read = valuesOf(await readUpTo(client, topic, 3n, { from: 2n }));
-    expect('DRC-007', read, 'remaining records').equals(['c0']);
+    expect('DRC-007.1', read, 'remaining records', 'log').equals(['c0']);
     evidence('deleted');
   },
 });

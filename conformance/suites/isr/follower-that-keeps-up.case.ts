@@ -37,6 +37,6 @@ export default defineCase({
       await client.sleep(delayMs / 4);
     }
     expect('ISR-002', (await isrOf(busy)).length, 'size of the ISR of the busy partition').equals(2);
-    expect('ISR-001', (await isrOf(idle)).length, 'size of the ISR of the idle partition').equals(2);
+    expect('ISR-001.2', (await isrOf(idle)).length, 'size of the ISR of the idle partition').equals(2);
   },
 });

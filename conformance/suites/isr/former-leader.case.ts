@@ -67,19 +67,20 @@ function expectRefused(
   ofFetch: readonly string[],
 ): void {
   const produced = expectResponse(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
-  expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`).isOneOfErrors(gone);
+  expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`, {
+    api: 'Produce',
+  }).isOneOfErrors(gone);
   const fetched = expectResponse(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
-  expect('PURG-009', readFetch(fetched).errorCode, `error code of Fetch ${when}`).isOneOfErrors(ofFetch);
+  expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`).isOneOfErrors(ofFetch);
   const { topics } = expectResponse<'DeleteRecords'>(
     expect,
     'DRC-010',
     replies.deletion,
     `reply to DeleteRecords ${when}`,
   );
-  expect('DRC-010', onlyRow(topics)?.errorCode, `error code of DeleteRecords ${when}`).isOneOfErrors([
-    ...gone,
-    'REQUEST_TIMED_OUT',
-  ]);
+  expect('DRC-010', onlyRow(topics)?.errorCode, `error code of DeleteRecords ${when}`, {
+    api: 'DeleteRecords',
+  }).isOneOfErrors([...gone, 'REQUEST_TIMED_OUT']);
 }
 
 /** The error codes of the new leader for the latest offset, with versions 5 and 4. */
@@ -137,8 +138,12 @@ export default defineCase({
 
     expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
     expectRefused(context, seen.second, 'after a reassignment', gone);
-    expect('LOF-016', seen.latest[0], 'error code of ListOffsets v5').isError('OFFSET_NOT_AVAILABLE');
-    expect('LOF-016', seen.latest[1], 'error code of ListOffsets v4').isError('LEADER_NOT_AVAILABLE');
+    expect('LOF-016', seen.latest[0], 'error code of ListOffsets v5', { api: 'ListOffsets' }).isError(
+      'OFFSET_NOT_AVAILABLE',
+    );
+    expect('LOF-016', seen.latest[1], 'error code of ListOffsets v4', { api: 'ListOffsets' }).isError(
+      'LEADER_NOT_AVAILABLE',
+    );
     const known = await client.eventually(
       async () => await client.listOffset(elected, 0, special.latest),
       ({ errorCode }) => errorCode === NONE,

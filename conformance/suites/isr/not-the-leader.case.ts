@@ -60,12 +60,12 @@ export default defineCase({
         expect('ISR-022', errorCode, `error code of Produce with acks=${acks} at a follower`).isError(
           'NOT_LEADER_OR_FOLLOWER',
         );
-        expect('ISR-022', baseOffset, 'base offset').equals(-1n);
+        expect('ISR-022', baseOffset, 'base offset', 'detail').equals(-1n);
         evidence('refused');
       }
       await expectLookupsRefused(context, connection, topic);
     }
     const { offset } = await client.listOffset(topic, 0, -1n);
-    expect('ISR-022', offset, 'log end offset after the refused requests').equals(1n);
+    expect('ISR-022', offset, 'log end offset after the refused requests', 'records').equals(1n);
   },
 });

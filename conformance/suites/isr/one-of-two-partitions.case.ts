@@ -32,7 +32,7 @@ export default defineCase({
       };
       const { responses } = await client.call('Produce', client.version('Produce', 12), body);
       const codes = responses.map(({ name, partitionResponses }) => [name, partitionResponses[0]?.errorCode]);
-      expect('ISR-025', Object.fromEntries(codes), 'error codes by topic').equals({
+      expect('ISR-025', Object.fromEntries(codes), 'error codes by topic', 'error').equals({
         [alone]: NONE,
         [replicated]: REQUEST_TIMED_OUT,
       });

@@ -20,8 +20,10 @@ export default defineCase({
       const old = await client.fetch(topic, 0, 0n, { connection, version: 10, maxWaitMs: 0 });
       const after = await partitionState(client, topic, { connection });
       if (known.leader === node || after.leader !== known.leader) continue;
-      expect('FET-033', read, `records at follower ${node}`).equals(producer.acknowledged);
-      expect('FET-033', old.errorCode, 'error code of Fetch v10').isError('NOT_LEADER_OR_FOLLOWER');
+      expect('FET-033', read, `records at follower ${node}`, 'records').equals(producer.acknowledged);
+      expect('FET-033', old.errorCode, 'error code of Fetch v10', { api: 'Fetch' }).isError(
+        'NOT_LEADER_OR_FOLLOWER',
+      );
       evidence('followers');
     }
   },

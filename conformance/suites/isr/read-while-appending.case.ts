@@ -44,9 +44,10 @@ export default defineCase({
       const last = read.batches.at(-1);
       const end = last === undefined ? 0n : last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
       expect(
-        'FET-003',
+        'FET-003.1',
         end,
         'end of the records that a consumer gets, compared with the offset of the follower',
+        'records',
       ).atMost(offset);
       expect(
         'ISR-004',

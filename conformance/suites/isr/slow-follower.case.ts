@@ -30,7 +30,7 @@ export default defineCase({
     await cluster.cut(leader, slow);
     await storeAtLeader(client, topic, 1);
     const shrunk = await eventualIsr(client, topic, [leader, follower]);
-    expect('ISR-001', shrunk.isr, 'ISR after the follower was cut off')
+    expect('ISR-001.1', shrunk.isr, 'ISR after the follower was cut off')
       .equals(sorted([leader, follower]))
       .orStop();
     await write('b');

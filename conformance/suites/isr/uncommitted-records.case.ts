@@ -49,7 +49,7 @@ async function readsOf({ client }: CaseContext, topic: string, newest: bigint) {
 
 function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<typeof readsOf>>): void {
   for (const { batches, highWatermark: shown, lastStableOffset } of [reads.all, reads.committed]) {
-    expect('FET-003', valuesOf(batches), 'records for a consumer').equals(['a0', 'a1']);
+    expect('FET-003.2', valuesOf(batches), 'records for a consumer', 'records').equals(['a0', 'a1']);
     expect('MARK-003', [lastStableOffset, shown], 'last stable offset and high watermark').equals([
       highWatermark,
       highWatermark,
@@ -57,16 +57,19 @@ function expectOnlyCommitted({ expect }: CaseContext, reads: Awaited<ReturnType<
   }
   const { above, atEnd, behind } = reads;
   const what = 'error code and bytes of a Fetch';
-  expect('FET-036', [above.errorCode, above.records.length], `${what} above the high watermark`).equals([
-    NONE,
-    0,
+  expect('FET-036', [above.errorCode, above.records.length], `${what} above the high watermark`, [
+    'error',
+  ]).equals([NONE, 0]);
+  expect('FET-001.2', [atEnd.errorCode, atEnd.records.length], `${what} at the log end offset`, [
+    'error',
+  ]).equals([NONE, 0]);
+  expect('FET-001', behind.errorCode, 'error code beyond the log end offset', {
+    api: 'DeleteRecords',
+  }).isError('OFFSET_OUT_OF_RANGE');
+  expect('LOF-001.1', reads.latest, 'latest offset by isolation level').equals([
+    highWatermark,
+    highWatermark,
   ]);
-  expect('FET-001', [atEnd.errorCode, atEnd.records.length], `${what} at the log end offset`).equals([
-    NONE,
-    0,
-  ]);
-  expect('FET-001', behind.errorCode, 'error code beyond the log end offset').isError('OFFSET_OUT_OF_RANGE');
-  expect('LOF-001', reads.latest, 'latest offset by isolation level').equals([highWatermark, highWatermark]);
   expect('LOF-004', reads.byTime, 'offset for the time of a record that is not committed').equals(-1n);
 }
 
@@ -123,32 +126,37 @@ export default defineCase({
     });
 
     // A broker that replicates by majority or on shared storage ends here.
-    expect('ISR-020', seen.attempts, 'error codes of a batch and its retry while a follower lacks it')
+    expect('ISR-020', seen.attempts, 'error codes of a batch and its retry while a follower lacks it', {
+      compares: 'error',
+      api: 'Produce',
+    })
       .equals([REQUEST_TIMED_OUT, REQUEST_TIMED_OUT])
       .orStop();
-    expect('ISR-025', seen.mixed, 'error codes with and without a follower, in both orders').equals([
+    expect('ISR-025', seen.mixed, 'error codes with and without a follower, in both orders', 'error').equals([
       [NONE, REQUEST_TIMED_OUT],
       [REQUEST_TIMED_OUT, NONE],
     ]);
     expectOnlyCommitted(context, seen.reads);
-    expect('DRC-004', seen.above.errorCode, 'error code of DeleteRecords above the high watermark').isError(
-      'OFFSET_OUT_OF_RANGE',
-    );
-    expect('DRC-008', seen.all.errorCode, 'error code of DeleteRecords for offset −1').isError(
-      'REQUEST_TIMED_OUT',
-    );
-    expect('DRC-004', seen.start, 'log start offset after it').atMost(highWatermark);
+    expect('DRC-004', seen.above.errorCode, 'error code of DeleteRecords above the high watermark', {
+      api: 'DeleteRecords',
+    }).isError('OFFSET_OUT_OF_RANGE');
+    expect('DRC-008', seen.all.errorCode, 'error code of DeleteRecords for offset −1', {
+      api: 'DeleteRecords',
+    }).isError('REQUEST_TIMED_OUT');
+    expect('DRC-004.1', seen.start, 'log start offset after it').atMost(highWatermark);
 
     const answer = await producing.receive(patienceMs);
     const written = readProduce(expectResponse(expect, 'PURG-004', answer, 'reply to a waiting Produce'));
-    expect(
-      'PURG-004',
-      [written.errorCode, written.baseOffset],
-      'error code and offset of the last retry',
-    ).equals([NONE, highWatermark]);
+    expect('PURG-004', [written.errorCode, written.baseOffset], 'error code and offset of the last retry', [
+      'error',
+    ]).equals([NONE, highWatermark]);
     const read = readFetch(
       expectResponse(expect, 'PURG-004', await consuming.receive(patienceMs), 'reply to a waiting Fetch'),
     );
-    expect('PURG-007', valuesOf(read.batches), 'records of the waiting Fetch').equals(['b0', 'b1', 'b2']);
+    expect('PURG-007.1', valuesOf(read.batches), 'records of the waiting Fetch', 'records').equals([
+      'b0',
+      'b1',
+      'b2',
+    ]);
   },
 });

@@ -1,4 +1,4 @@
-import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -57,17 +57,17 @@ export default defineCase({
       'REQUEST_TIMED_OUT',
     );
     const lower = await deleteAtLeader(client, topic, 2n);
-    expect('DRC-007', lower, 'response for offset 2').equals({ errorCode: NONE, lowWatermark: 2n });
+    expect('DRC-007.1', lower, 'response for offset 2').equals({ errorCode: NONE, lowWatermark: 2n });
 
     await reportStart(slow, 3n);
     const reply = await connection.receive();
-    expect('DRC-007', reply, 'response to the waiting request when all followers start at offset 3')
+    expect('DRC-007.2', reply, 'response to the waiting request when all followers start at offset 3')
       .isAnswer()
       .orStop();
     const results = rowsOf(reply.kind === 'answer' ? reply.body.topics : [])
       .flatMap(({ partitions }) => rowsOf(partitions))
       .map(({ errorCode, lowWatermark }) => [errorCode, lowWatermark]);
-    expect('DRC-007', results, 'error codes and low watermarks').equals([
+    expect('DRC-007.2', results, 'error codes and low watermarks', ['error']).equals([
       [NONE, 3n],
       [NONE, 3n],
     ]);
@@ -80,7 +80,7 @@ export default defineCase({
     );
     await deleteAtLeader(client, topic, -1n, 100);
     const { logStartOffset: start } = await reportStart(quick, 5n);
-    expect('DRC-004', start, 'log start offset after offset −1').atMost(5n);
+    expect('DRC-004.2', start, 'log start offset after offset −1').atMost(5n);
     expect('DRC-008', start, 'log start offset after the timeout').equals(5n);
 
     const alone = topicName('alone');
@@ -91,17 +91,17 @@ export default defineCase({
       timeoutMs: 100,
     });
     const codeOf = (name: string) => both.topics.find((one) => one.name === name)?.partitions[0]?.errorCode;
-    expect('DRC-008', codeOf(topic), 'error code of the partition with a slow follower').equals(
-      REQUEST_TIMED_OUT,
+    expect('DRC-008', codeOf(topic), 'error code of the partition with a slow follower').isError(
+      'REQUEST_TIMED_OUT',
     );
-    expect('DRC-007', codeOf(alone), 'error code of the partition without followers').equals(NONE);
+    expect('DRC-007.1', codeOf(alone), 'error code of the partition without followers').isError('NONE');
 
     await slow.heartbeat({ wantFence: true });
     const without = await client.eventually(
       async () => await deleteAtLeader(client, topic, 5n, 100),
       ({ errorCode }) => errorCode === NONE,
     );
-    expect('DRC-007', without, 'response when the slow follower is fenced').equals({
+    expect('DRC-007.1', without, 'response when the slow follower is fenced').equals({
       errorCode: NONE,
       lowWatermark: 5n,
     });

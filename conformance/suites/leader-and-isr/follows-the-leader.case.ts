@@ -32,7 +32,7 @@ export default defineCase({
 
     const controller = await FakeZkController.open(context, node);
     const { partitions } = await controller.leaderAndIsr(topic, { leader, leaderEpoch: 1, isr: [leader] });
-    expect('CTL-015', partitions, 'results').equals([NONE]);
+    expect('CTL-015', partitions, 'results', 'error').equals([NONE]);
     expect('CTL-015', await produce(), 'error code of Produce at the follower').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );

@@ -60,16 +60,18 @@ export default defineCase({
       { partitionIndex: 1, leaderEpoch: 0 },
       { partitionIndex: 0, leaderEpoch: 4 },
     ]);
-    expect('CTL-016', [...mixed.partitions].sort(), 'results for an old and a new leader epoch').equals([
-      NONE,
-      STALE_CONTROLLER_EPOCH,
-    ]);
+    expect(
+      'CTL-016',
+      [...mixed.partitions].sort(),
+      'results for an old and a new leader epoch',
+      'error',
+    ).equals([NONE, STALE_CONTROLLER_EPOCH]);
     expect('CTL-015', await errorOfFetch(4), 'error code of Fetch with the new leader epoch').isError('NONE');
     expect('CTL-015', await errorOfFetch(0), 'error code of Fetch with the old leader epoch').isError(
       'FENCED_LEADER_EPOCH',
     );
     const twice = await controller.leaderAndIsr(topic, [{ leaderEpoch: 5 }, { leaderEpoch: 5 }]);
-    expect('CTL-016', twice.partitions, 'results for a partition that occurs twice').equals([NONE]);
+    expect('CTL-016', twice.partitions, 'results for a partition that occurs twice', 'error').equals([NONE]);
     await client.expectAlive();
   },
 });

@@ -20,19 +20,24 @@ export default defineCase({
     await controller.leaderAndIsr(topic, { leaderEpoch: 5 });
 
     const old = await controller.stopReplica(topic, { leaderEpoch: 4, deletePartition: true });
-    expect('CTL-020', old.partitions, 'results for an old leader epoch').equals([FENCED_LEADER_EPOCH]);
+    expect('CTL-020', old.partitions, 'results for an old leader epoch', 'error').equals([
+      FENCED_LEADER_EPOCH,
+    ]);
     expect('CTL-020', await endOffset(client, topic), 'log end offset after it').equals(2n);
     const unknown = await controller.stopReplica(topic, { partitionIndex: 7, deletePartition: true });
-    expect('CTL-022', unknown.partitions, 'results for a partition that the broker does not have').equals([
-      NONE,
-    ]);
+    expect(
+      'CTL-022',
+      unknown.partitions,
+      'results for a partition that the broker does not have',
+      'error',
+    ).equals([NONE]);
 
     const stopped = await controller.stopReplica(topic, { leaderEpoch: 6 });
-    expect('CTL-021', stopped.partitions, 'results without delete_partition').equals([NONE]);
+    expect('CTL-021', stopped.partitions, 'results without delete_partition', 'error').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 7 });
     expect('CTL-021', await endOffset(client, topic), 'log end offset after it').equals(2n);
     const deleted = await controller.stopReplica(topic, { leaderEpoch: -2, deletePartition: true });
-    expect('CTL-021', deleted.partitions, 'results with delete_partition').equals([NONE]);
+    expect('CTL-021', deleted.partitions, 'results with delete_partition', 'error').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 8, isNew: true });
     expect('CTL-021', await endOffset(client, topic), 'log end offset of the new replica').equals(0n);
   },

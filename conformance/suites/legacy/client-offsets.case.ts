@@ -32,10 +32,9 @@ export default defineCase({
     let end = 0n;
     for (const [what, , bytes] of sent) {
       const result = await client.produce(topic, 0, bytes, { version: Number(axis.version) });
-      expect('OLD-004', [result.errorCode, result.baseOffset], `code and base offset: ${what}`).equals([
-        NONE,
-        end,
-      ]);
+      expect('OLD-004', [result.errorCode, result.baseOffset], `code and base offset: ${what}`, [
+        'error',
+      ]).equals([NONE, end]);
       end += 3n;
     }
     const expected = sent.flatMap(([, format], number) => seenOf(format, set, BigInt(number) * 3n));

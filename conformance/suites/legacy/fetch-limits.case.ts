@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { FetchResult } from '../../driver/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -35,7 +34,7 @@ export default defineCase({
     const all = sizes.reduce((sum, size) => sum + size, 0);
     for (const limit of [sizes[0]!, sizes[0]! + 30, sizes[0]! + sizes[1]!, all - 1, all, 1 << 20]) {
       const answer = await client.fetch(topic, 0, 0n, { version, partitionMaxBytes: limit });
-      expect('OLD-019', answer.errorCode, `error code with a limit of ${limit}`).equals(NONE);
+      expect('OLD-019', answer.errorCode, `error code with a limit of ${limit}`).isError('NONE');
       const { tooLarge } = rest(answer);
       expect(
         'OLD-019',
@@ -47,7 +46,8 @@ export default defineCase({
       expect('OLD-019', sound, `every message is valid, with a limit of ${limit}`).equals(true);
     }
     const tight = await client.fetch(topic, 0, 0n, { version, partitionMaxBytes: 40 });
-    if (version < 3) expect('OLD-020', tight.records.length, 'bytes with a limit of 40').atMost(40);
+    if (version < 3)
+      expect('OLD-020.2', tight.records.length, 'bytes with a limit of 40', 'detail').atMost(40);
     else expect('OLD-020', tight.batches.length, 'messages with a limit of 40').atLeast(1);
   },
 });

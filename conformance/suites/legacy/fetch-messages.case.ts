@@ -43,9 +43,9 @@ export default defineCase({
       batches.every(({ crcValid }) => crcValid),
       'valid checksums',
     ).equals(true);
-    expect('OLD-013', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
+    expect('OLD-013.1', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
     const types = [...new Set(batches.map(({ timestampType }) => timestampType))];
-    expect('OLD-013', types, 'timestamp types').equals([format === 0 ? 'NoTimestampType' : axis.stamp]);
+    expect('OLD-013.2', types, 'timestamp types').equals([format === 0 ? 'NoTimestampType' : axis.stamp]);
     evidence('seen', seen.length + 1);
     for (const from of stored.keys()) {
       const { batches: first } = await client.fetch(topic, 0, BigInt(from), { version });

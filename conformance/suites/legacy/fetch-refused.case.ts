@@ -23,9 +23,10 @@ export default defineCase({
     await client.store(zstd, 0, batch(records(2, now)));
     const before = await fetchOld(context, zstd, version);
     expect(
-      'OLD-017',
+      'OLD-017.2',
       before.seen.map(({ offset }) => offset),
       'offsets before the zstd batch',
+      'records',
     ).equals([0n, 1n, 2n]);
     for (const from of [3n, 4n]) {
       const { errorCode } = await client.fetch(zstd, 0, from, { version });
@@ -36,6 +37,7 @@ export default defineCase({
       'OLD-017',
       behind.seen.map(({ offset }) => offset),
       'offsets after the zstd batch',
+      'records',
     ).equals([5n, 6n]);
     await client.store(off, 0, batch(records(3, now)));
     const { errorCode, records: bytes } = await client.fetch(off, 0, 0n, { version });

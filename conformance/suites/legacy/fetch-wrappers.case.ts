@@ -55,28 +55,34 @@ export default defineCase({
     const { seen, batches } = await fetchOld(context, topic, version);
     const format = version < 2 ? 0 : 1;
     expect(
-      'OLD-015',
+      'OLD-015.1',
       batches.map(({ codec: found }) => found),
       'codecs',
     ).equals([codec, codec, codec]);
-    expect('OLD-015', batches.map(lastOffsetOf), 'offsets of the wrappers').equals([0n, 5n, 65n]);
-    expect('OLD-015', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
+    expect('OLD-015.1', batches.map(lastOffsetOf), 'offsets of the wrappers', 'offset').equals([0n, 5n, 65n]);
+    expect('OLD-015.1', seen, 'records for an old consumer').equals(format === 0 ? timeless(stored) : stored);
     for (const [number, base] of [0n, 1n, 6n].entries()) {
       const wrapper = batches[number]!;
       const expected = wrapper.records.map((_, at) => (format === 0 ? base : 0n) + BigInt(at));
-      expect('OLD-015', innerOffsets(wrapper), `offsets inside wrapper ${number}`).equals(expected);
-      expect('OLD-015', parseLegacyBatch(wrapper.bytes, 0).crcValid, `checksum of wrapper ${number}`).equals(
-        true,
+      expect('OLD-015.2', innerOffsets(wrapper), `offsets inside wrapper ${number}`, 'offset').equals(
+        expected,
       );
+      expect(
+        'OLD-015.1',
+        parseLegacyBatch(wrapper.bytes, 0).crcValid,
+        `checksum of wrapper ${number}`,
+      ).equals(true);
       if (codec === 'lz4') {
         const frame = frameOf(wrapper);
         const checksum = frame[lz4ChecksumAt(frame)];
-        expect('OLD-015', checksum, 'checksum of the frame header').equals(lz4Checksum(frame, format === 0));
+        expect('OLD-015.3', checksum, 'checksum of the frame header').equals(
+          lz4Checksum(frame, format === 0),
+        );
       }
     }
     const inside = await client.fetch(topic, 0, 30n, { version });
     expect(
-      'OLD-015',
+      'OLD-015.1',
       inside.batches[0] && lastOffsetOf(inside.batches[0]),
       'wrapper around offset 30',
     ).equals(65n);

@@ -25,10 +25,9 @@ export default defineCase({
       ['a cut message', cut],
     ] as const) {
       const result = await client.produce(topic, 0, bytes, { version });
-      expect('OLD-010', [result.errorCode, result.baseOffset], `code and base offset of ${what}`).equals([
-        NONE,
-        -1n,
-      ]);
+      expect('OLD-010', [result.errorCode, result.baseOffset], `code and base offset of ${what}`, [
+        'error',
+      ]).equals([NONE, -1n]);
     }
     expect('OLD-010', await endOffset(client, topic), 'end of the log').equals(0n);
     const torn = joinBytes([messageSet(1, three(now)), cut]);

@@ -50,8 +50,11 @@ export default defineCase({
     const partitionData = [{ index: 0, records: messageSet(0, set) }];
     const produce = { acks: 1, timeoutMs: 15_000, topicData: [{ name: topic, partitionData }] };
     const appended = first(first((await ask('Produce', produce)).responses).partitionResponses);
-    expect('OLD-001', [appended.errorCode, appended.baseOffset], 'Produce response').equals([NONE, 0n]);
-    expect('OLD-028', (await latest()).oldStyleOffsets, 'the latest offset').equals([3n]);
+    expect('OLD-001', [appended.errorCode, appended.baseOffset], 'Produce response', ['error']).equals([
+      NONE,
+      0n,
+    ]);
+    expect('OLD-028.1', (await latest()).oldStyleOffsets, 'the latest offset').equals([3n]);
     const fetchPartitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 65_536 }];
     const topics = [{ topic, partitions: fetchPartitions }];
     const fetched = await ask('Fetch', { replicaId: -1, maxWaitMs: 500, minBytes: 1, topics });

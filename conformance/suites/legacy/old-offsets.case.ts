@@ -30,20 +30,20 @@ export default defineCase({
     };
     const offsets = async (timestamp: bigint, max: number) =>
       ((await ask(timestamp, max)).oldStyleOffsets ?? []) as readonly bigint[];
-    expect('OLD-028', await offsets(-1n, 1), 'latest offset').equals([60n]);
-    expect('OLD-028', await offsets(-2n, 1), 'earliest offset').equals([0n]);
-    expect('OLD-028', await offsets(-2n, 5), 'earliest with max_num_offsets=5').equals([0n]);
+    expect('OLD-028.1', await offsets(-1n, 1), 'latest offset').equals([60n]);
+    expect('OLD-028.1', await offsets(-2n, 1), 'earliest offset').equals([0n]);
+    expect('OLD-028.1', await offsets(-2n, 5), 'earliest with max_num_offsets=5').equals([0n]);
     const all = await offsets(-1n, 100);
-    expect('OLD-028', [all[0], all.at(-1)], 'first and last offset returned for latest').equals([60n, 0n]);
+    expect('OLD-028.1', [all[0], all.at(-1)], 'first and last offset returned for latest').equals([60n, 0n]);
     expect(
-      'OLD-028',
+      'OLD-028.1',
       [...all].sort((a, b) => Number(b - a)),
       'descending order of the offsets',
     ).equals(all);
-    expect('OLD-028', await offsets(-1n, 2), 'latest with max_num_offsets=2').equals(all.slice(0, 2));
-    expect('OLD-028', await offsets(1n, 5), 'result for a timestamp before all records').equals([]);
+    expect('OLD-028.1', await offsets(-1n, 2), 'latest with max_num_offsets=2').equals(all.slice(0, 2));
+    expect('OLD-028.1', await offsets(1n, 5), 'result for a timestamp before all records').equals([]);
     expect(
-      'OLD-028',
+      'OLD-028.1',
       await offsets(now + 3_600_000n, 100),
       'result for a timestamp after all records',
     ).equals(all);
@@ -51,6 +51,6 @@ export default defineCase({
     expect('OLD-028', unknown.errorCode, 'error code of an unknown topic').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
-    expect('OLD-028', unknown.oldStyleOffsets, 'offsets of an unknown topic').equals([]);
+    expect('OLD-028.2', unknown.oldStyleOffsets, 'offsets of an unknown topic', 'other').equals([]);
   },
 });

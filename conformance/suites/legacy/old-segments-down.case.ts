@@ -60,7 +60,7 @@ export default defineCase({
     expect('OLD-026', sent, 'messages that need no conversion').equals(untouched);
     const commits = await fetchOld(context, marked, version);
     const offsets = commits.seen.map(({ offset }) => offset);
-    expect('OLD-016', offsets, 'offsets around a commit marker').equals([0n, 1n, 3n]);
+    expect('OLD-016', offsets, 'offsets around a commit marker', 'records').equals([0n, 1n, 3n]);
     expect('OLD-016', commits.seen, 'records around a commit marker').equals(shown(transaction));
     evidence('records', seenIn(pieces).length + commits.seen.length);
   },

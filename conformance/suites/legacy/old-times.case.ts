@@ -51,12 +51,16 @@ export default defineCase({
       ]);
     }
     const tooLate = await client.listOffset(timed, 0, now + 71n);
-    expect('OLD-025', [tooLate.errorCode, tooLate.offset], 'a time after all records').equals([NONE, -1n]);
+    expect('OLD-025', [tooLate.errorCode, tooLate.offset], 'a time after all records', ['error']).equals([
+      NONE,
+      -1n,
+    ]);
     const nothing = await client.listOffset(without, 0, 0n);
     expect(
       'OLD-025',
       [nothing.errorCode, nothing.offset, nothing.timestamp],
       'result for a log without timestamps',
+      ['error', 'offset', 'time'],
     ).equals([NONE, -1n, -1n]);
   },
 });

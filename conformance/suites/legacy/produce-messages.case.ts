@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
@@ -22,7 +21,7 @@ export default defineCase({
     let end = 0n;
     for (const set of sets) {
       const result = await client.produce(topic, 0, messageSet(format, set), { version });
-      expect('OLD-001', result.errorCode, 'error code of a set').equals(NONE);
+      expect('OLD-001', result.errorCode, 'error code of a set').isError('NONE');
       expect('OLD-001', result.baseOffset, 'base offset of a set').equals(end);
       end += BigInt(set.length);
       evidence('appended', set.length);
@@ -40,9 +39,11 @@ export default defineCase({
     expect('OLD-001', timeless(seen), 'stored records').equals(timeless(expected));
     const times = seen.map(({ timestamp }) => timestamp);
     if (axis.stamp === 'CreateTime') {
-      expect('OLD-002', times, 'stored timestamps').equals(expected.map(({ timestamp }) => timestamp));
+      expect('OLD-002.1', times, 'stored timestamps', 'time').equals(
+        expected.map(({ timestamp }) => timestamp),
+      );
     } else {
-      expect('OLD-002', times, 'stored timestamps').holds(
+      expect('OLD-002.2', times, 'stored timestamps', 'time').holds(
         (all: readonly bigint[]) => all.every((time) => time >= before - 1_000n && time <= after + 1_000n),
         `the time of the append, between ${before} and ${after}`,
       );

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
@@ -30,19 +29,19 @@ export default defineCase({
     let end = 0n;
     for (const { set: records, bytes } of sent) {
       const result = await client.produce(topic, 0, bytes, { version: Number(axis.version) });
-      expect('OLD-003', result.errorCode, 'error code of a wrapper').equals(NONE);
-      expect('OLD-003', result.baseOffset, 'base offset of a wrapper').equals(end);
+      expect('OLD-003.1', result.errorCode, 'error code of a wrapper').isError('NONE');
+      expect('OLD-003.1', result.baseOffset, 'base offset of a wrapper').equals(end);
       end += BigInt(records.length);
     }
     const batches = await client.fetchAll(topic, 0);
     const shapes = batches.map((one) => [one.magic, one.codec, one.recordsCount]);
-    expect('OLD-003', shapes, 'format, codec and size of each batch').equals(
+    expect('OLD-003.1', shapes, 'format, codec and size of each batch').equals(
       sent.map(({ set: records }) => [2, codec, records.length]),
     );
     const expected = seenOf(
       format,
       sent.flatMap(({ set: records }) => records),
     );
-    expect('OLD-003', contents(batches), 'stored records').equals(expected);
+    expect('OLD-003.1', contents(batches), 'stored records').equals(expected);
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -19,7 +18,7 @@ export default defineCase({
     if (version < 10) {
       expect('OLD-021', errorCode, 'error code').isError('UNSUPPORTED_COMPRESSION_TYPE');
       expect('OLD-021', bytes.length, 'bytes').equals(0);
-    } else expect('OLD-021', errorCode, 'error code').equals(NONE);
+    } else expect('OLD-021', errorCode, 'error code').isError('NONE');
     await client.expectAlive();
   },
 });

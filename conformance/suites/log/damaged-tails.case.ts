@@ -118,7 +118,7 @@ export default defineCase({
     for (const [partition, flip] of flips.entries()) {
       await untilServed(client, topics.flipped, partition);
       const found = await served(context, topics.flipped, partition);
-      expect('RCV-003', found.length, `records before the damage in batch ${flip.batch}`).equals(
+      expect('RCV-003', found.length, `records before the damage in batch ${flip.batch}`, 'records').equals(
         flip.batch * recordsEach,
       );
       await expectEnd(context, 'RCV-003', topics.flipped, BigInt(flip.batch * recordsEach), partition);

@@ -43,7 +43,12 @@ export default defineCase({
     expect('LOG-009', second.topicId, 'id of the topic that was created again').notEquals(first.topicId);
     for (const partition of [0, 1]) {
       await untilServed(client, topic, partition);
-      expect('LOG-009', await served(context, topic, partition), 'records of the new topic').equals([]);
+      expect(
+        'LOG-009',
+        await served(context, topic, partition),
+        'records of the new topic',
+        'records',
+      ).equals([]);
       await expectEnd(context, 'LOG-009', topic, 0n, partition);
     }
     evidence('madeAgain');

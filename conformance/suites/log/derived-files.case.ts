@@ -78,14 +78,16 @@ export default defineCase({
     await expectUnchanged(context, 'CKP-005', topics.ahead, ahead);
 
     await untilServed(client, topics.emptied);
-    expect('RCV-013', await served(context, topics.emptied), 'records of the emptied log').equals([]);
+    expect('RCV-013', await served(context, topics.emptied), 'records of the emptied log', 'records').equals(
+      [],
+    );
     await expectEnd(context, 'RCV-013', topics.emptied, 0n);
 
     await untilServed(client, topics.sequenced);
     expect('RCV-014', await served(context, topics.sequenced), 'records').equals(sequenced);
     for (const bytes of [early.bytes(5), late.bytes(35)]) {
       const gap = await expectRefused(context, 'RCV-014', topics.sequenced, bytes, { what: 'a gap' });
-      expect('RCV-014', gap.errorCode, 'error code of the batch after a gap').isError(
+      expect('RCV-014', gap.errorCode, 'error code of the batch after a gap', { api: 'Produce' }).isError(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
       );
     }

@@ -36,10 +36,9 @@ export default defineCase({
     let acknowledged = 0;
     for (let i = 0; i < acknowledgedBatches; i++) {
       const { errorCode, baseOffset } = readProduce(await connection.call('Produce', version, body(next())));
-      expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill').equals([
-        NONE,
-        BigInt(acknowledged),
-      ]);
+      expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill', [
+        'error',
+      ]).equals([NONE, BigInt(acknowledged)]);
       acknowledged += 2;
       evidence('recordsAcknowledged', 2);
     }
@@ -47,12 +46,13 @@ export default defineCase({
     await cluster.restart(leader, 'kill');
     await untilServed(client, topic);
     const found = await served(context, topic);
-    expect('RCV-001', found.length, 'records after the kill').atLeast(acknowledged);
-    expect('RCV-001', found.length % 2, 'records of an incomplete batch').equals(0);
+    expect('RCV-001', found.length, 'records after the kill', 'log').atLeast(acknowledged);
+    expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);
     expect(
       'RCV-001',
       found.map(({ offset, value }) => [offset, value]),
       'offsets and values, compared with the first ones that were sent',
+      'records',
     ).equals(sent.slice(0, found.length).map((value, at) => [BigInt(at), value]));
     await expectEnd(context, 'RCV-001', topic, BigInt(found.length));
   },

@@ -57,7 +57,9 @@ export default defineCase({
       const left = contents(await client.fetchAll(topic, partition, start)).filter(
         ({ offset }) => offset >= start,
       );
-      expect('RCV-023', left.length, `records with the start ${what}`).equals(Number(end - start) + 1);
+      expect('RCV-023', left.length, `records with the start ${what}`, 'records').equals(
+        Number(end - start) + 1,
+      );
     }
   },
 });

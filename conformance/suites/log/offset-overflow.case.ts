@@ -37,11 +37,13 @@ export default defineCase({
     for (const { base, stream } of segments) {
       const last = stream.batches.at(-1);
       const spanned = last === undefined ? 0n : last.baseOffset + BigInt(last.lastOffsetDelta) - base;
-      expect('RCV-024', spanned, `offsets from ${base} to the last of its segment`).atMost(span - 1n);
+      expect('RCV-024', spanned, `offsets from ${base} to the last of its segment`, 'offset').atMost(
+        span - 1n,
+      );
     }
     const found = contents(await client.fetchAll(topic, 0)).map(({ offset, value }) => [offset, value]);
     const wanted = bases.flatMap((base) => [0n, 1n].map((at) => [base + at, `${base}-${at}`]));
-    expect('RCV-024', found, 'offsets and values in the log').equals(wanted);
+    expect('RCV-024', found, 'offsets and values in the log', 'records').equals(wanted);
     evidence('records', found.length);
     await expectEnd(context, 'RCV-024', topic, 3n * span + 2n);
   },

@@ -34,7 +34,10 @@ export default defineCase({
         0,
         batch(records(1, now, `at-${offset}-`)),
       );
-      expect('LOG-006', [errorCode, baseOffset], 'error code and offset of an append').equals([NONE, offset]);
+      expect('LOG-006', [errorCode, baseOffset], 'error code and offset of an append', ['error']).equals([
+        NONE,
+        offset,
+      ]);
       const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
       bases.push(segments.at(-1)!.base);
     }
@@ -44,6 +47,12 @@ export default defineCase({
       last + 1n,
     ]);
     const found = contents(await client.fetchAll(topic, 0)).map(({ offset }) => offset);
-    expect('LOG-006', found, 'offsets in the log').equals([last - 2n, last - 1n, last, last + 1n, last + 2n]);
+    expect('LOG-006', found, 'offsets in the log', 'offset').equals([
+      last - 2n,
+      last - 1n,
+      last,
+      last + 1n,
+      last + 2n,
+    ]);
   },
 });

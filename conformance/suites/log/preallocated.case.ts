@@ -42,7 +42,7 @@ export default defineCase({
     const before = await served(context, topic);
     await cluster.restart(cluster.nodes[0]!, 'kill');
     await untilServed(client, topic);
-    expect('LOG-014', await served(context, topic), 'records after a kill').equals(before);
+    expect('LOG-014', await served(context, topic), 'records after a kill', 'log').equals(before);
     await expectEnd(context, 'LOG-014', topic, BigInt(before.length));
     await cluster.restart(cluster.nodes[0]!, 'clean', async (stopped) => {
       const segments = await segmentsOf(stopped, topic);

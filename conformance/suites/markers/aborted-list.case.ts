@@ -72,7 +72,7 @@ export default defineCase({
         connection,
         partitionMaxBytes: Number(axis.maxBytes),
       });
-      expect('MARK-007', read.batches.length, `batches at offset ${from}`).atLeast(1).orStop();
+      expect('MARK-007', read.batches.length, `batches at offset ${from}`, 'records').atLeast(1).orStop();
       const to = lastOffset(read.batches.at(-1)!);
       const data = read.batches.filter((one) => !one.control && lastOffset(one) >= from);
       const isInData = ({ producerId, first, marker }: Written): boolean =>
@@ -85,6 +85,7 @@ export default defineCase({
         'MARK-007',
         missing,
         `aborted transactions with records in ${from} to ${to} that are not listed`,
+        'records',
       ).equals([]);
       const possible = written.filter(({ aborted, marker }) => aborted && marker >= from).map(named);
       const wrong = read.aborted.filter((one) => !possible.includes(one));
@@ -92,21 +93,27 @@ export default defineCase({
         'MARK-008',
         wrong,
         `transactions listed at offset ${from} that were committed or ended before it`,
+        'records',
       ).equals([]);
       evidence('listed', due.length);
       evidence('reads');
     }
     const behind = await readCommitted(context, topic, end, { version });
-    expect('MARK-008', behind.aborted, 'aborted transactions listed after the last record').equals([]);
+    expect('MARK-008', behind.aborted, 'aborted transactions listed after the last record', 'records').equals(
+      [],
+    );
 
     const { first } = written.findLast(({ aborted }) => aborted) ?? { first: 0n };
     const { partition } = await client.fetch(topic, 0, first, { version, isolationLevel: 0 });
-    expect('FET-027', partition.abortedTransactions, 'aborted transactions at level 0').oneOf([null, []]);
+    expect('FET-027.2', partition.abortedTransactions, 'aborted transactions at level 0', 'detail').oneOf([
+      null,
+      [],
+    ]);
 
     const open = await TxnWriter.open(context, topic, 'open');
     await open.add(1);
     const { aborted } = await readCommitted(context, topic, written.at(-1)!.marker, { version });
     const listed = aborted.filter((one) => one.startsWith(`${open.id}@`));
-    expect('MARK-008', listed, 'open transactions that are listed').equals([]);
+    expect('MARK-008', listed, 'open transactions that are listed', 'records').equals([]);
   },
 });

@@ -45,12 +45,12 @@ export default defineCase({
     const listed: boolean[] = [];
     for (const offset of aborted) {
       const read = await readCommitted(context, topic, offset, { partitionMaxBytes: 1 });
-      expect('MARK-007', read.batches.length, `batches at offset ${offset}`).atLeast(1).orStop();
+      expect('MARK-007', read.batches.length, `batches at offset ${offset}`, 'records').atLeast(1).orStop();
       listed.push(read.aborted.includes(`${aborting.id}@${offset}`));
     }
-    expect('MARK-007', listed, 'whether the new leader lists each of two aborted transactions').equals([
-      true,
-      true,
-    ]);
+    expect('MARK-007', listed, 'whether the new leader lists each of two aborted transactions', {
+      compares: 'records',
+      key: 'listed',
+    }).equals([true, true]);
   },
 });

@@ -8,6 +8,7 @@ export default defineCase({
   id: 'markers/beginning-deleted',
   why: `A transaction stays open when its first records are deleted, and its ABORT marker still applies.`,
   checks: ['MARK-003', 'MARK-006', 'MARK-007'],
+  trigger: 'fault',
   apis: { ...transactionApis, DeleteRecords: 0 },
   minEvidence: { deleted: 2 },
 
@@ -24,17 +25,17 @@ export default defineCase({
       if ((await deleteRecords(client, topic, start)).errorCode === 0) evidence('deleted');
       const ends = await endsOf(context, topic);
       expect(
-        'MARK-003',
+        'MARK-003.2',
         [ends.lastStableOffset, ends.latestCommitted, ends.highWatermark],
         `last stable offset, latest offset at level 1 and high watermark of a log that starts at ${start}`,
       ).equals([start, start, plain + 1n]);
     }
     const marker = (await txn.end(false)).baseOffset;
     const ended = await endsOnceStable(context, topic, marker + 1n);
-    expect('MARK-006', ended.lastStableOffset, 'last stable offset after the marker').equals(marker + 1n);
+    expect('MARK-006.2', ended.lastStableOffset, 'last stable offset after the marker').equals(marker + 1n);
     const { aborted } = await readCommitted(context, topic, starts[1]);
     const offsets = await offsetsRead(context, topic, starts[1], { isolationLevel: 1 });
-    expect('MARK-007', [aborted, offsets], 'aborted transactions and offsets').equals([
+    expect('MARK-007', [aborted, offsets], 'aborted transactions and offsets', 'records').equals([
       [`${txn.id}@${first}`],
       [starts[1], plain, marker],
     ]);

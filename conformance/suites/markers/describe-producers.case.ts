@@ -66,10 +66,12 @@ export default defineCase({
 
     const leader = await client.connect(await client.leaderOf(topic));
     const [known, empty] = await describe(leader, [[topic, [0, 1]]]);
-    expect('MARK-021', known?.errorCode, 'error code').equals(0);
+    expect('MARK-021', known?.errorCode, 'error code').isError('NONE');
     expect('MARK-021', known?.producers, 'producers').equals(rowsById);
     evidence('producers', known?.producers.length ?? 0);
-    expect('MARK-021', [empty?.errorCode, empty?.producers], 'a partition without producers').equals([0, []]);
+    expect('MARK-021', [empty?.errorCode, empty?.producers], 'a partition without producers', [
+      'error',
+    ]).equals([0, []]);
 
     const rows = await describe(leader, [
       [nowhere, [0]],

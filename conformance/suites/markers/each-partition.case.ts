@@ -46,7 +46,7 @@ export default defineCase({
       ],
       version,
     );
-    expect('MARK-014', codes, 'error codes').equals({
+    expect('MARK-014', codes, 'error codes', 'error').equals({
       [`${a.id} ${topic}-0`]: 0,
       [`${a.id} ${topic}-7`]: 3,
       [`${a.id} ${topic}-1`]: 0,
@@ -71,7 +71,7 @@ export default defineCase({
       ],
       version,
     );
-    expect('MARK-014', twice, 'error codes of two markers of one producer').equals({
+    expect('MARK-014', twice, 'error codes of two markers of one producer', 'error').equals({
       [`${a.id} ${topic}-0`]: 0,
     });
     expect(
@@ -87,7 +87,12 @@ export default defineCase({
         [{ ...who(a), ...wrong, partitions: [[topic, 0]] }],
         version,
       );
-      expect('MARK-015', Object.values(answered), 'error codes of a marker without partitions').equals([-1]);
+      expect(
+        'MARK-015',
+        Object.values(answered),
+        'error codes of a marker without partitions',
+        'error',
+      ).equals([-1]);
     }
     expect('MARK-015', await endOffset(client, topic), 'log end offset after them').equals(before);
     await client.expectAlive();

@@ -41,7 +41,7 @@ export default defineCase({
     ).isError('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect('MARK-025', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(first);
     const next = await open.send(1);
-    expect('MARK-025', next.errorCode, 'its next sequence').equals(0);
+    expect('MARK-025', next.errorCode, 'its next sequence').isError('NONE');
     const ended = await endsOnceStable(context, topic, (await open.end(true)).baseOffset + 1n);
     expect('MARK-025', ended.lastStableOffset, 'last stable offset after the marker').equals(
       ended.highWatermark,

@@ -33,6 +33,6 @@ export default defineCase({
     expect('MARK-011', gap.errorCode, 'error code of a first batch of the new epoch with sequence 2').isError(
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     );
-    expect('MARK-011', (await next.send(0)).errorCode, 'error code with sequence 0').equals(0);
+    expect('MARK-011', (await next.send(0)).errorCode, 'error code with sequence 0').isError('NONE');
   },
 });

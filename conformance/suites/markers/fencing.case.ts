@@ -43,7 +43,7 @@ export default defineCase({
     );
     expect('MARK-011', await endOffset(client, topic), 'log end offset after both').equals(end);
     const begun = await txn.send(0, { epoch: txn.epoch(3) });
-    expect('MARK-011', begun.errorCode, 'the first batch of the new epoch').equals(0);
+    expect('MARK-011', begun.errorCode, 'the first batch of the new epoch').isError('NONE');
     await marker(
       'MARK-010',
       'the epoch before that of the open transaction',
@@ -70,9 +70,9 @@ function markersOf({ client, expect, axis, evidence }: CaseContext, topic: strin
   ): Promise<void> => {
     const before = await endOffset(client, topic);
     const answered = await txn.end(true, { ...said, version: Number(axis.version) });
-    expect(id, answered, `error code for ${what}`).equals(code);
+    expect(id, answered, `error code for ${what}`, 'error').equals(code);
     const grown = (await endOffset(client, topic)) - before;
-    expect(id, grown, `growth of the log after ${what}`).equals(code === 0 ? 1n : 0n);
+    expect(id, grown, `growth of the log after ${what}`, 'records').equals(code === 0 ? 1n : 0n);
     evidence(answered === 0 ? 'accepted' : 'fenced');
   };
 }

@@ -24,7 +24,7 @@ async function expectOneMarkerEach(context: CaseContext, first: string, committe
         ),
       ({ length }) => length > 0,
     );
-    expect('MARK-001', markers.length, `markers in ${topic} of a transaction with two topics`).equals(1);
+    expect('MARK-001.1', markers.length, `markers in ${topic} of a transaction with two topics`).equals(1);
   }
 }
 
@@ -48,19 +48,19 @@ export default defineCase({
       async () => await endOffset(client, topic),
       (end) => end > before,
     );
-    expect('MARK-001', after, 'log end offset after the marker')
+    expect('MARK-001.1', after, 'log end offset after the marker')
       .equals(before + 1n)
       .orStop();
 
     const [marker, ...more] = (await client.fetchAll(topic, 0, before)).filter(
       ({ baseOffset }) => baseOffset >= before,
     );
-    expect('MARK-001', [marker !== undefined, more.length], 'a marker, and batches after it')
+    expect('MARK-001.1', [marker !== undefined, more.length], 'a marker, and batches after it')
       .equals([true, 0])
       .orStop();
     const { control, transactional, codec, producerId, producerEpoch, baseSequence, baseOffset } = marker!;
     expect(
-      'MARK-001',
+      'MARK-001.1',
       { control, transactional, codec, producerId, producerEpoch, baseSequence, baseOffset },
       'header of the marker',
     ).equals({
@@ -72,11 +72,13 @@ export default defineCase({
       baseSequence: -1,
       baseOffset: before,
     });
-    expect('MARK-001', marker!.records.length, 'records of the marker').equals(1).orStop();
+    expect('MARK-001.1', marker!.records.length, 'records of the marker').equals(1).orStop();
     const record = marker!.records[0]!;
-    expect('MARK-002', controlTypeOf(record), 'type in the key').equals(committed ? 'COMMIT' : 'ABORT');
-    expect('MARK-002', hex(record.key), 'key').equals(committed ? '00000001' : '00000000');
-    expect('MARK-002', hex(record.value), 'value').holds(
+    expect('MARK-002.1', controlTypeOf(record), 'type in the key', 'records').equals(
+      committed ? 'COMMIT' : 'ABORT',
+    );
+    expect('MARK-002.1', hex(record.key), 'key').equals(committed ? '00000001' : '00000000');
+    expect('MARK-002.2', hex(record.value), 'value').holds(
       (value: string) => /^0000[0-7][0-9a-f]{7}$/.test(value),
       'the version 0000 and a coordinator epoch of four bytes that is not negative',
     );

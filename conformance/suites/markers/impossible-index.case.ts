@@ -28,7 +28,7 @@ export default defineCase({
       await a.end(false);
     }
     const before = await readCommitted(context, topic, 0n);
-    expect('MARK-020', before.aborted.length, 'aborted transactions before').equals(5);
+    expect('MARK-020', before.aborted.length, 'aborted transactions before', 'records').equals(5);
     await cluster.restart(cluster.nodes[0]!, 'clean', async (disk) => {
       const bytes = await disk.read(`${topic}-0/${name}`);
       const wrong = bytes.slice(0, abortedEntryBytes);
@@ -39,8 +39,8 @@ export default defineCase({
     });
     await untilServed(client, topic);
     const after = await readCommitted(context, topic, 0n);
-    expect('MARK-020', after.aborted, 'aborted transactions after').equals(before.aborted);
-    expect('MARK-020', after.offsets, 'offsets read').equals(before.offsets);
+    expect('MARK-020', after.aborted, 'aborted transactions after', 'records').equals(before.aborted);
+    expect('MARK-020', after.offsets, 'offsets read', 'records').equals(before.offsets);
     const disk = cluster.disk(cluster.nodes[0]!);
     const bytes = await disk.read(`${topic}-0/${name}`);
     expect('MARK-020', bytes.length, 'bytes of the index').equals(5 * abortedEntryBytes);

@@ -26,7 +26,7 @@ export default defineCase({
       );
       const marker = { version: 2, transactionVersion: 2, epoch: lastEpoch };
       const code = await txn.end(Boolean(axis.committed), marker);
-      expect('MARK-027', code, 'error code of the marker').equals(0);
+      expect('MARK-027', code, 'error code of the marker').isError('NONE');
       const ended = await endsOf(context, topic);
       expect('MARK-027', ended.lastStableOffset, 'last stable offset after the marker').equals(ended.latest);
       if (code === 0) evidence('ended');

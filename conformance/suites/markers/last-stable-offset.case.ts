@@ -17,17 +17,17 @@ async function expectStable(
   const version = versionAt(client, 'Fetch', axis.version);
   const ends = await endsOnceStable(context, topic, stable, version);
   expect(id, ends.lastStableOffset, `last stable offset, ${when}`).equals(stable);
-  expect('LOF-001', ends.latestCommitted, `latest offset at level 1, ${when}`).equals(stable);
+  expect('LOF-001.1', ends.latestCommitted, `latest offset at level 1, ${when}`).equals(stable);
   expect(
-    'MARK-004',
+    'MARK-004.1',
     [ends.highWatermark, ends.latest],
     `high watermark and latest offset at level 0, ${when}`,
   ).equals([end, end]);
   const range = (to: bigint): bigint[] => Array.from({ length: Number(to) }, (_, at) => BigInt(at));
   const committed = await offsetsRead(context, topic, 0n, { version, isolationLevel: 1 });
-  expect('MARK-003', committed, `offsets read at level 1, ${when}`).equals(range(stable));
+  expect('MARK-003.4', committed, `offsets read at level 1, ${when}`, 'records').equals(range(stable));
   const offsets = await offsetsRead(context, topic, 0n, { version, isolationLevel: 0 });
-  expect('MARK-004', offsets, `offsets read at level 0, ${when}`).equals(range(end));
+  expect('MARK-004.2', offsets, `offsets read at level 0, ${when}`, 'records').equals(range(end));
   evidence('looks');
 }
 

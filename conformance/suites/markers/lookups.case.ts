@@ -28,9 +28,9 @@ export default defineCase({
       what: string,
     ): Promise<void> => {
       const found = await client.listOffset(topic, 0, timestamp, { version, isolationLevel });
-      expect('MARK-005', found.errorCode, `error code, ${what}`).equals(0);
+      expect('MARK-005', found.errorCode, `error code, ${what}`).isError('NONE');
       expect('MARK-005', found.offset, `offset, ${what}`).equals(offset);
-      if (offset < 0n) expect('MARK-005', found.timestamp, `timestamp, ${what}`).equals(-1n);
+      if (offset < 0n) expect('MARK-005.1', found.timestamp, `timestamp, ${what}`, 'detail').equals(-1n);
       evidence('lookups');
     };
     const hasLargest = version >= 7;

@@ -55,19 +55,25 @@ export default defineCase({
     const before = await endsOf(context, topic);
     const seen = await views(context, topic, before.lastStableOffset);
     evidence('aborted', abortedIn(seen));
-    expect('MARK-019', before.lastStableOffset, 'last stable offset before the stop').equals(first);
+    expect('MARK-019.1', before.lastStableOffset, 'last stable offset before the stop').equals(first);
 
     await cluster.restart(cluster.nodes[0]!, 'kill', (disk) => damage(context, disk, topic));
     await untilServed(client, topic);
-    expect('MARK-019', await endsOf(context, topic), 'high watermark and last stable offset after it').equals(
-      before,
-    );
+    expect(
+      'MARK-019.1',
+      await endsOf(context, topic),
+      'high watermark and last stable offset after it',
+    ).equals(before);
     const after = await views(context, topic, before.lastStableOffset);
-    expect('MARK-018', after, 'batches for a read_committed consumer').equals(seen);
+    expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
     evidence('reads', after.length);
 
-    expect('MARK-019', await open.end(true, { coordinatorEpoch: 4 }), 'an older coordinator').equals(52);
-    expect('MARK-019', await open.end(false, { coordinatorEpoch: 5 }), 'the marker that ends it').equals(0);
+    expect('MARK-019.2', await open.end(true, { coordinatorEpoch: 4 }), 'an older coordinator').isError(
+      'TRANSACTION_COORDINATOR_FENCED',
+    );
+    expect('MARK-019.1', await open.end(false, { coordinatorEpoch: 5 }), 'the marker that ends it').isError(
+      'NONE',
+    );
     const ended = await endsOf(context, topic);
     expect('MARK-019', ended.lastStableOffset, 'last stable offset after it').equals(ended.highWatermark);
     const { aborted } = await readCommitted(context, topic, first);
@@ -75,6 +81,7 @@ export default defineCase({
       'MARK-018',
       aborted.includes(`${open.id}@${first}`),
       'the transaction that was open is listed',
+      'records',
     ).equals(true);
   },
 });

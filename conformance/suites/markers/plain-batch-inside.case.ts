@@ -24,15 +24,13 @@ export default defineCase({
     }
     expect('IDM-013', await endOffset(client, topic), 'log end offset after them').equals(end);
     const plain = await other.send(0, { transactional: false });
-    expect('IDM-013', [plain.errorCode, plain.baseOffset], 'a plain batch of another producer').equals([
-      0,
-      end,
-    ]);
+    expect('IDM-013', [plain.errorCode, plain.baseOffset], 'a plain batch of another producer', [
+      'error',
+    ]).equals([0, end]);
     const marker = await txn.end(true);
     const next = await txn.send(2, { transactional: false });
-    expect('IDM-013', [next.errorCode, next.baseOffset], 'the plain batch after the marker').equals([
-      0,
-      marker.baseOffset + 1n,
-    ]);
+    expect('IDM-013', [next.errorCode, next.baseOffset], 'the plain batch after the marker', [
+      'error',
+    ]).equals([0, marker.baseOffset + 1n]);
   },
 });

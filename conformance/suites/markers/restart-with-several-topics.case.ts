@@ -57,17 +57,17 @@ export default defineCase({
       await untilServed(client, topic);
       const { lastStableOffset } = await endsOnceStable(context, topic, stable);
       expect(
-        'MARK-019',
+        'MARK-019.1',
         lastStableOffset,
         `last stable offset of ${topic} with two open transactions`,
       ).equals(stable);
-      expect('MARK-018', await committedIn(client, topic), `committed records of ${topic}`).equals(visible);
+      expect('MARK-018', await committedIn(client, topic), `committed records of ${topic}`, 'log').equals(
+        visible,
+      );
       const retry = await client.produce(topic, 0, bytes);
-      expect(
-        'IDM-007',
-        [retry.errorCode, retry.baseOffset],
-        `error code and offset of a retry in ${topic}`,
-      ).equals([NONE, baseOffset]);
+      expect('IDM-007', [retry.errorCode, retry.baseOffset], `error code and offset of a retry in ${topic}`, [
+        'error',
+      ]).equals([NONE, baseOffset]);
     }
   },
 });

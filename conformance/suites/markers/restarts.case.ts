@@ -40,18 +40,18 @@ export default defineCase({
     const before = await endsOnceStable(context, topic, first);
     const seen = await views(context, topic, before.lastStableOffset);
     evidence('aborted', abortedIn(seen));
-    expect('MARK-019', before.lastStableOffset, 'last stable offset before the stop').equals(first);
+    expect('MARK-019.1', before.lastStableOffset, 'last stable offset before the stop').equals(first);
 
     const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
     await untilServed(client, topic);
     const again = await endsOnceStable(context, topic, first);
     // A coordinator that was restarted may send its last markers again, so the log may have grown.
-    expect('MARK-019', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it')
+    expect('MARK-019.1', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it')
       .equals([first, first])
       .orStop();
     const after = await views(context, topic, before.lastStableOffset);
-    expect('MARK-018', after, 'batches for a read_committed consumer').equals(seen);
+    expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
     evidence('reads', after.length);
 
     if (client.versions('DescribeProducers')) {
@@ -63,18 +63,19 @@ export default defineCase({
       );
       // MARK-021 demands that the producer is listed.
       if (known)
-        expect('MARK-019', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
+        expect('MARK-019.2', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
     }
 
     open.followCoordinator();
     const end = (await open.end(false)).baseOffset + 1n;
     const ended = await endsOnceStable(context, topic, end);
-    expect('MARK-019', ended.lastStableOffset, 'last stable offset after its marker').atLeast(end);
+    expect('MARK-019.1', ended.lastStableOffset, 'last stable offset after its marker').atLeast(end);
     const { aborted } = await readCommitted(context, topic, first);
     expect(
       'MARK-018',
       aborted.includes(`${open.id}@${first}`),
       'the transaction that was open is listed',
+      'records',
     ).equals(true);
   },
 });

@@ -22,10 +22,12 @@ export default defineCase({
       const before = await wallClock(client);
       const marker = await txn.end(committed);
       const after = (await wallClock(client)) + 1n;
-      expect('MARK-026', marker.timestampType, 'timestamp type').equals(timestampType);
-      expect('MARK-026', marker.maxTimestamp, 'max timestamp').atLeast(before - 1n);
-      expect('MARK-026', marker.maxTimestamp, 'max timestamp').atMost(after);
-      expect('MARK-026', marker.records[0]?.timestamp, 'timestamp of its record').equals(marker.maxTimestamp);
+      expect('MARK-026.2', marker.timestampType, 'timestamp type').equals(timestampType);
+      expect('MARK-026.1', marker.maxTimestamp, 'max timestamp', 'time').atLeast(before - 1n);
+      expect('MARK-026.1', marker.maxTimestamp, 'max timestamp', 'time').atMost(after);
+      expect('MARK-026.1', marker.records[0]?.timestamp, 'timestamp of its record', 'time').equals(
+        marker.maxTimestamp,
+      );
     }
   },
 });

@@ -47,7 +47,7 @@ export default defineCase({
     const due: AbortedEntry[] = [];
     const abort = async (txn: Txn, firstOffset: bigint, stable?: bigint): Promise<void> => {
       const lastOffset = await endOffset(client, topic);
-      expect('MARK-016', await txn.end(false), 'error code of a marker').equals(0);
+      expect('MARK-016', await txn.end(false), 'error code of a marker').isError('NONE');
       const lastStableOffset = stable ?? lastOffset + 1n;
       due.push({ version: 0, producerId: txn.id, firstOffset, lastOffset, lastStableOffset });
     };

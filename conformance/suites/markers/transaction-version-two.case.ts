@@ -17,7 +17,12 @@ export default defineCase({
     const txn = await Txn.init(context, topic);
     const second = { version: 2, transactionVersion: 2 };
     const end = async (what: string, said: object, code: number): Promise<void> => {
-      expect('MARK-013', await txn.end(true, { ...second, ...said }), `error code for ${what}`).equals(code);
+      expect(
+        'MARK-013',
+        await txn.end(true, { ...second, ...said }),
+        `error code for ${what}`,
+        'error',
+      ).equals(code);
       evidence(code === 0 ? 'accepted' : 'late');
     };
     await txn.send(0);

@@ -20,8 +20,8 @@ export default defineCase({
     for (const sequence of [0, 1]) {
       const before = await endOffset(client, topic);
       const { errorCode, baseOffset } = await txn.send(sequence, { version: Number(axis.version) });
-      expect('MARK-024', errorCode, `error code of a transactional batch with sequence ${sequence}`).equals(
-        0,
+      expect('MARK-024', errorCode, `error code of a transactional batch with sequence ${sequence}`).isError(
+        'NONE',
       );
       expect('MARK-024', baseOffset, 'its base offset').equals(before);
       if (errorCode === 0) evidence('appended');

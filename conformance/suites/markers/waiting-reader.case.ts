@@ -38,7 +38,9 @@ export default defineCase({
       );
       const listed = (answer.partition.abortedTransactions ?? []) as readonly Tree[];
       const visible = contents(answer.batches.filter(isCommitted(listed))).map(({ value }) => value);
-      expect('MARK-003', visible, 'records that a consumer with read_committed gets').equals([]).orStop();
+      expect('MARK-003.4', visible, 'records that a consumer with read_committed gets', 'records')
+        .equals([])
+        .orStop();
       offset = nextOffset(answer, offset);
       if ((await client.now()).monotonicMs > endMs) break;
     }

@@ -28,7 +28,7 @@ export default defineCase({
     expect('MARK-023', woken, 'Fetch at the last stable offset during a marker').isAnswer().orStop();
     if (woken.kind !== 'answer') return;
     const { batches, lastStableOffset } = readFetch(woken.body);
-    expect('MARK-023', batches.length, 'batches in the response').atLeast(1);
+    expect('MARK-023', batches.length, 'batches in the response', 'records').atLeast(1);
     expect('MARK-023', lastStableOffset, 'last stable offset in the response').equals(marker.baseOffset + 1n);
     evidence('woken');
   },

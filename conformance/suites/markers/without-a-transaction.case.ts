@@ -24,9 +24,11 @@ export default defineCase({
     await ended.end(true);
     await plain.add(1, { transactional: false });
     const mark = async (txn: Txn, what: string): Promise<void> => {
-      expect('MARK-012', await txn.end(axis.committed === true), `error code of a marker for ${what}`).equals(
-        0,
-      );
+      expect(
+        'MARK-012',
+        await txn.end(axis.committed === true),
+        `error code of a marker for ${what}`,
+      ).isError('NONE');
       evidence('markers');
     };
     await mark(ended, 'a producer whose transaction was committed');
@@ -34,7 +36,12 @@ export default defineCase({
     await mark(unknown, 'a producer that was never seen');
     const settled = await endsOf(context, topic);
     expect('MARK-012', settled.lastStableOffset, 'last stable offset').equals(settled.highWatermark);
-    expect('MARK-012', (await readCommitted(context, topic, 0n)).aborted, 'aborted transactions').equals([]);
+    expect(
+      'MARK-012',
+      (await readCommitted(context, topic, 0n)).aborted,
+      'aborted transactions',
+      'records',
+    ).equals([]);
 
     const first = await open.add(1);
     await mark(ended, 'another producer beside an open transaction');

@@ -21,7 +21,7 @@ export default defineCase({
     const before = await endOffset(client, topic);
     const committed = axis.committed === true;
     const code = await txn.end(committed, { coordinatorEpoch: 0x01020304, version: Number(axis.version) });
-    expect('MARK-029', code, 'error code of the marker').equals(0).orStop();
+    expect('MARK-029', code, 'error code of the marker').isError('NONE').orStop();
     const markers = (await client.fetchAll(topic, 0, before)).map(
       ({ producerId, producerEpoch, records }) => ({
         producerId,
@@ -30,7 +30,7 @@ export default defineCase({
         coordinatorEpochs: records.map(coordinatorEpochOf),
       }),
     );
-    expect('MARK-029', markers, 'batches that were appended').equals([
+    expect('MARK-029', markers, 'batches that were appended', 'records').equals([
       {
         producerId: txn.id,
         producerEpoch: txn.epoch(),

@@ -25,7 +25,7 @@ export default defineCase({
     );
     const { baseOffset } = await producer.write(1, 'b');
     const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
-    expect('REG-006', read, 'records at the new leader').equals(producer.acknowledged);
+    expect('REG-006', read, 'records at the new leader', 'log').equals(producer.acknowledged);
     evidence('stopped');
   },
 });

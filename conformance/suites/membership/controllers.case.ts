@@ -36,7 +36,9 @@ export default defineCase({
       async () => await errorOfUpdate(context),
       (errorCode) => errorCode === NONE,
     );
-    expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').equals(NONE);
+    expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').isError(
+      'NONE',
+    );
 
     const register = async (
       node: number,
@@ -68,12 +70,15 @@ export default defineCase({
     ] as const;
     for (const [what, incarnation, features, wanted] of registrations) {
       const errorCode = await register(leader, incarnation, features);
-      expect('REG-037', errorCode, `error code of a controller that supports ${what}`).equals(NONE).orStop();
+      expect('REG-037', errorCode, `error code of a controller that supports ${what}`)
+        .isError('NONE')
+        .orStop();
       const updated = await errorOfUpdate(context);
       expect(
         'REG-037',
         updated,
         `error code of UpdateFeatures with a controller that supports ${what}`,
+        'error',
       ).equals(wanted);
       evidence('registrations');
     }

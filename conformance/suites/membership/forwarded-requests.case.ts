@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CreateTopicsResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { grown } from '../../testkit/admin/create-partitions.ts';
@@ -36,7 +35,7 @@ export default defineCase({
       });
     const expectForwarded = async (outcome: string): Promise<void> => {
       const { errorCode, responseData } = await forward();
-      expect('REG-014', errorCode, 'error code of the Envelope response').equals(NONE).orStop();
+      expect('REG-014', errorCode, 'error code of the Envelope response').isError('NONE').orStop();
       const answer = decodeResponse('CreateTopics', version, responseData!);
       expect('REG-014', answer.header.correlationId, 'correlation id in response_data').equals(correlationId);
       const [result] = (answer.body as CreateTopicsResponse).topics;

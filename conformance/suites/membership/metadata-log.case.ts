@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -39,8 +38,8 @@ export default defineCase({
       meanwhile: async () => await client.createTopic(topic),
     });
     const waitedMs = (await client.now()).monotonicMs - monotonicMs;
-    expect('REG-011', waitedMs, 'milliseconds until the response').atMost(20_000);
-    expect('REG-011', answer.errorCode, 'error code at the end of the log').equals(NONE);
+    expect('REG-011', waitedMs, 'milliseconds until the response', 'duration').atMost(20_000);
+    expect('REG-011', answer.errorCode, 'error code at the end of the log').isError('NONE');
     // Apache Kafka sometimes answers without the records; they are there for the next Fetch.
     const next = await broker.fetchMetadata({ offset, leaderEpoch: current });
     expect('REG-011', next.partition.records?.length, 'bytes of records').atLeast(1);

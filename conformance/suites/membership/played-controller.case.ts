@@ -76,6 +76,7 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
     'REG-019',
     (await client.now()).monotonicMs - monotonicMs,
     'milliseconds for five more heartbeats',
+    'duration',
   ).atLeast(1_900);
 }
 
@@ -230,11 +231,12 @@ async function askForProducerIds(
     if (reply.kind === 'answer' && reply.body.errorCode === NONE) ids.push(reply.body.producerId);
     return ids.length === 3 || reply.kind !== 'answer';
   });
-  expect('REG-021', ids, 'producer ids after three failures, a block of two ids and another one').equals([
-    7_000n,
-    7_001n,
-    50_000n,
-  ]);
+  expect(
+    'REG-021',
+    ids,
+    'producer ids after three failures, a block of two ids and another one',
+    'other',
+  ).equals([7_000n, 7_001n, 50_000n]);
   expect(
     'REG-021',
     [asked[0]?.brokerId, asked[0]?.brokerEpoch],

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
@@ -27,7 +26,7 @@ export default defineCase({
     let end = 0n;
     for (const { id, epoch } of [one, other, one]) {
       const { errorCode, producerIdStart, producerIdLen } = await allocate(id, epoch);
-      expect('REG-042', errorCode, 'error code').equals(NONE).orStop();
+      expect('REG-042', errorCode, 'error code').isError('NONE').orStop();
       expect('REG-042', producerIdLen, 'length of the block').atLeast(1).orStop();
       expect('REG-042', producerIdStart, 'first id of the block').atLeast(end).orStop();
       end = producerIdStart + BigInt(producerIdLen);

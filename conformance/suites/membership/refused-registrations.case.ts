@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -75,10 +74,10 @@ export default defineCase({
     for (const [requirement, what, error, sender, changed] of refusals) {
       const { errorCode, brokerEpoch } = await sender.register('first', changed);
       expect(requirement, errorCode, `error code for ${what}`).isError(error);
-      expect(requirement, brokerEpoch, `broker epoch for ${what}`).equals(-1n);
+      expect(requirement, brokerEpoch, `broker epoch for ${what}`, 'other').equals(-1n);
       evidence('refused');
     }
     const { errorCode } = await broker.register('first');
-    expect('REG-001', errorCode, 'error code of a valid registration').equals(NONE);
+    expect('REG-001', errorCode, 'error code of a valid registration').isError('NONE');
   },
 });

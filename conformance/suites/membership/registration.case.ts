@@ -28,7 +28,7 @@ export default defineCase({
     );
 
     const registered = await broker.register('first');
-    expect('REG-002', registered.errorCode, 'error code of the first registration').equals(NONE).orStop();
+    expect('REG-002', registered.errorCode, 'error code of the first registration').isError('NONE').orStop();
     const first = broker.epoch;
     const repeated = await broker.register('first');
     expect('REG-002', repeated.brokerEpoch, 'epoch of a repeated registration').equals(first);

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -25,18 +24,18 @@ export default defineCase({
         (state) => state === wanted,
       );
 
-    expect('REG-040', await unregister(), 'error code')
-      .equals(NONE)
+    expect('REG-040.1', await unregister(), 'error code')
+      .isError('NONE')
       .orStop();
-    expect('REG-040', await eventualState('not listed'), 'the unregistered broker')
+    expect('REG-040.1', await eventualState('not listed'), 'the unregistered broker')
       .equals('not listed')
       .orStop();
-    expect('REG-040', (await partitionState(client, topic)).replicas, 'replicas').equals([stays, brokerId]);
+    expect('REG-040.2', (await partitionState(client, topic)).replicas, 'replicas').equals([stays, brokerId]);
     expect('REG-041', await unregister(), 'error code of the second request').isError(
       'BROKER_ID_NOT_REGISTERED',
     );
 
     await cluster.start(brokerId);
-    expect('REG-040', await eventualState('serving'), 'the broker after its next start').equals('serving');
+    expect('REG-040.2', await eventualState('serving'), 'the broker after its next start').equals('serving');
   },
 });

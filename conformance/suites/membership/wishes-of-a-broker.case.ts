@@ -30,7 +30,9 @@ export default defineCase({
     const broker = await FakeBroker.open(context, id);
     await broker.register('first');
     const ahead = answerOf(await broker.heartbeat(farAhead));
-    expect('REG-035', ahead, `${fields} beyond the end of the log`).equals([NONE, false, false]).orStop();
+    expect('REG-035', ahead, `${fields} beyond the end of the log`, ['error'])
+      .equals([NONE, false, false])
+      .orStop();
     evidence('unfenced');
 
     await broker.register('first');
@@ -43,7 +45,7 @@ export default defineCase({
     const other = await FakeBroker.join(context, otherId);
     await stopLeader(context, broker, other, topic);
     const again = answerOf(await broker.heartbeat(wantsShutDown));
-    expect('REG-033', again, `${fields} of a fenced broker that requests shutdown`).equals([
+    expect('REG-033', again, `${fields} of a fenced broker that requests shutdown`, ['error']).equals([
       NONE,
       true,
       true,
@@ -51,14 +53,18 @@ export default defineCase({
     evidence('stopped');
 
     const fenced = answerOf(await other.heartbeat({ ...farAhead, wantFence: true }));
-    expect('REG-032', fenced, `${fields} of a broker that requests fencing`).equals([NONE, true, false]);
+    expect('REG-032', fenced, `${fields} of a broker that requests fencing`, ['error']).equals([
+      NONE,
+      true,
+      false,
+    ]);
     const listed = await eventualBrokers(client, (brokers) => !brokers.includes(otherId));
     expect('REG-032', listed, 'brokers in Metadata').equals(sorted(cluster.nodes));
     evidence('fenced');
 
     await other.heartbeat(farAhead);
     const unused = answerOf(await other.heartbeat(wantsShutDown));
-    expect('REG-033', unused, `${fields} of a non-leader broker that requests shutdown`).equals([
+    expect('REG-033', unused, `${fields} of a non-leader broker that requests shutdown`, ['error']).equals([
       NONE,
       true,
       true,

@@ -1,4 +1,4 @@
-import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { assigned } from '../../testkit/admin/topics.ts';
@@ -72,12 +72,13 @@ export default defineCase({
     for (const { level, broker, partition, hasChanged } of levels) {
       if (level > levels[0].level) {
         expect('FEA-006', await update(level, upgrade), `error code of the upgrade to ${level}`)
-          .equals(NONE)
+          .isError('NONE')
           .orStop();
         expect(
           'FEA-004',
           await update(level - 1, safeDowngrade, true),
           'error code of a downgrade by one level',
+          'error',
         ).equals(hasChanged ? 95 : 0);
       }
       const incarnationId = uuidOf(`process ${level}`);
@@ -91,6 +92,7 @@ export default defineCase({
         'REG-039',
         registered.errorCode,
         `error code of ControllerRegistration at level ${level}`,
+        'error',
       ).equals(level < 15 ? 35 : 0);
 
       const brokerId = 100 + level;

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -89,18 +88,18 @@ export default defineCase({
 
     const before = await featuresOf(context);
     expect(
-      'FEA-003',
+      'FEA-003.2',
       await update(feature, level - 1, safeDowngrade, true),
       'error code of a validation',
-    ).equals(NONE);
-    expect('FEA-003', await update(feature, level - 1, safeDowngrade), 'error code of a downgrade')
-      .equals(NONE)
+    ).isError('NONE');
+    expect('FEA-003.1', await update(feature, level - 1, safeDowngrade), 'error code of a downgrade')
+      .isError('NONE')
       .orStop();
     const lower = await until(feature, level - 1);
-    expect('FEA-003', lower.finalized.get(feature) ?? 0, 'finalized level after a downgrade').equals(
+    expect('FEA-003.1', lower.finalized.get(feature) ?? 0, 'finalized level after a downgrade').equals(
       level - 1,
     );
-    expect('FEA-003', lower.epoch, 'epoch of the finalized features').atLeast(before.epoch + 1n);
+    expect('FEA-003.1', lower.epoch, 'epoch of the finalized features', 'other').atLeast(before.epoch + 1n);
     evidence('changed');
 
     for (const type of [safeDowngrade, unsafeDowngrade])
@@ -110,17 +109,19 @@ export default defineCase({
         `error code for a higher level with upgrade type ${type}`,
       ).isError('INVALID_UPDATE_VERSION');
     evidence('refused');
-    expect('FEA-003', await update(feature, level, upgrade, true), 'error code of a validation').equals(NONE);
+    expect('FEA-003.2', await update(feature, level, upgrade, true), 'error code of a validation').isError(
+      'NONE',
+    );
     // The controller would accept the level that it has.
     expect(
-      'FEA-003',
+      'FEA-003.2',
       await update(feature, level, unsafeDowngrade),
       'error code for a higher level as a downgrade after a validation',
     ).isError('INVALID_UPDATE_VERSION');
-    expect('FEA-003', await update(feature, level, upgrade), 'error code of an upgrade').equals(NONE);
+    expect('FEA-003.1', await update(feature, level, upgrade), 'error code of an upgrade').isError('NONE');
     const again = await until(feature, level);
-    expect('FEA-003', again.finalized.get(feature), 'finalized level after an upgrade').equals(level);
-    expect('FEA-003', again.epoch, 'epoch after an upgrade').atLeast(lower.epoch + 1n);
+    expect('FEA-003.1', again.finalized.get(feature), 'finalized level after an upgrade').equals(level);
+    expect('FEA-003.1', again.epoch, 'epoch after an upgrade', 'other').atLeast(lower.epoch + 1n);
     evidence('changed');
   },
 });

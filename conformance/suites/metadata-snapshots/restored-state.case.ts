@@ -133,29 +133,35 @@ export default defineCase({
     await cluster.start(node);
     expect('SNP-009', await look(), 'metadata at a broker that has started without any').equals(before);
     expect('SNP-010', await reassignments(), 'reassignments').equals(reassigned);
-    expect('SNP-010', await stayRecovering(), 'error codes for a leader that is still recovering').equals(
-      recovering,
-    );
+    expect(
+      'SNP-010',
+      await stayRecovering(),
+      'error codes for a leader that is still recovering',
+      'error',
+    ).equals(recovering);
 
     const again = await FakeBroker.open(context, leader.id);
     again.epoch = leader.epoch;
     const { errorCode, isFenced } = await again.heartbeat();
-    expect('SNP-010', [errorCode, isFenced], 'error code and is_fenced for the previous broker epoch').equals(
-      [NONE, false],
-    );
+    expect('SNP-010', [errorCode, isFenced], 'error code and is_fenced for the previous broker epoch', [
+      'error',
+    ]).equals([NONE, false]);
     expect(
       'SNP-010',
       (await again.register('first')).brokerEpoch,
       'broker epoch for the previous incarnation id',
+      'other',
     ).equals(leader.epoch);
     const codes = [
       await again.alterPartition(topicId, { leaderEpoch, partitionEpoch }),
       await again.alterPartition(topicId, { leaderEpoch, partitionEpoch: partitionEpoch + 1 }),
     ];
-    expect('SNP-010', codes, 'error codes of AlterPartition with the last two partition epochs').equals([
-      INVALID_UPDATE_VERSION,
-      NONE,
-    ]);
+    expect(
+      'SNP-010',
+      codes,
+      'error codes of AlterPartition with the last two partition epochs',
+      'error',
+    ).equals([INVALID_UPDATE_VERSION, NONE]);
     const given = (block.producerIdStart as bigint) + BigInt(Number(block.producerIdLen));
     expect(
       'SNP-010',

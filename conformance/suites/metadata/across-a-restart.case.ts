@@ -27,11 +27,11 @@ export default defineCase({
     await cluster.restart(await client.leaderOf(name), axis.how === 'kill' ? 'kill' : 'clean');
     const after = await metadataUntil(client, version, byName(version, [name]), led);
     expect('META-014', after.clusterId, 'cluster id after the restart').equals(before.clusterId);
-    expect('META-008', led(after), 'the partition has a leader again').equals(true).orStop();
-    expect('META-008', epochOf(after), 'leader epoch after the restart').atLeast(epochOf(before) as number);
+    expect('META-008.1', led(after), 'the partition has a leader again').equals(true).orStop();
+    expect('META-008.2', epochOf(after), 'leader epoch after the restart').atLeast(epochOf(before) as number);
     // Metadata may name the leader shortly before it takes over.
     await untilServed(client, name);
     const listed = await client.listOffset(name, 0, -1n, { currentLeaderEpoch: epochOf(after) as number });
-    expect('META-008', listed.errorCode, 'ListOffsets with the epoch of Metadata').equals(NONE);
+    expect('META-008.1', listed.errorCode, 'ListOffsets with the epoch of Metadata').isError('NONE');
   },
 });

@@ -69,7 +69,7 @@ export default defineCase({
       // AMB-META-1: a broker may advertise Produce v0 to v2 for old clients, but close the connection on such a request.
       const excused = api === 'Produce' && version < 3 && reply.kind === 'closed';
       const what = `reply to ${api} v${version} of the advertised ${min} to ${max}`;
-      expect('META-002', reply, what).holds(() => served || excused, 'a valid response of this version');
+      expect('META-002.2', reply, what).holds(() => served || excused, 'a valid response of this version');
       evidence('versions');
     }
     if (api === 'ApiVersions') return; // META-001 covers the response to an ApiVersions version above the range.
@@ -79,7 +79,7 @@ export default defineCase({
       // The request is valid where the version exists, so that the rejection does not come from an invalid body.
       const form = request.isValid(version) ? version : newest;
       const reply = await sendAlone(client, plainPayload(api, form, { apiVersion: version }));
-      expect('META-002', reply, `reply to ${api} v${version}`).holds(
+      expect('META-002.2', reply, `reply to ${api} v${version}`, { trigger: 'invalid' }).holds(
         isRefusal,
         'a rejection, because the version is not advertised',
       );

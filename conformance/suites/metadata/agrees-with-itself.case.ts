@@ -29,15 +29,17 @@ export default defineCase({
     const answer = await metadataUntil(client, version, request, (one) => !hasStrays(one));
     const brokers = answer.brokers.map((broker) => broker.nodeId);
     const topics = topicsOf(answer).filter((topic) => topic.name === name);
-    expect('META-017', topics.length, 'number of entries for the topic').equals(1).orStop();
+    expect('META-017.3', topics.length, 'number of entries for the topic', { trigger: 'fault' })
+      .equals(1)
+      .orStop();
     const rows = topics[0]!.partitions;
     const indexes = rows.map((row) => row.partitionIndex).sort((a, b) => a - b);
-    expect('META-017', indexes, 'partition indexes').equals([0, 1, 2, 3]);
+    expect('META-017.3', indexes, 'partition indexes').equals([0, 1, 2, 3]);
     for (const row of rows) {
       const about = `partition ${row.partitionIndex}`;
-      expect('META-017', row.leaderId, `leader of ${about}`).oneOf([...brokers, -1]);
+      expect('META-017.1', row.leaderId, `leader of ${about}`).oneOf([...brokers, -1]);
       expect(
-        'META-017',
+        'META-017.2',
         straysOf(row),
         `in-sync replicas of ${about} that are not among the replicas`,
       ).equals([]);

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokersOf, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 
@@ -15,19 +14,19 @@ export default defineCase({
     const everything = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
     for (const name of names) {
       expect(
-        'META-005',
+        'META-005.1',
         topicNamed(everything, name)?.errorCode,
         `error code of ${name} among all topics`,
-      ).equals(NONE);
+      ).isError('NONE');
     }
     expect(
-      'META-005',
+      'META-005.3',
       (everything.brokers as readonly unknown[]).length,
       'brokers in the response for all topics',
     ).atLeast(1);
     if (version === 0) return;
     const nothing = await client.call('Metadata', version, { topics: [] });
-    expect('META-005', topicsOf(nothing), 'topics for an empty list').equals([]);
-    expect('META-005', brokersOf(nothing), 'brokers for an empty list').equals(brokersOf(everything));
+    expect('META-005.1', topicsOf(nothing), 'topics for an empty list').equals([]);
+    expect('META-005.3', brokersOf(nothing), 'brokers for an empty list').equals(brokersOf(everything));
   },
 });

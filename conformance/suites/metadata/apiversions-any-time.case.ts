@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { apiNameOf } from '../../driver/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -24,22 +23,22 @@ export default defineCase({
         )
         .sort((a, b) => a[0] - b[0]);
     const expected = ranges(await client.call('ApiVersions', 0, {}));
-    expect('META-003', expected.length, 'number of APIs').atLeast(1);
-    expect('META-003', new Set(expected.map(([key]) => key)).size, 'number of different keys').equals(
+    expect('META-003.1', expected.length, 'number of APIs').atLeast(1);
+    expect('META-003.1', new Set(expected.map(([key]) => key)).size, 'number of different keys').equals(
       expected.length,
     );
     const invalid = expected.filter(([, min, max]) => min < 0 || min > max);
     const named = invalid.map(([key, min, max]) => `${apiNameOf(key) ?? key} from ${min} to ${max}`);
-    expect('META-003', named, 'the list of APIs with an invalid range').equals([]);
+    expect('META-003.1', named, 'the list of APIs with an invalid range').equals([]);
 
     const connection = await client.connect();
     for (const moment of ['first', 'second', 'after Metadata']) {
       if (moment === 'after Metadata')
         await connection.call('Metadata', client.version('Metadata', 8), { topics: [] });
       const reply = await connection.tryRequest('ApiVersions', version, body);
-      expect('META-003', reply, `ApiVersions v${version}, ${moment}`).isAnswer().orStop();
+      expect('META-003.1', reply, `ApiVersions v${version}, ${moment}`).isAnswer().orStop();
       if (reply.kind !== 'answer') return;
-      expect('META-003', reply.body.errorCode, `error code, ${moment}`).equals(NONE);
+      expect('META-003.1', reply.body.errorCode, `error code, ${moment}`).isError('NONE');
       expect('META-003', ranges(reply.body), `ranges, ${moment}`).equals(expected);
       evidence('answers');
     }

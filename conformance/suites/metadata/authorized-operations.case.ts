@@ -28,20 +28,20 @@ export default defineCase({
     await client.createTopic(name);
     const cluster = version <= 10;
     const plain = await client.call('Metadata', version, byName(version, [name]));
-    expect('META-011', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not requested').equals(
+    expect('META-011.1', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not requested').equals(
       notAsked,
     );
     if (cluster)
-      expect('META-011', plain.clusterAuthorizedOperations, 'cluster, not requested').equals(notAsked);
+      expect('META-011.1', plain.clusterAuthorizedOperations, 'cluster, not requested').equals(notAsked);
 
     const asked = { ...byName(version, [name]), includeTopicAuthorizedOperations: true };
     const body = cluster ? { ...asked, includeClusterAuthorizedOperations: true } : asked;
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
-    expect('META-011', ofTopic, 'topic, asked').holds(bits, 'only bits 3 to 14 are set');
+    expect('META-011.2', ofTopic, 'topic, asked').holds(bits, 'only bits 3 to 14 are set');
     const ofCluster = answer.clusterAuthorizedOperations;
-    if (cluster) expect('META-011', ofCluster, 'cluster, asked').holds(bits, 'only bits 3 to 14 are set');
+    if (cluster) expect('META-011.2', ofCluster, 'cluster, asked').holds(bits, 'only bits 3 to 14 are set');
 
     const isAll = ofTopic === allOfTopic && (!cluster || ofCluster === allOfCluster);
     if (!isAll && (await hasAuthorizer(client))) untestable('the subject has an authorizer');

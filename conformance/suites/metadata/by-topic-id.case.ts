@@ -25,11 +25,9 @@ export default defineCase({
       return;
     }
     const [known] = await ask(topicId, null);
-    expect('META-007', [known?.errorCode, known?.name, known?.topicId], 'response for the id').equals([
-      0,
-      name,
-      topicId,
-    ]);
+    expect('META-007', [known?.errorCode, known?.name, known?.topicId], 'response for the id', [
+      'error',
+    ]).equals([0, name, topicId]);
     const [unknown] = await ask(unusedId, null);
     expect('META-007', unknown?.errorCode, 'error code for an unused id').isError('UNKNOWN_TOPIC_ID');
     expect('META-007', [unknown?.name, unknown?.topicId], 'name and id for an unused id').equals([
@@ -42,6 +40,7 @@ export default defineCase({
       'META-007',
       topics.map(({ topicId: id }) => both.find((row) => row.topicId === id)?.errorCode),
       'error codes for both ids in one request',
+      'error',
     ).equals([UNKNOWN_TOPIC_ID, NONE]);
     evidence('answers');
   },

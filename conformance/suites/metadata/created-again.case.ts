@@ -26,12 +26,16 @@ export default defineCase({
         async () => codesIn(await client.call('Metadata', client.version('Metadata', 12), body)),
         (codes) => codes.every((code) => code === NONE),
       );
-    expect('META-015', await ask(), 'error codes of two new topics and an old one')
+    expect('META-015.1', await ask(), 'error codes of two new topics and an old one', 'error')
       .equals([NONE, NONE, NONE])
       .orStop();
 
     await deleteByName(client, client.version('DeleteTopics'), [first]);
     if ((await existing(client, [first], 0)).length > 0) untestable('the topic was not deleted');
-    expect('META-015', await ask(), 'error codes after one of them was deleted').equals([NONE, NONE, NONE]);
+    expect('META-015.1', await ask(), 'error codes after one of them was deleted', 'error').equals([
+      NONE,
+      NONE,
+      NONE,
+    ]);
   },
 });

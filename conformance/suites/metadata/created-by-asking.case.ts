@@ -23,7 +23,7 @@ export default defineCase({
     const body = version >= 4 ? { topics, allowAutoTopicCreation: true } : { topics };
     const first = topicNamed(await client.call('Metadata', version, body), name);
     const atOnce = ['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'];
-    expect('META-015', first?.errorCode, 'error code of the first response').isOneOfErrors(
+    expect('META-015.2', first?.errorCode, 'error code of the first response').isOneOfErrors(
       atOnce,
       'AMB-META-2',
     );
@@ -33,17 +33,17 @@ export default defineCase({
       return topic?.errorCode === NONE && topic.partitions.every((row) => row.errorCode === NONE);
     };
     const later = topicNamed(await metadataUntil(client, version, body, led), name);
-    expect('META-015', later?.errorCode, 'error code of a repeated request').equals(NONE);
+    expect('META-015.1', later?.errorCode, 'error code of a repeated request').isError('NONE');
     const indexes = (later?.partitions ?? []).map((row) => row.partitionIndex as number);
     const count = Number((await brokerSetting(context, 'num.partitions')) ?? Math.max(1, indexes.length));
     expect(
-      'META-015',
+      'META-015.1',
       indexes.sort((a, b) => a - b),
       'partitions',
     ).equals(Array.from({ length: count }, (_, at) => at));
     const factor = await brokerSetting(context, 'default.replication.factor');
     if (factor !== undefined)
-      expect('META-015', later?.partitions[0]?.replicaNodes.length, 'number of replicas').equals(
+      expect('META-015.1', later?.partitions[0]?.replicaNodes.length, 'number of replicas').equals(
         Number(factor),
       );
 
@@ -52,11 +52,14 @@ export default defineCase({
       async () => await client.produce(name, 0, bytes),
       ({ errorCode }) => !isRetriable(errorCode),
     );
-    expect('META-015', written.errorCode, 'error code of a Produce to the new topic')
+    expect('META-015.1', written.errorCode, 'error code of a Produce to the new topic')
       .isError('NONE')
       .orStop();
-    expect('META-015', valuesOf(await readUpTo(client, name, 1n)), 'records of the new topic').equals([
-      'first',
-    ]);
+    expect(
+      'META-015.1',
+      valuesOf(await readUpTo(client, name, 1n)),
+      'records of the new topic',
+      'records',
+    ).equals(['first']);
   },
 });

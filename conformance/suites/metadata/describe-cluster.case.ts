@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
@@ -13,13 +12,13 @@ export default defineCase({
   async run({ client, expect, axis }) {
     const metadata = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const described = await client.call('DescribeCluster', Number(axis.version), {});
-    expect('META-020', described.errorCode, 'error code').equals(NONE).orStop();
-    expect('META-020', described.clusterId, 'cluster id').equals(metadata.clusterId);
+    expect('META-020.1', described.errorCode, 'error code').isError('NONE').orStop();
+    expect('META-020.1', described.clusterId, 'cluster id').equals(metadata.clusterId);
     const rows = described.brokers.map((one) => ({ ...one, nodeId: one.brokerId! }));
     const addresses = (body: Pick<MetadataResponse, 'brokers'>) =>
       brokersOf(body).map(({ nodeId, host, port, rack }) => [nodeId, host, port, rack]);
-    expect('META-020', addresses({ brokers: rows }), 'brokers').equals(addresses(metadata));
-    expect('META-020', described.controllerId, 'controller id').oneOf([
+    expect('META-020.1', addresses({ brokers: rows }), 'brokers').equals(addresses(metadata));
+    expect('META-020.2', described.controllerId, 'controller id').oneOf([
       -1,
       ...rows.map(({ nodeId }) => nodeId),
     ]);

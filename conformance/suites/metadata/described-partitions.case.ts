@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -30,9 +29,9 @@ export default defineCase({
     const metadata = await client.call('Metadata', version, byName(version, [topic]));
     const pages = await allPages(client, [topic], { limit: 2_000, mostPages: 4 });
     const entries = pages.map((page) => topicNamed(page, topic));
-    expect('META-023', entries[0]?.errorCode, 'error code of the topic').equals(NONE).orStop();
-    expect('META-023', entries[0]?.topicId, 'topic id').equals(topicId);
-    expect('META-023', statesOf(entries), 'partitions').equals(statesOf([topicNamed(metadata, topic)]));
+    expect('META-023.1', entries[0]?.errorCode, 'error code of the topic').isError('NONE').orStop();
+    expect('META-023.1', entries[0]?.topicId, 'topic id').equals(topicId);
+    expect('META-023.1', statesOf(entries), 'partitions').equals(statesOf([topicNamed(metadata, topic)]));
 
     const unknown = topicNamed(await describeTopics(client, [missing]), missing);
     expect('META-023', unknown?.errorCode, 'error code of an unknown topic').isError(
@@ -43,7 +42,7 @@ export default defineCase({
     const names = ofAll.flatMap(topicsOf).map(({ name }) => name);
     if (!names.includes(topic) && ofAll.at(-1)!.nextCursor !== null)
       untestable('the cluster has too many partitions');
-    expect('META-023', names.includes(topic), 'the topic is among all topics').equals(true);
-    expect('META-023', names.includes(missing), 'the unknown topic was created').equals(false);
+    expect('META-023.1', names.includes(topic), 'the topic is among all topics').equals(true);
+    expect('META-023.2', names.includes(missing), 'the unknown topic was created').equals(false);
   },
 });

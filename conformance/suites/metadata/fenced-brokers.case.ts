@@ -17,8 +17,8 @@ export default defineCase({
     const listed = await eventualBrokers(client, (ids) => !ids.includes(node));
     if (listed.includes(node)) untestable('Metadata still lists the stopped broker');
     const stateOf = async (id: number, withFenced: boolean) => await describedState(client, id, withFenced);
-    expect('META-022', await stateOf(node, false), 'the stopped broker, by default').equals('not listed');
-    expect('META-022', await stateOf(node, true), 'the stopped broker, on request').equals('fenced');
-    expect('META-022', await stateOf(listed[0]!, true), 'a running broker').equals('serving');
+    expect('META-022.2', await stateOf(node, false), 'the stopped broker, by default').equals('not listed');
+    expect('META-022.1', await stateOf(node, true), 'the stopped broker, on request').equals('fenced');
+    expect('META-022.1', await stateOf(listed[0]!, true), 'a running broker').equals('serving');
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
@@ -28,7 +27,7 @@ export default defineCase({
         'META-012',
         topicNamed(answer, real)?.errorCode,
         'error code of a valid topic in the same request',
-      ).equals(NONE);
+      ).isError('NONE');
     }
   },
 });

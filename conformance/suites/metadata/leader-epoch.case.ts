@@ -20,19 +20,19 @@ export default defineCase({
     // Metadata may lag behind the leader.
     const isLed = (answer: MetadataResponse): boolean => Number(partitionOf(answer)?.leaderId ?? -1) >= 0;
     const partition = partitionOf(await metadataUntil(client, version, byName(version, [name]), isLed));
-    expect('META-008', partition?.leaderEpoch, 'leader epoch').atLeast(0).orStop();
+    expect('META-008.1', partition?.leaderEpoch, 'leader epoch').atLeast(0).orStop();
     const currentLeaderEpoch = (partition?.leaderEpoch as number) + by;
     const wanted = by === 0 ? 'NONE' : 'UNKNOWN_LEADER_EPOCH';
 
     const listed = await client.listOffset(name, 0, -1n, { currentLeaderEpoch });
-    expect('META-008', listed.errorCode, `ListOffsets, epoch + ${by}`).isError(wanted);
+    expect('META-008.1', listed.errorCode, `ListOffsets, epoch + ${by}`).isError(wanted);
     const fetched = await client.fetch(name, 0, 0n, { currentLeaderEpoch, maxWaitMs: 0 });
-    expect('META-008', fetched.errorCode, `Fetch, epoch + ${by}`).isError(wanted);
+    expect('META-008.1', fetched.errorCode, `Fetch, epoch + ${by}`).isError(wanted);
     const asked = { partition: 0, currentLeaderEpoch, leaderEpoch: 0 };
     const api = client.version('OffsetForLeaderEpoch');
     const body = { ...(api >= 3 ? { replicaId: -1 } : {}), topics: [{ topic: name, partitions: [asked] }] };
     const answer = await client.call('OffsetForLeaderEpoch', api, body);
     const [row] = answer.topics[0]?.partitions ?? [];
-    expect('META-008', row?.errorCode, `OffsetForLeaderEpoch, epoch + ${by}`).isError(wanted);
+    expect('META-008.1', row?.errorCode, `OffsetForLeaderEpoch, epoch + ${by}`).isError(wanted);
   },
 });

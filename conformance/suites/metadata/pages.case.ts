@@ -17,11 +17,11 @@ export default defineCase({
     for (const limit of [1, 2, 3, 5]) {
       const pages = await allPages(client, [second, missing, first], { limit, mostPages: all.length + 3 });
       const sizes = pages.map((page) => partitionNames(page).length);
-      expect('META-024', Math.max(...sizes), `partitions in a response with the limit ${limit}`).atMost(
+      expect('META-024.1', Math.max(...sizes), `partitions in a response with the limit ${limit}`).atMost(
         limit,
       );
-      expect('META-024', pages.flatMap(partitionNames), `all pages with the limit ${limit}`).equals(all);
-      expect('META-024', pages.at(-1)!.nextCursor, `last cursor with the limit ${limit}`).equals(null);
+      expect('META-024.2', pages.flatMap(partitionNames), `all pages with the limit ${limit}`).equals(all);
+      expect('META-024.2', pages.at(-1)!.nextCursor, `last cursor with the limit ${limit}`).equals(null);
     }
   },
 });

@@ -17,7 +17,7 @@ export default defineCase({
     for (const name of [...bad, ...good]) {
       const answer = await client.call('ApiVersions', version, { ...sound, [String(axis.field)]: name });
       const about = `errorCode for ${axis.field} ${JSON.stringify(name)}`;
-      if (good.includes(name)) expect('META-004', answer.errorCode, about).equals(0);
+      if (good.includes(name)) expect('META-004', answer.errorCode, about).isError('NONE');
       else {
         expect('META-004', answer.errorCode, about).isError('INVALID_REQUEST');
         expect('META-004', answer.apiKeys, `apiKeys for ${JSON.stringify(name)}`).equals([]);

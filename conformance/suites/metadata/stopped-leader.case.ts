@@ -26,8 +26,8 @@ export default defineCase({
     const permitted = [...answer.brokers.map(({ nodeId }) => nodeId), -1];
     expect('META-013', answer.controllerId, 'controller id').oneOf(permitted);
     const topic = topicNamed(answer, name);
-    expect('META-017', topic, 'entry of the topic').isPresent();
+    expect('META-017.3', topic, 'entry of the topic').isPresent();
     for (const { leaderId } of topic?.partitions ?? [])
-      expect('META-017', leaderId, `leader after broker ${stopped} was stopped`).oneOf(permitted);
+      expect('META-017.1', leaderId, `leader after broker ${stopped} was stopped`).oneOf(permitted);
   },
 });

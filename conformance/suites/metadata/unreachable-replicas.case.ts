@@ -66,6 +66,7 @@ export default defineCase({
       'META-029',
       [led, leaderless].map((name) => stateIn(described, name).at(-1)),
       'offline replicas in DescribeTopicPartitions',
+      { api: 'DescribeTopicPartitions' },
     ).equals([ofLed.at(-1), [lost.id]]);
   },
 });

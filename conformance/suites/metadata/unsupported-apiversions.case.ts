@@ -12,7 +12,7 @@ export default defineCase({
   async run({ client, expect, evidence, axis }) {
     const plain = await client.call('ApiVersions', 0, {});
     const advertised = plain.apiKeys.find((row) => row.apiKey === 18);
-    expect('META-001', advertised, 'entry of ApiVersions in its own response').isPresent().orStop();
+    expect('META-001.1', advertised, 'entry of ApiVersions in its own response').isPresent().orStop();
     const version =
       axis.version === 'one above' ? (advertised?.maxVersion as number) + 1 : Number(axis.version);
     const header = { correlationId: 7, clientId: 'ktck', apiVersion: version };
@@ -28,17 +28,17 @@ export default defineCase({
     const connection = await client.connect();
     await connection.sendFrame(Uint8Array.from([...sound.slice(0, cut), ...garbage]));
     const reply = await connection.receiveFrame();
-    expect('META-001', reply, `response to ApiVersions v${version}`).isAnswer().orStop();
+    expect('META-001.1', reply, `response to ApiVersions v${version}`).isAnswer().orStop();
     if (reply.kind !== 'frame') return;
     const answer = decodeResponse('ApiVersions', 0, reply.frame);
-    expect('META-001', answer.end, 'end of the response when read as version 0').equals(reply.frame.length);
-    expect('META-001', answer.header.correlationId, 'correlation id').equals(7);
+    expect('META-001.1', answer.end, 'end of the response when read as version 0').equals(reply.frame.length);
+    expect('META-001.1', answer.header.correlationId, 'correlation id').equals(7);
     expect('META-001', answer.body.errorCode, 'errorCode').isError('UNSUPPORTED_VERSION');
     const own = (answer.body.apiKeys as readonly Tree[]).find((row) => row.apiKey === 18);
-    expect('META-001', own, 'entry of ApiVersions').equals(advertised);
+    expect('META-001.1', own, 'entry of ApiVersions').equals(advertised);
     evidence('answered');
     expect(
-      'META-001',
+      'META-001.2',
       await connection.tryRequest('ApiVersions', 0, {}),
       'the same connection afterwards',
     ).isAnswer();

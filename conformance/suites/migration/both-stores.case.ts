@@ -1,4 +1,4 @@
-import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { TOPIC } from '../../testkit/admin/configs.ts';
@@ -159,7 +159,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
       (found) => firstErrorIn(found) !== NOT_CONTROLLER,
     );
     expect('MIG-007', firstErrorIn(answer), `error code of ${api} on the copied metadata`)
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     return answer;
   };
@@ -258,7 +258,7 @@ async function changeEntities({ context, stores, fakes: [{ broker }], change }: 
 
   const { highWatermark } = await untilLed(context);
   const given = await change('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
-  expect('MIG-009', given.producerIdStart, 'first producer id').atLeast(BigInt(lastProducerId + 1));
+  expect('MIG-009', given.producerIdStart, 'first producer id', 'other').atLeast(BigInt(lastProducerId + 1));
   await expectTaken(stores, 'MIG-010', Number(given.producerIdStart) + Number(given.producerIdLen) - 1);
 
   const isNoted = async (): Promise<boolean> => (await migrationIn(stores.zookeeper)).offset >= highWatermark;

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
@@ -43,7 +42,7 @@ export default defineCase({
       topicNames: [topic],
       timeoutMs: 30_000,
     });
-    expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').equals(NONE).orStop();
+    expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').isError('NONE').orStop();
     await cluster.resume(absent);
     await untilInIsr(true);
     await cluster.restart(kraft, 'clean');

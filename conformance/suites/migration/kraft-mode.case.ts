@@ -86,7 +86,7 @@ export default defineCase({
       // The topic exists after an attempt that has timed out.
       (errorCode) => errorCode === NONE || errorCode === TOPIC_ALREADY_EXISTS,
     );
-    expect('MIG-024', created, 'error code of CreateTopics after the migration')
+    expect('MIG-024', created, 'error code of CreateTopics after the migration', 'error')
       .oneOf([NONE, TOPIC_ALREADY_EXISTS])
       .orStop();
     await client.sleep(settledAfterMs);

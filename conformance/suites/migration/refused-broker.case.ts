@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
@@ -16,6 +15,6 @@ export default defineCase({
       'BROKER_ID_NOT_REGISTERED',
     );
     const { errorCode } = await broker.register('first');
-    expect('MIG-017', errorCode, 'error code of the same broker in KRaft mode').equals(NONE);
+    expect('MIG-017', errorCode, 'error code of the same broker in KRaft mode').isError('NONE');
   },
 });

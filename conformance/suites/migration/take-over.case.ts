@@ -1,4 +1,4 @@
-import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
@@ -82,7 +82,7 @@ export default defineCase({
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
     expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const stored = await eventualStored(both, later, 0, ({ isr }) => isr.length === 2);
     expect('MIG-010', stored?.isr, 'ISR of the new topic in ZooKeeper').equals([first, second]);
@@ -100,9 +100,9 @@ export default defineCase({
       async () => await client.produce(later, 0, bytes),
       (found) => !isRetriable(found.errorCode),
     );
-    expect('MIG-015', errorCode, 'error code of Produce to the new topic').equals(NONE);
-    expect('MIG-014', (await askForProducerId(client)).errorCode, 'error code of InitProducerId').equals(
-      NONE,
+    expect('MIG-015', errorCode, 'error code of Produce to the new topic').isError('NONE');
+    expect('MIG-014', (await askForProducerId(client)).errorCode, 'error code of InitProducerId').isError(
+      'NONE',
     );
   },
 });

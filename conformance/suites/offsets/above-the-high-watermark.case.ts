@@ -38,10 +38,12 @@ export default defineCase({
       return [errorCode, offset];
     };
     const expectOfAll = async (when: string): Promise<void> => {
-      expect('LOF-018', await listed(consumer, now - 1n), `the last committed record ${when}`).equals([
-        0,
-        1n,
-      ]);
+      expect(
+        'LOF-018',
+        await listed(consumer, now - 1n),
+        `the last committed record ${when}`,
+        'error',
+      ).equals([0, 1n]);
       expect('LOF-018', await listed(consumer, special.earliest), `the earliest offset ${when}`).equals([
         0,
         0n,
@@ -50,14 +52,19 @@ export default defineCase({
         0,
         3n,
       ]);
-      expect('LOF-018', await listed(follower.id, now), `the last record for a follower ${when}`).equals([
-        0,
-        2n,
-      ]);
+      expect(
+        'LOF-018',
+        await listed(follower.id, now),
+        `the last record for a follower ${when}`,
+        'error',
+      ).equals([0, 2n]);
     };
 
     await expectOfAll('in the first epoch');
-    expect('LOF-004', await listed(consumer, now), 'the record that is not committed').equals([0, -1n]);
+    expect('LOF-004', await listed(consumer, now), 'the record that is not committed', 'error').equals([
+      0,
+      -1n,
+    ]);
 
     const epoch = await nextLeaderEpoch(context, topic, await absentBroker(context));
     await client.waitFor(
@@ -67,11 +74,14 @@ export default defineCase({
     );
     await expectOfAll('in a new epoch');
     for (const timestamp of [special.latest, now, now + 1n])
-      expect('LOF-016', await listed(consumer, timestamp), `timestamp ${timestamp} in a new epoch`).equals(
-        notAvailable,
-      );
+      expect(
+        'LOF-016',
+        await listed(consumer, timestamp),
+        `timestamp ${timestamp} in a new epoch`,
+        'error',
+      ).equals(notAvailable);
 
     await fetchAsFollower(context, follower, { node, topic, offset: 3n });
-    expect('LOF-004', await listed(consumer, now + 1n), 'a time after all records').equals([0, -1n]);
+    expect('LOF-004', await listed(consumer, now + 1n), 'a time after all records', 'error').equals([0, -1n]);
   },
 });

@@ -42,12 +42,15 @@ export default defineCase({
       await untilServed(client, topic);
       const epoch = await leaderEpochOf(client, topic);
       const latest = await client.listOffset(topic, 0, special.latest);
-      expect('LOF-009', latest.leaderEpoch, `leader epoch of latest after restart ${round}`).equals(epoch);
+      expect('LOF-009', latest.leaderEpoch, `leader epoch of latest after restart ${round}`, 'detail').equals(
+        epoch,
+      );
       const largest = await client.listOffset(topic, 0, special.largest);
       expect(
-        'LOF-005',
+        'LOF-005.1',
         [largest.offset, largest.timestamp],
         `offset and max timestamp after restart ${round}`,
+        ['offset', 'time'],
       ).equals([1n, now - 50n]);
     }
     // Nothing was appended between the restarts, so the epoch that began with the first has no records.
@@ -89,6 +92,6 @@ async function expectFenced({ client, expect, evidence }: CaseContext, topic: st
   );
   const fetched = await client.fetch(topic, 0, 0n, { ...before, maxWaitMs: 0 });
   expect('FET-010', fetched.errorCode, 'Fetch with the previous epoch').isError('FENCED_LEADER_EPOCH');
-  expect('FET-010', fetched.records.length, 'bytes of records with the previous epoch').equals(0);
+  expect('FET-010.1', fetched.records.length, 'bytes of records with the previous epoch', 'detail').equals(0);
   evidence('fenced');
 }

@@ -21,29 +21,29 @@ export default defineCase({
         const bound = isolationLevel === 0 ? fetched.highWatermark : fetched.lastStableOffset;
         const latest = await client.listOffset(topic, 0, special.latest, { version, isolationLevel });
         const where = `with ${records} records, isolation level ${isolationLevel}`;
-        expect('LOF-001', latest.errorCode, `error code of −1 ${where}`).equals(NONE);
+        expect('LOF-001.1', latest.errorCode, `error code of −1 ${where}`).isError('NONE');
         expect(
-          'LOF-001',
+          'LOF-001.2',
           latest.offset,
           `latest ${where}, compared with the high watermark from Fetch`,
         ).equals(bound);
-        expect('LOF-001', latest.offset, `latest ${where}`).equals(BigInt(records));
-        expect('LOF-001', latest.timestamp, `timestamp of −1 ${where}`).equals(-1n);
+        expect('LOF-001.1', latest.offset, `latest ${where}`).equals(BigInt(records));
+        expect('LOF-001.1', latest.timestamp, `timestamp of −1 ${where}`, 'detail').equals(-1n);
         evidence('compared');
       }
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const fetched = await client.fetch(topic, 0, earliest.offset, { maxWaitMs: 0 });
-      expect('LOF-002', [earliest.errorCode, earliest.timestamp], 'error code and timestamp of −2').equals([
-        NONE,
-        -1n,
-      ]);
+      expect('LOF-002.1', [earliest.errorCode, earliest.timestamp], 'error code and timestamp of −2', [
+        'error',
+        'detail',
+      ]).equals([NONE, -1n]);
       expect(
-        'LOF-002',
+        'LOF-002.1',
         earliest.offset,
         'earliest offset, compared with the log start offset from Fetch',
       ).equals(fetched.logStartOffset);
-      expect('LOF-002', earliest.offset, 'earliest').equals(0n);
-      expect('LOF-002', fetched.errorCode, 'error code of a fetch at earliest').equals(NONE);
+      expect('LOF-002.1', earliest.offset, 'earliest').equals(0n);
+      expect('LOF-002.2', fetched.errorCode, 'error code of a fetch at earliest').isError('NONE');
       evidence('compared');
     }
   },

@@ -39,11 +39,11 @@ export default defineCase({
       const found = await client.listOffset(topic, 0, target, { version });
       const what = target < now - 100_000n ? `time ${target}` : `${now - target} ms ago`;
       const id = expected.offset < 0n ? 'LOF-004' : 'LOF-003';
-      expect(id, [found.errorCode, found.offset], `error code and offset for ${what}`).equals([
+      expect(id, [found.errorCode, found.offset], `error code and offset for ${what}`, ['error']).equals([
         NONE,
         expected.offset,
       ]);
-      expect('LOF-008', found.timestamp, `timestamp returned for ${what}`).equals(expected.timestamp);
+      expect('LOF-008', found.timestamp, `timestamp returned for ${what}`, 'time').equals(expected.timestamp);
       evidence('lookups');
     }
   },

@@ -43,7 +43,7 @@ export default defineCase({
       endOffset: 2n,
     });
     const latest = await client.listOffset(topic, 0, special.latest);
-    expect('LOF-009', latest.leaderEpoch, 'leader epoch of the latest offset').equals(current);
+    expect('LOF-009', latest.leaderEpoch, 'leader epoch of the latest offset', 'detail').equals(current);
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     const { leaderEpoch: epoch } = before;
     expect('OLE-001', await endOf(epoch), 'end of the former epoch').equals({

@@ -31,8 +31,8 @@ export default defineCase({
     for (const [currentLeaderEpoch, error] of wrong) {
       const answer = await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch });
       const where = `under epoch ${currentLeaderEpoch}, the leader being at ${leaderEpoch}`;
-      expect('OLE-006', answer.errorCode, `error code ${where}`).isError(error);
-      expect('OLE-006', answer.endOffset, `end offset ${where}`).equals(-1n);
+      expect('OLE-006.1', answer.errorCode, `error code ${where}`).isError(error);
+      expect('OLE-006.1', answer.endOffset, `end offset ${where}`, 'detail').equals(-1n);
     }
     for (const asked of [
       { topic: topicName('missing'), leaderEpoch },

@@ -28,9 +28,10 @@ export default defineCase({
         version,
       });
       expect(
-        'LOF-005',
+        'LOF-005.1',
         [errorCode, offset, timestamp],
         `error code, offset and timestamp with the log start at ${start}`,
+        ['error', 'offset', 'time'],
       ).oneOf(
         [
           [0, 1n, timestamps[1]],

@@ -33,9 +33,10 @@ export default defineCase({
     const ask = async (offset: bigint, timestamp: bigint, what: string): Promise<void> => {
       const found = await client.listOffset(topic, 0, special.largest, { version });
       expect(
-        'LOF-005',
+        'LOF-005.1',
         [found.errorCode, found.offset, found.timestamp],
         `error code, offset and timestamp ${what}`,
+        ['error', 'offset', 'time'],
       ).equals([NONE, offset, timestamp]);
       evidence('lookups');
     };

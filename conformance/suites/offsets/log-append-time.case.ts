@@ -25,8 +25,8 @@ export default defineCase({
     for (const time of [claimed, ...timestamps]) {
       const expected = firstAtOrAfter(timestamps, time);
       const found = await client.listOffset(topic, 0, time, { version });
-      expect('LOF-003', found.offset, `offset for the time ${time}`).equals(expected.offset);
-      expect('LOF-008', found.timestamp, `timestamp for the time ${time}`).equals(expected.timestamp);
+      expect('LOF-003.1', found.offset, `offset for the time ${time}`).equals(expected.offset);
+      expect('LOF-008', found.timestamp, `timestamp for the time ${time}`, 'time').equals(expected.timestamp);
       evidence('lookups');
     }
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
@@ -21,10 +20,17 @@ export default defineCase({
       if (records > 0) await fill(client, topic, { batches: 1, recordsEach: records });
       for (const accepted of [-1, epoch]) {
         const latest = await ask(special.latest, accepted);
-        expect('LOF-011', latest.errorCode, `error code with epoch ${accepted}, ${records} records`).equals(
-          NONE,
-        );
-        expect('LOF-009', latest.leaderEpoch, `leader epoch returned with ${records} records`).equals(epoch);
+        expect(
+          'LOF-011.2',
+          latest.errorCode,
+          `error code with epoch ${accepted}, ${records} records`,
+        ).isError('NONE');
+        expect(
+          'LOF-009',
+          latest.leaderEpoch,
+          `leader epoch returned with ${records} records`,
+          'detail',
+        ).equals(epoch);
       }
     }
     const refused: [number, string][] = [
@@ -36,11 +42,13 @@ export default defineCase({
       for (const timestamp of [special.latest, special.earliest, 0n]) {
         const answer = await ask(timestamp, wrong);
         expect(
-          'LOF-011',
+          'LOF-011.1',
           answer.errorCode,
           `error code of ${timestamp} with epoch ${wrong} at leader epoch ${epoch}`,
         ).isError(error);
-        expect('LOF-011', answer.offset, `offset of ${timestamp} with epoch ${wrong}`).equals(-1n);
+        expect('LOF-011.1', answer.offset, `offset of ${timestamp} with epoch ${wrong}`, 'detail').equals(
+          -1n,
+        );
       }
     }
   },

@@ -33,15 +33,18 @@ export default defineCase({
       const [good, named] = await listMany(client, version, wanted);
       if (version < first) {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('UNSUPPORTED_VERSION');
-        expect('LOF-006', named?.offset, `offset returned with the error for ${timestamp}`).equals(-1n);
+        expect('LOF-006', named?.offset, `offset returned with the error for ${timestamp}`, 'detail').equals(
+          -1n,
+        );
         evidence('refused');
       } else {
-        expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).equals(NONE);
+        expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('NONE');
       }
       expect(
         'LOF-006',
         [good?.errorCode, good?.offset],
         `the other partition in the request with ${timestamp}`,
+        ['error'],
       ).equals([NONE, 1n]);
     }
     await client.expectAlive();

@@ -25,9 +25,8 @@ export default defineCase({
     const ended = await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch });
     expect('LOF-014', ended.errorCode, `OffsetForLeaderEpoch ${under}`).isError('FENCED_LEADER_EPOCH');
     const { errorCode, batches } = await client.fetch(topic, 0, 0n, { currentLeaderEpoch, maxWaitMs: 0 });
-    expect('LOF-014', [errorCode, batches.length], `error code and batches of Fetch ${under}`).equals([
-      NONE,
-      1,
-    ]);
+    expect('LOF-014', [errorCode, batches.length], `error code and batches of Fetch ${under}`, [
+      'error',
+    ]).equals([NONE, 1]);
   },
 });

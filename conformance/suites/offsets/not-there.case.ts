@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { listMany } from '../../testkit/records/list-offsets.ts';
@@ -7,6 +6,7 @@ export default defineCase({
   id: 'offsets/not-there',
   why: 'One deleted topic must not affect the lookups of others.',
   checks: ['LOF-013'],
+  trigger: 'fault',
   axes: { version: { api: 'ListOffsets', from: 1 } },
 
   async run({ client, expect, axis, topicName }) {
@@ -29,7 +29,7 @@ export default defineCase({
       ] as const) {
         expect('LOF-013', row?.errorCode, `error code of ${what}`).isError('UNKNOWN_TOPIC_OR_PARTITION');
       }
-      expect('LOF-013', good?.errorCode, 'error code of the existing partition').equals(NONE);
+      expect('LOF-013', good?.errorCode, 'error code of the existing partition').isError('NONE');
       const alone = await client.listOffset(topic, 0, timestamp, { version: Number(axis.version) });
       expect('LOF-013', good?.offset, 'its offset, compared with a request for it alone').equals(
         alone.offset,

@@ -21,6 +21,7 @@ export default defineCase({
         'LOF-004',
         [found.errorCode, found.offset, found.timestamp],
         `error code, offset and timestamp ${what}`,
+        ['error', 'offset', 'detail'],
       ).equals([NONE, -1n, -1n]);
       evidence('lookups');
     };

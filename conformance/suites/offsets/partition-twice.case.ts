@@ -26,8 +26,8 @@ export default defineCase({
     const rows = body.topics.flatMap((topic) => topic.partitions);
     const errorsOf = (index: number): Set<unknown> =>
       new Set(rows.filter((row) => row.partitionIndex === index).map((row) => row.errorCode));
-    expect('LOF-010', [...errorsOf(0)], 'error codes of the partition named twice').equals([42]);
-    expect('LOF-010', [...errorsOf(1)], 'error codes of the partition named once').equals([0]);
+    expect('LOF-010', [...errorsOf(0)], 'error codes of the partition named twice', 'error').equals([42]);
+    expect('LOF-010', [...errorsOf(1)], 'error codes of the partition named once', 'error').equals([0]);
     await client.expectAlive();
   },
 });

@@ -32,12 +32,12 @@ export default defineCase({
       for (const place of places) {
         const [code, start] = isRefused(place) ? [OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
         const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
-        expect('DRC-009', codes, `error codes of ${place.label}`).equals([code]);
+        expect('DRC-009', codes, `error codes of ${place.label}`, 'error').equals([code]);
         const { offset } = await client.eventually(
           async () => await client.listOffset(place.topic, place.partition, special.earliest),
           ({ errorCode }) => errorCode === NONE,
         );
-        expect('DRC-009', offset, `earliest offset of ${place.label}`).equals(start);
+        expect('DRC-009.1', offset, `earliest offset of ${place.label}`, 'log-start').equals(start);
       }
     }
   },

@@ -41,7 +41,7 @@ export default defineCase({
           errorCode,
           endOffset,
         ]);
-        expect('OLE-007', found, `error code and end offset of ${place.label}`).equals([
+        expect('OLE-007', found, `error code and end offset of ${place.label}`, 'error').equals([
           [0, BigInt(place.count)],
         ]);
       }

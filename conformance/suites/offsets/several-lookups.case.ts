@@ -38,7 +38,7 @@ export default defineCase({
           offset,
         ]);
         const wanted = asksForStart(place) ? 0n : BigInt(place.count);
-        expect('LOF-019', found, `error code and offset of ${place.label}`).equals([[0, wanted]]);
+        expect('LOF-019', found, `error code and offset of ${place.label}`, 'error').equals([[0, wanted]]);
       }
     }
   },

@@ -23,7 +23,10 @@ export default defineCase({
       );
       if (version < 9) return;
       const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
-      expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([NONE, -1n]);
+      expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5', ['error']).equals([
+        NONE,
+        -1n,
+      ]);
     };
     await compare('with 0 records');
     await fill(client, topic, { batches: 1, recordsEach: 3 });

@@ -21,7 +21,7 @@ export default defineCase({
       const connection = await client.connect();
       await client.produce(target, 0, bytes, { acks: 0, version: Number(axis.version), connection });
       const reply = await connection.receiveFrame();
-      expect('PRD-001', reply, `the connection after acks=0 with a wrong ${what}`).isClosed();
+      expect('PRD-001.2', reply, `the connection after acks=0 with a wrong ${what}`).isClosed();
       if (reply.kind === 'closed') evidence('closed');
     }
     expect('PRD-001', await endOffset(client, topic), 'log end offset').equals(0n);
@@ -32,7 +32,11 @@ export default defineCase({
     const body = { transactionalId: null, acks: 0, timeoutMs: 15_000, topicData };
     await connection.send('Produce', Number(axis.version), body);
     const reply = await connection.receiveFrame();
-    expect('PRD-001', reply, 'the connection after acks=0 with a known and an unknown partition').isClosed();
+    expect(
+      'PRD-001.2',
+      reply,
+      'the connection after acks=0 with a known and an unknown partition',
+    ).isClosed();
     await client.expectAlive();
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -23,14 +22,14 @@ export default defineCase({
       const start = (await client.listOffset(topic, 0, special.earliest)).offset;
       const bytes = batch(records(2, before - 60_000n));
       const result = await client.produce(topic, 0, bytes, { version });
-      expect('PRD-020', result.errorCode, `error code of batch ${i}`).equals(NONE).orStop();
-      const time = expect('PRD-020', result.logAppendTimeMs, `log append time of batch ${i}`);
+      expect('PRD-020.1', result.errorCode, `error code of batch ${i}`).isError('NONE').orStop();
+      const time = expect('PRD-020.1', result.logAppendTimeMs, `log append time of batch ${i}`, 'time');
       if (axis.type === 'CreateTime') time.equals(-1n);
       else time.atLeast(before - 1_000n);
       const latest = (await wallClock(client)) + 1_000n;
-      expect('PRD-020', result.logAppendTimeMs, `log append time of batch ${i}`).atMost(latest);
+      expect('PRD-020.1', result.logAppendTimeMs, `log append time of batch ${i}`, 'time').atMost(latest);
       const startShown = version >= 5 ? result.logStartOffset : start;
-      expect('PRD-020', startShown, `log start offset of batch ${i}`).equals(start);
+      expect('PRD-020.2', startShown, `log start offset of batch ${i}`).equals(start);
       evidence('answered');
     }
   },

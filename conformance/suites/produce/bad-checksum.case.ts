@@ -21,9 +21,11 @@ export default defineCase({
     };
     for (const [what, bytes] of Object.entries(damaged)) {
       const result = await expectRefused(context, 'PRD-010', topic, bytes, { what, version });
-      expect('PRD-010', result.errorCode, `error code for ${what}`).isError('CORRUPT_MESSAGE');
+      expect('PRD-010', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'CORRUPT_MESSAGE',
+      );
       expect('PRD-029', result.baseOffset, `base offset for ${what}`).equals(-1n);
-      expect('PRD-029', result.logAppendTimeMs, `log append time for ${what}`).equals(-1n);
+      expect('PRD-029', result.logAppendTimeMs, `log append time for ${what}`, 'time').equals(-1n);
     }
     await expectAppended(context, 'PRD-021', topic, good, {
       what: 'the good batch after the damaged ones',

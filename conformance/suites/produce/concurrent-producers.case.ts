@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -28,7 +27,9 @@ export default defineCase({
           const values = Array.from({ length: count }, (_, i) => `p${who}-${round}-${i}`);
           const sent = records(count, now).map((record, i) => ({ ...record, value: values[i]! }));
           const result = await client.produce(topic, 0, batch(sent), { connection });
-          expect('PRD-007', result.errorCode, `error code of producer ${who}, batch ${round}`).equals(NONE);
+          expect('PRD-007.2', result.errorCode, `error code of producer ${who}, batch ${round}`).isError(
+            'NONE',
+          );
           evidence('appended');
           mine.push({ first: result.baseOffset, values });
         }
@@ -42,10 +43,10 @@ export default defineCase({
         .flatMap(({ first, values }) => values.map((value, i) => [first + BigInt(i), value] as const)),
     );
     const total = sizes.flat().reduce((sum, count) => sum + count, 0);
-    expect('PRD-007', promised.size, 'number of different returned offsets').equals(total);
+    expect('PRD-007.2', promised.size, 'number of different returned offsets', 'offset').equals(total);
     const stored = contents(await client.fetchAll(topic, 0));
-    expect('PRD-007', stored.length, 'records stored').equals(total);
+    expect('PRD-007.2', stored.length, 'records stored', 'log').equals(total);
     const wrong = stored.filter(({ offset, value }) => promised.get(offset) !== value);
-    expect('PRD-007', wrong, 'records at an offset other than the returned one').equals([]);
+    expect('PRD-007.2', wrong, 'records at an offset other than the returned one', 'offset').equals([]);
   },
 });

@@ -18,7 +18,9 @@ export default defineCase({
     for (const size of [5, 16, 60, good.length - 1]) {
       const attempt = { what: `a batch cut after ${size} bytes`, version: Number(axis.version) };
       const result = await expectRefused(context, 'PRD-026', topic, good.slice(0, size), attempt);
-      expect('PRD-024', result.errorCode, `error code for ${attempt.what}`).isError('INVALID_RECORD');
+      expect('PRD-024', result.errorCode, `error code for ${attempt.what}`, { api: 'Produce' }).isError(
+        'INVALID_RECORD',
+      );
     }
     const tiny = batch(content, { batchLength: 13 });
     const result = await client.produce(topic, 0, tiny, { version: Number(axis.version) });

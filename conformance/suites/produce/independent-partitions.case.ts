@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
@@ -30,16 +29,16 @@ export default defineCase({
     });
 
     const topics = answer.responses;
-    expect('PRD-008', topics.length, 'topics in the response').equals(1).orStop();
+    expect('PRD-008.1', topics.length, 'topics in the response').equals(1).orStop();
     const partitions = topics[0]?.partitionResponses ?? [];
     const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
     expect(
-      'PRD-008',
+      'PRD-008.1',
       partitions.map(({ index }) => Number(index)).sort(),
       'partitions in the response',
     ).equals([0, 1, 2, 9]);
     for (const index of [0, 2])
-      expect('PRD-008', codes.get(index), `error code of good partition ${index}`).equals(NONE);
+      expect('PRD-008.2', codes.get(index), `error code of good partition ${index}`).isError('NONE');
     const refused = [1, 9].filter((index) => codes.get(index) !== 0);
     evidence('refused', refused.length);
     for (const [partition, end] of [
@@ -48,9 +47,10 @@ export default defineCase({
       [2, 2n],
     ] as const) {
       expect(
-        'PRD-008',
+        'PRD-008.2',
         await endOffset(client, topic, partition),
         `log end offset of partition ${partition}`,
+        'records',
       ).equals(end);
     }
     evidence('appended', [0, 2].filter((index) => codes.get(index) === 0).length);
@@ -60,8 +60,13 @@ export default defineCase({
     const leader = await client.connect(await client.leaderOf(topic));
     const { responses } = await leader.call('Produce', version, { ...body, topicData });
     const results = responses.flatMap(({ partitionResponses }) => partitionResponses);
-    expect('PRD-008', results.length, 'results for an unknown and a known topic').equals(2);
-    expect('PRD-008', await endOffset(client, topic), 'log end offset of the known topic').equals(4n);
+    expect('PRD-008.1', results.length, 'results for an unknown and a known topic').equals(2);
+    expect(
+      'PRD-008.2',
+      await endOffset(client, topic),
+      'log end offset of the known topic',
+      'records',
+    ).equals(4n);
     await client.expectAlive();
   },
 });

@@ -18,7 +18,7 @@ export default defineCase({
       const result = await client.produce(topic, 0, bytes, { acks, version });
       expect('PRD-002', result.errorCode, `error code for acks=${acks}`).isError('INVALID_REQUIRED_ACKS');
       expect('PRD-029', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
-      expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`).equals(-1n);
+      expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`, 'time').equals(-1n);
     }
     expect('PRD-002', await endOffset(client, topic), 'log end offset').equals(0n);
 

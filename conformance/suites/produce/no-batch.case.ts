@@ -14,7 +14,9 @@ export default defineCase({
     await client.createTopic(topic);
     const attempt = { what: 'no bytes', version: Number(axis.version) };
     const result = await expectRefused(context, 'PRD-013', topic, new Uint8Array(0), attempt);
-    expect('PRD-024', result.errorCode, 'error code for no bytes').isError('INVALID_RECORD');
+    expect('PRD-024', result.errorCode, 'error code for no bytes', { api: 'Produce' }).isError(
+      'INVALID_RECORD',
+    );
     await client.expectAlive();
   },
 });

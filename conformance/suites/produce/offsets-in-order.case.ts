@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, records } from '../../testkit/records/batches.ts';
@@ -19,12 +18,12 @@ export default defineCase({
       const codec = version >= 7 ? codecs[step]! : codecs[step % 4]!;
       const sent = records(count, now, `b${step}-`);
       const result = await client.produce(topic, 0, batch(sent, { codec }), { version });
-      expect('PRD-007', result.errorCode, `error code of batch ${step}`).equals(NONE).orStop();
-      expect('PRD-007', result.baseOffset, `base offset of batch ${step}`).equals(end);
+      expect('PRD-007.1', result.errorCode, `error code of batch ${step}`).isError('NONE').orStop();
+      expect('PRD-007.1', result.baseOffset, `base offset of batch ${step}`).equals(end);
       end += BigInt(count);
     }
     const offsets = contents(await client.fetchAll(topic, 0)).map(({ offset }) => offset);
-    expect('PRD-007', offsets, 'offsets in the log').equals(
+    expect('PRD-007.1', offsets, 'offsets in the log', 'offset').equals(
       Array.from({ length: Number(end) }, (_, i) => BigInt(i)),
     );
   },

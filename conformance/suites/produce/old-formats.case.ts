@@ -19,7 +19,7 @@ export default defineCase({
       const bytes = old ? legacyMessage(magic, 'k', 'v', now) : batch(records(1, now), { magic });
       const attempt = { what: `magic ${magic}`, version: Number(axis.version) };
       const result = await expectRefused(context, 'PRD-011', topic, bytes, attempt);
-      expect('PRD-024', result.errorCode, `error code for magic ${magic}`).isError(
+      expect('PRD-024', result.errorCode, `error code for magic ${magic}`, { api: 'Produce' }).isError(
         old ? 'INVALID_RECORD' : 'CORRUPT_MESSAGE',
       );
     }

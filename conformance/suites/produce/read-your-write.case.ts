@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -20,13 +19,14 @@ export default defineCase({
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent), {
         acks: Number(axis.acks),
       });
-      expect('PRD-009', errorCode, `error code of write ${i}`).equals(NONE).orStop();
+      expect('PRD-009', errorCode, `error code of write ${i}`).isError('NONE').orStop();
       const read = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 0, connection: reader });
       expect('PRD-009', read.highWatermark, `high watermark after write ${i}`).equals(baseOffset + 2n);
       expect(
         'PRD-009',
         contents(read.batches).map(({ value }) => value),
         `values read at ${baseOffset}`,
+        'records',
       ).equals([`r${i}-0`, `r${i}-1`]);
       evidence('read');
     }

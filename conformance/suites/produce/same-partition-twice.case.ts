@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -25,7 +24,7 @@ export default defineCase({
     });
     const entries = answer.responses.flatMap((one) => one.partitionResponses);
     expect('PRD-028', entries.length, 'entries in the response').equals(1);
-    expect('PRD-028', entries[0]?.errorCode, 'error code').equals(NONE);
+    expect('PRD-028', entries[0]?.errorCode, 'error code').isError('NONE');
     const values = contents(await client.fetchAll(topic, 0)).map(({ value }) => value);
     expect('PRD-028', values, 'values in the log').equals(['second0']);
     evidence('appended', values.length);

@@ -22,7 +22,9 @@ export default defineCase({
     const refused = await expectRefused(context, 'PRD-018', topic, over, {
       what: 'a batch of one byte more',
     });
-    expect('PRD-018', refused.errorCode, 'error code for one byte more').isError('RECORD_LIST_TOO_LARGE');
+    expect('PRD-018', refused.errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
+      'RECORD_LIST_TOO_LARGE',
+    );
     await client.expectAlive();
   },
 });

@@ -23,12 +23,12 @@ export default defineCase({
       const { responses } = await client.call('Produce', version, body);
       for (const place of places) {
         const results = resultsFor(place, answered, responses);
-        expect('PRD-008', results.length, `results for ${place.label}`).equals(1).orStop();
+        expect('PRD-008.1', results.length, `results for ${place.label}`).equals(1).orStop();
         const { errorCode, baseOffset } = results[0]!;
         if (errorCode !== NONE) untestable(`${place.label} got ${errorText(errorCode)}`);
-        expect('PRD-007', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
+        expect('PRD-007.1', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
         const stored = valuesOf(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
-        expect('PRD-007', stored, `records of ${place.label} from the base offset on`).equals(
+        expect('PRD-007.1', stored, `records of ${place.label} from the base offset on`, 'records').equals(
           valuesOf(parseBatches(place.bytes)),
         );
       }

@@ -17,7 +17,7 @@ export default defineCase({
     const result = await expectRefused(context, 'PRD-023', topic, bytes, {
       what: 'a large and damaged batch',
     });
-    expect('PRD-023', result.errorCode, 'error code').isError('MESSAGE_TOO_LARGE');
+    expect('PRD-023', result.errorCode, 'error code', { api: 'Produce' }).isError('MESSAGE_TOO_LARGE');
     await client.expectAlive();
   },
 });

@@ -20,9 +20,11 @@ export default defineCase({
     const refused = await expectRefused(context, 'PRD-017', short, bytes, {
       what: 'a batch of one byte more',
     });
-    expect('PRD-017', refused.errorCode, 'error code for one byte more').isError('MESSAGE_TOO_LARGE');
+    expect('PRD-017', refused.errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
+      'MESSAGE_TOO_LARGE',
+    );
     expect('PRD-029', refused.baseOffset, 'base offset for one byte more').equals(-1n);
-    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more').equals(-1n);
+    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more', 'time').equals(-1n);
     await client.expectAlive();
   },
 });

@@ -18,7 +18,9 @@ export default defineCase({
     const bytes = batch(records(1, await wallClock(client)), spec);
     const attempt = { what: 'a transactional batch without transactional id', version: Number(axis.version) };
     const result = await expectRefused(context, 'PRD-022', topic, bytes, attempt);
-    expect('PRD-024', result.errorCode, 'error code').isError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED');
+    expect('PRD-024', result.errorCode, 'error code', { api: 'Produce' }).isError(
+      'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+    );
     await client.expectAlive();
   },
 });

@@ -17,7 +17,9 @@ export default defineCase({
     const two = concat(batch(records(2, now)), batch(records(3, now, 's')));
     const attempt = { what: 'two batches', version: Number(axis.version) };
     const result = await expectRefused(context, 'PRD-012', topic, two, attempt);
-    expect('PRD-024', result.errorCode, 'error code for two batches').isError('INVALID_RECORD');
+    expect('PRD-024', result.errorCode, 'error code for two batches', { api: 'Produce' }).isError(
+      'INVALID_RECORD',
+    );
     await client.expectAlive();
   },
 });

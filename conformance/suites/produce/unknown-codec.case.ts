@@ -15,7 +15,9 @@ export default defineCase({
     await client.createTopic(topic);
     const bytes = batch(records(1, await wallClock(client)), { attributes: Number(axis.codec) });
     const result = await expectRefused(context, 'PRD-014', topic, bytes, { what: `codec ${axis.codec}` });
-    expect('PRD-024', result.errorCode, `error code for codec ${axis.codec}`).isError('UNKNOWN_SERVER_ERROR');
+    expect('PRD-024', result.errorCode, `error code for codec ${axis.codec}`, { api: 'Produce' }).isError(
+      'UNKNOWN_SERVER_ERROR',
+    );
     await client.expectAlive();
   },
 });

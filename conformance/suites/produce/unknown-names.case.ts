@@ -40,16 +40,16 @@ export default defineCase({
       const what = `${Object.values(name)[0]} partition ${index}`;
       const code =
         byId && Object.values(name)[0] === nobodysId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION';
-      expect('PRD-025', partition?.errorCode, `error code of ${what}`).isError(code);
+      expect('PRD-025.1', partition?.errorCode, `error code of ${what}`).isError(code);
       expect('PRD-029', partition?.baseOffset, `base offset of ${what}`).equals(-1n);
-      expect('PRD-029', partition?.logAppendTimeMs, `log append time of ${what}`).equals(-1n);
+      expect('PRD-029', partition?.logAppendTimeMs, `log append time of ${what}`, 'time').equals(-1n);
       evidence('refused');
     }
     const metadata = client.version('Metadata', 8);
     const everything = { topics: null, ...(metadata >= 4 && { allowAutoTopicCreation: false }) };
     const all = await client.call('Metadata', metadata, everything);
     const names = all.topics.map(({ name }) => name);
-    expect('PRD-025', names.includes(missing), 'the missing topic was created').equals(false);
+    expect('PRD-025.2', names.includes(missing), 'the missing topic was created').equals(false);
     await client.expectAlive();
   },
 });

@@ -61,13 +61,15 @@ export default defineCase({
       const answer = await client.call('Produce', client.version('Produce', 11), body);
       const results = answer.responses.flatMap((one) => one.partitionResponses);
       const [one, other] = [0, 1].map((index) => results.find((result) => result.index === index)?.errorCode);
-      expect('PRD-035', other, `error code for ${what}`).notEquals(NONE);
-      expect('PRD-035', one, `error code of the other partition for ${what}`).equals(failsAll ? other : NONE);
+      expect('PRD-035', other, `error code for ${what}`, 'error').notEquals(NONE);
+      expect('PRD-035', one, `error code of the other partition for ${what}`, 'error').equals(
+        failsAll ? other : NONE,
+      );
       if (transactionalId !== null)
         expect('PRD-035', one, `error code for ${what}`).isError('INVALID_PRODUCER_ID_MAPPING');
       if (!failsAll) appended++;
       const ends = [await endOffset(client, topic, 0), await endOffset(client, topic, 1)];
-      expect('PRD-035', ends, `log end offsets after ${what}`).equals([appended, 0n]).orStop();
+      expect('PRD-035', ends, `log end offsets after ${what}`, 'offset').equals([appended, 0n]).orStop();
     }
     await client.expectAlive();
   },

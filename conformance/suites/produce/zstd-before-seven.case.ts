@@ -16,7 +16,9 @@ export default defineCase({
     const bytes = batch(records(2, await wallClock(client)), { codec: 'zstd' });
     const attempt = { what: 'zstd', version: Number(axis.version) };
     const result = await expectRefused(context, 'PRD-014', topic, bytes, attempt);
-    expect('PRD-014', result.errorCode, 'error code for zstd').isError('UNSUPPORTED_COMPRESSION_TYPE');
+    expect('PRD-014', result.errorCode, 'error code for zstd', { api: 'Produce' }).isError(
+      'UNSUPPORTED_COMPRESSION_TYPE',
+    );
     await client.expectAlive();
   },
 });

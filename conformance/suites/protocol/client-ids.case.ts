@@ -24,15 +24,15 @@ export default defineCase({
     const payload = bytesOf(usual.slice(0, 8), ids[String(axis.clientId)]!, usual.slice(10));
     const reply = await sendAlone(client, payload);
     if (axis.clientId === 'null' || axis.clientId === 'empty') {
-      expect('WIRE-010', reply, `response to a client id that is ${axis.clientId}`).isAnswer();
+      expect('WIRE-010.1', reply, `response to a client id that is ${axis.clientId}`).isAnswer();
       if (reply.kind === 'frame')
         expect(
-          'WIRE-010',
+          'WIRE-010.1',
           decodeResponse('ApiVersions', version, reply.frame).body.errorCode,
           'error code',
         ).isError('NONE');
     } else {
-      const definite = expect('WIRE-010', reply.kind, `reply to a client id ${axis.clientId}`);
+      const definite = expect('WIRE-010.2', reply.kind, `reply to a client id ${axis.clientId}`);
       definite.holds((kind) => kind !== 'timeout', 'a response or a closed connection, not a timeout');
     }
     if (reply.kind !== 'timeout') evidence('answered');

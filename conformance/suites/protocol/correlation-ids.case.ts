@@ -18,11 +18,13 @@ export default defineCase({
     const range = client.versions(api) ?? { min: 0, max: client.version(api) };
     for (let version = range.min; version <= range.max; version++) {
       const reply = await sendAlone(client, plainPayload(api, version, { correlationId }));
-      expect('WIRE-004', reply, `${api} v${version}`).isAnswer();
+      expect('WIRE-004.1', reply, `${api} v${version}`).isAnswer();
       if (reply.kind !== 'frame') continue;
       const sent = new DataView(reply.frame.buffer, reply.frame.byteOffset).getInt32(0);
-      expect('WIRE-004', sent, `correlation id in the response to ${api} v${version}`).equals(correlationId);
-      expect('WIRE-004', faultOf(api, version, reply.frame), `${api} v${version}`).equals('none');
+      expect('WIRE-004.1', sent, `correlation id in the response to ${api} v${version}`).equals(
+        correlationId,
+      );
+      expect('WIRE-004.2', faultOf(api, version, reply.frame), `${api} v${version}`).equals('none');
       evidence('answers');
     }
   },

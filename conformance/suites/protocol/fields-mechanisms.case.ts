@@ -17,7 +17,7 @@ export default defineCase({
       const { errorCode, mechanisms } = await connection.call('SaslHandshake', 1, { mechanism });
       await connection.close();
       const isListed = mechanisms.includes(mechanism);
-      expect('AUN-002', isListed, `whether ${mechanism} is listed`).equals(errorCode === NONE);
+      expect('AUN-002.2', isListed, `whether ${mechanism} is listed`).equals(errorCode === NONE);
     }
   },
 });

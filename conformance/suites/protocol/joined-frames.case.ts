@@ -20,7 +20,7 @@ export default defineCase({
     await connection.sendBytes(joined.subarray(joined.length - 5));
     replies.push(await connection.receiveFrame());
 
-    for (const reply of replies) expect('WIRE-001', reply, 'answer').isAnswer();
+    for (const reply of replies) expect('WIRE-001.1', reply, 'answer').isAnswer();
     const order = replies.map((reply) => (reply.kind === 'frame' ? reply.frame[3] : undefined));
     expect('WIRE-005', order, 'correlation ids of the responses').equals([1, 2, 3, 4]);
     evidence('answers', replies.filter((reply) => reply.kind === 'frame').length);

@@ -17,7 +17,7 @@ export default defineCase({
   async run({ client, expect, axis }) {
     const version = Number(axis.version);
     const sound = plainPayload('Metadata', version);
-    expect('WIRE-003', await sendAlone(client, sound), 'reply to a valid header').isAnswer();
+    expect('WIRE-003.1', await sendAlone(client, sound), 'reply to a valid header').isAnswer();
 
     const body = sound.slice(bodyStart('Metadata', version));
     const name = bytesOf([...clientId].map((letter) => letter.charCodeAt(0)));

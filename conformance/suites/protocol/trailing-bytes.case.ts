@@ -17,7 +17,7 @@ export default defineCase({
     const sound = encodeRequest('Metadata', version, { topics: [{ name }] }, header);
     const usual = said(version, await sendAlone(client, sound));
     const padded = said(version, await sendAlone(client, bytesOf(sound, [1, 2, 3, 4, 5])));
-    expect('WIRE-009', padded, 'response to a request followed by five bytes').equals(usual);
+    expect('WIRE-009', padded, 'response to a request followed by five bytes', 'other').equals(usual);
     await client.expectAlive();
   },
 });

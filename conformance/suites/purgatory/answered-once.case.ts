@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
 import { expectFrame } from '../../testkit/records/replies.ts';
@@ -27,7 +26,7 @@ export default defineCase({
       const frame = expectFrame(expect, 'PURG-001', await connection.receiveFrame(), 'response to the Fetch');
       const { header, body } = decodeResponse('Fetch', version, frame);
       expect('PURG-001', header.correlationId, 'correlation id of the response').equals(fetchId).orStop();
-      expect('PURG-001', readFetch(body).errorCode, 'error code').equals(NONE);
+      expect('PURG-001', readFetch(body).errorCode, 'error code').isError('NONE');
       expect('PURG-001', produced.baseOffset, 'offset of the append').equals(offset);
 
       // A second response to the Fetch would come before this one.

@@ -36,7 +36,7 @@ export default defineCase({
     const filled = [...partitionsOf(response)]
       .filter(([, { records }]) => records?.length)
       .map(([index]) => index);
-    expect('PURG-006', filled, 'partitions with records').equals([partition]);
+    expect('PURG-006', filled, 'partitions with records', 'records').equals([partition]);
     evidence('woken');
   },
 });

@@ -32,6 +32,6 @@ export default defineCase({
       (sum, { records }) => sum + (records?.length ?? 0),
       0,
     );
-    expect('FET-007', total, 'bytes of records in the response').atLeast(minBytes);
+    expect('FET-007.1', total, 'bytes of records in the response', { trigger: 'fault' }).atLeast(minBytes);
   },
 });

@@ -20,7 +20,7 @@ export default defineCase({
     await client.deleteTopic(topic);
     const reply = await connection.receive(patienceMs);
     const response = expectResponse(expect, 'PURG-008', reply, 'Fetch of a partition that was deleted');
-    expect('PURG-008', readFetch(response).errorCode, 'error code').notEquals(NONE);
+    expect('PURG-008', readFetch(response).errorCode, 'error code', 'error').notEquals(NONE);
     evidence('woken');
     await client.expectAlive();
   },

@@ -19,7 +19,7 @@ export default defineCase({
       await client.store(topic, 0, records);
       evidence('appends');
       const early = await connection.receive(250);
-      expect('PURG-007', early.kind, `reply after ${i + 1} of 3 batches`)
+      expect('PURG-007.1', early.kind, `reply after ${i + 1} of 3 batches`)
         .equals('timeout')
         .orStop();
     }
@@ -31,6 +31,6 @@ export default defineCase({
       await connection.receive(patienceMs),
       'Fetch after the third batch',
     );
-    expect('PURG-007', readFetch(response).batches.length, 'batches in the response').equals(3);
+    expect('PURG-007.2', readFetch(response).batches.length, 'batches in the response', 'records').equals(3);
   },
 });

@@ -36,7 +36,7 @@ export default defineCase({
         woken,
         `Fetch at offset ${offset} during an append`,
       );
-      expect('PURG-004', readFetch(response).batches.length, 'batches in the response').equals(1);
+      expect('PURG-004', readFetch(response).batches.length, 'batches in the response', 'records').equals(1);
       expectResponse(expect, 'PURG-004', await producer.receive(), 'response to the Produce');
       evidence('races');
     }

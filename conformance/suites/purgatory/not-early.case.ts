@@ -23,9 +23,12 @@ export default defineCase({
       const elapsed = (await client.now()).monotonicMs - begin;
       const response = expectResponse(expect, 'PURG-002', reply, 'answer');
       // One millisecond for two clocks that each round down.
-      expect('PURG-002', elapsed, 'milliseconds until the response').atLeast(waitMs - 1);
+      expect('PURG-002.1', elapsed, 'milliseconds until the response', 'duration').atLeast(waitMs - 1);
       const { errorCode, records } = readFetch(response);
-      expect('PURG-002', [errorCode, records.length], 'error code and bytes of records').equals([NONE, 0]);
+      expect('PURG-002.2', [errorCode, records.length], 'error code and bytes of records', [
+        'error',
+        'other',
+      ]).equals([NONE, 0]);
       evidence('timeouts');
     }
   },

@@ -24,7 +24,7 @@ export default defineCase({
     );
     const { batches } = readFetch(response);
     // The broker decides how many of them a response contains.
-    expect('PURG-005', batches.length, 'batches').atLeast(1);
+    expect('PURG-005', batches.length, 'batches', 'records').atLeast(1);
     evidence('recordsFetched', batches.length);
   },
 });

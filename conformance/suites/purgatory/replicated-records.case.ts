@@ -45,12 +45,12 @@ export default defineCase({
       expectResponse(expect, 'PURG-004', await connection.receive(patienceMs), what);
 
     const copied = readFetch(await responseOn(replica, 'reply to the follower after the append'));
-    expect('PURG-004', copied.batches.length, 'batches for the follower').equals(1).orStop();
+    expect('PURG-004', copied.batches.length, 'batches for the follower', 'records').equals(1).orStop();
 
     if (axis.follower === 'confirms') await fetchAsFollower(context, follower, { node, topic, offset: 1n });
     else await follower.heartbeat({ wantFence: true });
     const read = readFetch(await responseOn(consumer, 'reply to the consumer when the record is committed'));
-    expect('PURG-007', read.batches.length, 'batches for the consumer').equals(1);
+    expect('PURG-007.1', read.batches.length, 'batches for the consumer', 'records').equals(1);
     const written = readProduce(
       await responseOn(producer, 'reply to the producer when the record is committed'),
     );

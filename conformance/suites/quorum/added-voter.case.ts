@@ -103,7 +103,7 @@ export default defineCase({
       async () => (await atLeader.request('AddRaftVoter', addition)).errorCode,
     );
     expect('QUO-077', added, 'error code of AddRaftVoter for an observer that has caught up')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     expect('QUO-077', sorted((await administrator.voters()).map(({ id }) => id)), 'voters afterwards').equals(
       sorted(cluster.controllers),
@@ -118,6 +118,6 @@ export default defineCase({
       'QUO-077',
       rowsOf(created)[0]?.errorCode,
       'error code of CreateTopics when the majority needs the added voter',
-    ).equals(NONE);
+    ).isError('NONE');
   },
 });

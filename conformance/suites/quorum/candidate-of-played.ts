@@ -136,6 +136,7 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
     'QUO-081',
     [silent.logEndOffset, silent.lastFetchTimestamp, silent.lastCaughtUpTimestamp],
     'offset and times of a voter that has not fetched in this epoch',
+    ['other', 'time', 'time'],
   ).equals([-1n, -1n, -1n]);
 
   const before = log.records.length;
@@ -192,6 +193,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     'QUO-011',
     reply.kind === 'answer' ? reply.body.errorCode : 0,
     'error code of the removal',
+    'error',
   ).notEquals(NONE);
 
   await quorum.next(first, 'Fetch', ({ partition }) => partition.fetchOffset === endOffset);
@@ -204,9 +206,12 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     idsOf((await quorum.describe()).currentVoters, 'replicaId'),
     'voters after the truncation',
   ).equals(sorted([node, first.id, second.id]));
-  expect('QUO-089', await errorsOn(quorum, lost), 'error codes of the changes that were lost').equals(
-    lost.map(() => 41),
-  );
+  expect(
+    'QUO-089',
+    await errorsOn(quorum, lost),
+    'error codes of the changes that were lost',
+    'error',
+  ).equals(lost.map(() => 41));
 
   first.endOffset = endOffset;
   first.follows = true;
@@ -214,11 +219,12 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
   await quorum.waitFor(preparation('an active controller'), isActive);
   const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
-  expect('QUO-089', await errorsOn(quorum, later), 'error codes of requests that depend on them').equals([
-    INVALID_TOPIC_EXCEPTION,
-    NONE,
-    NONE,
-  ]);
+  expect(
+    'QUO-089',
+    await errorsOn(quorum, later),
+    'error codes of requests that depend on them',
+    'error',
+  ).equals([INVALID_TOPIC_EXCEPTION, NONE, NONE]);
   first.follows = false;
 }
 
@@ -300,5 +306,6 @@ export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum
       await begin({}, {}),
     ],
     'error codes of BeginQuorumEpoch for another voter, another directory, and this voter',
+    'error',
   ).equals([INVALID_VOTER_KEY, INVALID_VOTER_KEY, NONE]);
 }

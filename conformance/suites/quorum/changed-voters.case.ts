@@ -31,7 +31,7 @@ export default defineCase({
       async () => await administrator.setVersion(1),
       (errorCode) => errorCode === NONE,
     );
-    expect('QUO-069', upgraded, 'error code when kraft.version becomes 1').equals(NONE).orStop();
+    expect('QUO-069', upgraded, 'error code when kraft.version becomes 1').isError('NONE').orStop();
     const lowered = await administrator.setVersion(0);
     expect('QUO-069', lowered, 'error code for kraft.version 0').isError('INVALID_UPDATE_VERSION');
     const keys = await administrator.voters();
@@ -40,7 +40,7 @@ export default defineCase({
     );
 
     const twice = await administrator.add({ id: first, directoryId: administrator.anotherDirectory });
-    expect('QUO-069', twice, 'error code of AddRaftVoter with kraft.version 1').notEquals(
+    expect('QUO-069', twice, 'error code of AddRaftVoter with kraft.version 1', 'error').notEquals(
       UNSUPPORTED_VERSION,
     );
     expect('QUO-013', twice, 'error code of AddRaftVoter with the id of a voter').isError('DUPLICATE_VOTER');
@@ -67,14 +67,14 @@ export default defineCase({
     const reply = await waiting.receive(60_000);
     expect('QUO-010', reply, 'reply to the change that was made').isAnswer().orStop();
     expect('QUO-010', (reply as { body: Tree }).body.errorCode, 'its error code')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const left = (await administrator.voters()).map(({ id }) => id).sort((a, b) => a - b);
     expect('QUO-010', left, 'voters after one change').equals([before.leader, second].sort((a, b) => a - b));
     evidence('removed');
 
     const own = await administrator.remove(leaderKey!);
-    expect('QUO-012', own, 'error code when the leader is removed').equals(NONE).orStop();
+    expect('QUO-012', own, 'error code when the leader is removed').isError('NONE').orStop();
     const after = await client.eventually(
       async () => await untilLed(context),
       ({ leader }) => leader === second,

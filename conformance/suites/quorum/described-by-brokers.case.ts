@@ -22,14 +22,16 @@ export default defineCase({
       ({ errorCode, highWatermark }) => errorCode === NONE && (highWatermark as bigint) >= 0n,
     );
     const { errorCode, leaderId, leaderEpoch, highWatermark, currentVoters } = quorum;
-    expect('QUO-070', errorCode, 'error code for the metadata log').equals(NONE).orStop();
-    expect('QUO-070', highWatermark, 'high watermark').atLeast(0n);
-    expect('QUO-070', leaderEpoch, 'leader epoch').atLeast(0);
+    expect('QUO-070.1', errorCode, 'error code for the metadata log').isError('NONE').orStop();
+    expect('QUO-070.1', highWatermark, 'high watermark').atLeast(0n);
+    expect('QUO-070.1', leaderEpoch, 'leader epoch').atLeast(0);
     const leader = (currentVoters as readonly Tree[]).find(({ replicaId }) => replicaId === leaderId);
-    expect('QUO-070', leader !== undefined, 'the leader is among the voters')
+    expect('QUO-070.1', leader !== undefined, 'the leader is among the voters')
       .equals(true)
       .orStop();
-    expect('QUO-070', leader?.logEndOffset, 'log end offset of the leader').atLeast(highWatermark as bigint);
+    expect('QUO-070.1', leader?.logEndOffset, 'log end offset of the leader').atLeast(
+      highWatermark as bigint,
+    );
 
     for (const [topicName, partition] of [[metadataTopic, 1] as const, ['another', 0] as const]) {
       const other = await describe(topicName, partition);

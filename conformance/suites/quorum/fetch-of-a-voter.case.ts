@@ -24,10 +24,9 @@ export default defineCase({
 
     const beyond = await atLeader.fetch({ ...current, fetchOffset: highWatermark + 1_000_000n });
     const { epoch: lastEpoch, endOffset } = beyond.partition.divergingEpoch as Tree;
-    expect('QUO-057', [beyond.errorCode, lastEpoch], 'error code and diverging epoch beyond the log').equals([
-      NONE,
-      epoch,
-    ]);
+    expect('QUO-057', [beyond.errorCode, lastEpoch], 'error code and diverging epoch beyond the log', [
+      'error',
+    ]).equals([NONE, epoch]);
     expect('QUO-057', endOffset, 'end offset of the diverging epoch').atLeast(highWatermark);
 
     // The record before the high watermark is of the current epoch, so no log of the one before has it.

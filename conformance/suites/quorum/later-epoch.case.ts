@@ -19,11 +19,9 @@ export default defineCase({
     const later = before.epoch + 10;
     const { errorCode, partition } = await voter.vote({ replicaEpoch: later });
     const found = [errorCode, partition.voteGranted, partition.leaderEpoch, partition.leaderId];
-    expect(
-      'QUO-067',
-      found,
-      'error code, vote_granted, epoch and leader for a candidate without records',
-    ).equals([NONE, false, later, -1]);
+    expect('QUO-067', found, 'error code, vote_granted, epoch and leader for a candidate without records', [
+      'error',
+    ]).equals([NONE, false, later, -1]);
     evidence('refused');
     const after = await client.eventually(
       async () => await untilLed(context),

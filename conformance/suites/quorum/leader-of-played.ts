@@ -46,12 +46,12 @@ export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Pr
 
   first.answers = { ApiVersions: () => quorum.versions(range('kraft.version', 1, 1)) };
   expect('QUO-077', await quorum.add(first), 'error code for the second voter')
-    .equals(NONE)
+    .isError('NONE')
     .orStop();
   second.follows = true;
   await quorum.untilCopied();
   expect('QUO-077', await quorum.add(second), 'error code for the third voter')
-    .equals(NONE)
+    .isError('NONE')
     .orStop();
   await quorum.untilCopied();
 }
@@ -68,18 +68,22 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
       highWatermark,
     };
     const answer = await quorum.controller.call('Fetch', metadataFetch(99, position, { maxWaitMs }));
-    expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').equals(NONE);
+    expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').isError('NONE');
     return (await client.now()).monotonicMs - monotonicMs;
   };
   expect(
     'QUO-085',
     await waitedMs(endOffset, 1_000),
     'milliseconds of a 1,000 ms wait without changes',
+    'duration',
   ).atLeast(900);
   const longMs = fetchTimeoutMs;
-  expect('QUO-085', await waitedMs(endOffset - 1n, longMs), 'milliseconds with an old high watermark').atMost(
-    0.9 * longMs,
-  );
+  expect(
+    'QUO-085',
+    await waitedMs(endOffset - 1n, longMs),
+    'milliseconds with an old high watermark',
+    'duration',
+  ).atMost(0.9 * longMs);
 }
 
 export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuorum): Promise<void> {
@@ -106,10 +110,20 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
   await context.client.sleep(200);
   for (const voter of quorum.voters) voter.follows = true;
   context
-    .expect('QUO-089', await errorsOn(quorum, changed), 'error codes of changes that build on each other')
+    .expect(
+      'QUO-089',
+      await errorsOn(quorum, changed),
+      'error codes of changes that build on each other',
+      'error',
+    )
     .equals(changes.map(() => 0));
   context
-    .expect('QUO-089', await errorsOn(quorum, refused), 'error codes of repetitions, and of an election')
+    .expect(
+      'QUO-089',
+      await errorsOn(quorum, refused),
+      'error codes of repetitions, and of an election',
+      'error',
+    )
     .equals([TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS, INVALID_PARTITIONS, NONE]);
   await quorum.untilCopied();
 }
@@ -221,7 +235,10 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
   expect('QUO-083', named, 'leader, epoch and successors in EndQuorumEpoch to each voter')
     .equals([wanted, wanted])
     .orStop();
-  expect('QUO-083', (await nowMs()) - fetchedMs, 'milliseconds since the last Fetch of a voter').atLeast(
-    fetchTimeoutMs,
-  );
+  expect(
+    'QUO-083',
+    (await nowMs()) - fetchedMs,
+    'milliseconds since the last Fetch of a voter',
+    'duration',
+  ).atLeast(fetchTimeoutMs);
 }

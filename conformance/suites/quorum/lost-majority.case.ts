@@ -23,7 +23,9 @@ export default defineCase({
     const body = { topics: [aTopic(topicName())], timeoutMs: 30_000 };
     const answer = await leader.call('CreateTopics', body, { timeoutMs: 60_000 });
     const result = answer.topics.find(({ name }) => name === topicName());
-    expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority').notEquals(NONE);
+    expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority', 'error').notEquals(
+      NONE,
+    );
     evidence('unacknowledged');
     const state = await client.eventually(
       async () => await describeQuorum(leader),

@@ -56,8 +56,9 @@ export default defineCase({
       'QUO-075',
       [behind.logEndOffset, behind.lastCaughtUpTimestamp],
       'log end offset and time caught up of an observer that is behind',
+      ['other', 'time'],
     ).equals([fetchOffset, -1n]);
-    expect('QUO-075', behind.lastFetchTimestamp, 'time of its last Fetch').atLeast(beganMs);
+    expect('QUO-075', behind.lastFetchTimestamp, 'time of its last Fetch', 'time').atLeast(beganMs);
 
     const { currentVoters } = await describe();
     const voters = rowsOf(currentVoters);
@@ -75,6 +76,8 @@ export default defineCase({
       logEndOffset,
       'log end offset when it has reached the leader log end as of its last Fetch',
     ).equals(end);
-    expect('QUO-075', lastCaughtUpTimestamp, 'time caught up').atLeast(behind.lastFetchTimestamp as bigint);
+    expect('QUO-075', lastCaughtUpTimestamp, 'time caught up', 'time').atLeast(
+      behind.lastFetchTimestamp as bigint,
+    );
   },
 });

@@ -36,7 +36,10 @@ export default defineCase({
     ): Promise<void> => {
       const { errorCode, partition } = await candidate.vote(vote);
       const found = [errorCode, partition.voteGranted];
-      expect(requirement, found, `error code and vote_granted for ${what}`).equals([NONE, isGranted]);
+      expect(requirement, found, `error code and vote_granted for ${what}`, ['error']).equals([
+        NONE,
+        isGranted,
+      ]);
       evidence(isGranted ? 'granted' : 'refused');
     };
 

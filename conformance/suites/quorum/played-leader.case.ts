@@ -1,5 +1,4 @@
 import {
-  NONE,
   NOT_CONTROLLER,
   SNAPSHOT_NOT_FOUND,
   UNKNOWN_SERVER_ERROR,
@@ -297,6 +296,7 @@ async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<v
     'SNP-009',
     found,
     'errors of two large batches, leader epoch, and whether the deleted topic has a log',
+    'error',
   ).equals(wanted);
 
   log.append(quorum.epoch, configRecord(TOPIC, kept, removedKey, value));
@@ -338,7 +338,7 @@ async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): 
   )
     .equals([true, log.end.endOffset])
     .orStop();
-  expect('QUO-088', (await nowMs()) - answeredMs, 'milliseconds since the last response').atLeast(
+  expect('QUO-088', (await nowMs()) - answeredMs, 'milliseconds since the last response', 'duration').atLeast(
     0.95 * fetchTimeoutMs,
   );
   expect(
@@ -401,6 +401,7 @@ async function leaveTransactionOpen(
     'QUO-074',
     (await client.now()).monotonicMs - leftMs,
     'milliseconds until the second candidate sends a Vote',
+    'duration',
   ).atLeast(450);
   quorum.epoch = Number((await quorum.next(leader, 'BeginQuorumEpoch'))?.partition.leaderEpoch ?? 0);
   leader.endOffset = log.end.endOffset;
@@ -423,7 +424,7 @@ async function leaveTransactionOpen(
     await quorum.eventually(change, (errorCode) => errorCode !== NOT_CONTROLLER),
     'error code of a later change',
   )
-    .equals(NONE)
+    .isError('NONE')
     .orStop();
   expect(
     'QUO-090',

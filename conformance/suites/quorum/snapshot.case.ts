@@ -48,7 +48,10 @@ export default defineCase({
     const whole = await voter.fetchSnapshot(wanted);
     const size = whole.partition.size as bigint;
     const bytes = Buffer.from(whole.partition.unalignedRecords as Uint8Array);
-    expect('QUO-059', [whole.errorCode, size], 'error code and size').equals([NONE, BigInt(bytes.length)]);
+    expect('QUO-059', [whole.errorCode, size], 'error code and size', ['error', 'other']).equals([
+      NONE,
+      BigInt(bytes.length),
+    ]);
     const pieces: Uint8Array[] = [];
     for (let position = 0; position < bytes.length; position += pieces.at(-1)!.length || bytes.length) {
       const answer = await voter.fetchSnapshot(
@@ -83,7 +86,7 @@ export default defineCase({
     for (const [what, error, changed] of refusals) {
       const { errorCode } = await voter.fetchSnapshot({ ...wanted, ...changed });
       // Apache Kafka 4.3.1 answers most of these with UNKNOWN_SERVER_ERROR.
-      expect('QUO-059', errorCode, `error code for ${what}, such as ${error}`).notEquals(NONE);
+      expect('QUO-059', errorCode, `error code for ${what}, such as ${error}`, 'error').notEquals(NONE);
       evidence('refused');
     }
     const misdirected: readonly (readonly [string, string, Tree, Tree])[] = [
@@ -95,7 +98,7 @@ export default defineCase({
     for (const [what, error, partition, request] of misdirected) {
       const { errorCode } = await voter.fetchSnapshot({ ...wanted, ...partition }, request);
       // Apache Kafka 4.3.1 answers most of these with UNKNOWN_SERVER_ERROR.
-      expect('QUO-066', errorCode, `error code for ${what}, such as ${error}`).notEquals(NONE);
+      expect('QUO-066', errorCode, `error code for ${what}, such as ${error}`, 'error').notEquals(NONE);
       evidence('refused');
     }
     await client.expectAlive();

@@ -14,25 +14,25 @@ export default defineCase({
     const values = { producer_byte_rate: 1_234_567_890, consumer_byte_rate: 2_000_000 };
 
     const created = await alterQuotas(client, [set(entity, values)]);
-    expect('QTA-024', created, 'error codes of setting two keys')
+    expect('QTA-024.1', created, 'error codes of setting two keys', 'error')
       .equals([[NONE]])
       .orStop();
     for (const node of cluster.nodes) {
       const { found, wanted } = await untilDescribed(client, entity, values, await client.connect(node));
-      expect('QTA-023', found, `quotas at broker ${node}`).equals(wanted).orStop();
+      expect('QTA-023.1', found, `quotas at broker ${node}`).equals(wanted).orStop();
     }
 
     const valid = set(entity, { consumer_byte_rate: null });
     const invalid = set(ofClient(topicName('invalid')), { no_such_rate: 1 });
     const checked = await alterQuotas(client, [valid, invalid], { validateOnly: true });
-    expect('QTA-025', checked, 'error codes with validate_only').equals([
+    expect('QTA-025', checked, 'error codes with validate_only', 'error').equals([
       [NONE],
       ...(await alterQuotas(client, [invalid])),
     ]);
 
     // When this change is described, so is everything that the requests before it have changed.
     const changed = await alterQuotas(client, [set(entity, { producer_byte_rate: 5_000_000 })]);
-    expect('QTA-024', changed, 'error codes of changing one key')
+    expect('QTA-024.1', changed, 'error codes of changing one key', 'error')
       .equals([[NONE]])
       .orStop();
     const after = await untilDescribed(client, entity, { ...values, producer_byte_rate: 5_000_000 });
@@ -43,13 +43,15 @@ export default defineCase({
     await alterQuotas(client, [set(entity, { ...values, producer_byte_rate: 6_000_000 })]);
     for (const time of ['first', 'second']) {
       const removed = await alterQuotas(client, [set(entity, { producer_byte_rate: null })]);
-      expect('QTA-024', removed, `error codes of removing a key for the ${time} time`).equals([[NONE]]);
+      expect('QTA-024.2', removed, `error codes of removing a key for the ${time} time`, 'error').equals([
+        [NONE],
+      ]);
     }
     const left = await untilDescribed(client, entity, { consumer_byte_rate: values.consumer_byte_rate });
-    expect('QTA-024', left.found, 'quotas after one key was removed').equals(left.wanted);
+    expect('QTA-024.1', left.found, 'quotas after one key was removed').equals(left.wanted);
     await alterQuotas(client, [set(entity, { consumer_byte_rate: null })]);
     expect(
-      'QTA-024',
+      'QTA-024.3',
       (await untilDescribed(client, entity, {})).found,
       'quotas after both were removed',
     ).equals([]);

@@ -23,6 +23,6 @@ export default defineCase({
     const tookMs = (await client.now()).monotonicMs - began.monotonicMs;
     // Both windows may be empty at first, and the last connection begins another one.
     const leastMs = (connections / perSecond - 3) * 1_000;
-    expect('QTA-022', tookMs, `milliseconds for ${connections} connections`).atLeast(leastMs);
+    expect('QTA-022', tookMs, `milliseconds for ${connections} connections`, 'duration').atLeast(leastMs);
   },
 });

@@ -30,7 +30,7 @@ export default defineCase({
     ]);
 
     expect(
-      'QTA-012',
+      'QTA-012.1',
       throttleOf(await traffic.overdraw(topicName('any'))),
       'throttle time of a client id without a quota',
     )
@@ -42,12 +42,12 @@ export default defineCase({
       'throttle time of the next such client id',
     ).equals(0);
     expect(
-      'QTA-012',
+      'QTA-012.2',
       throttleOf(await traffic.produce(exempt, 2 * burstBytes)),
       'throttle time of a client id with a larger quota',
     ).equals(0);
     expect(
-      'QTA-012',
+      'QTA-012.1',
       throttleOf(await traffic.overdraw(consumer)),
       'throttle time of a client id with a quota for another key',
     ).atLeast(1);

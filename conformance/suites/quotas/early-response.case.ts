@@ -35,7 +35,9 @@ export default defineCase({
         continue;
       }
       evidence('long throttle times');
-      expect('QTA-002', tookMs, 'milliseconds until the throttled response').atMost(throttleOf(response) - 1);
+      expect('QTA-002', tookMs, 'milliseconds until the throttled response', 'duration').atMost(
+        throttleOf(response) - 1,
+      );
       return;
     }
   },

@@ -67,8 +67,8 @@ export default defineCase({
         await client.sleep(throttleOf(response));
         response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
       }
-      expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(NONE).orStop();
-      expect('QTA-010', toldLogStart, 'last log start offset returned in the session').equals(offset);
+      expect('QTA-010.1', response.errorCode, 'error code of the next epoch').isError('NONE').orStop();
+      expect('QTA-010.2', toldLogStart, 'last log start offset returned in the session').equals(offset);
       return;
     }
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import {
@@ -43,8 +42,10 @@ export default defineCase({
     };
     const throttled = await client.eventually(fetchSome, isThrottled);
     expect('QTA-008', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
-    expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').equals(NONE);
-    expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').equals(NONE);
+    expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').isError('NONE');
+    expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').isError(
+      'NONE',
+    );
     expect('QTA-009', rowsOf(throttled.responses).length, 'topics of the throttled response').equals(0);
     expect('QTA-009', throttled.sessionId, 'session id of the throttled response').equals(0);
 

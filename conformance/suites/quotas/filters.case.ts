@@ -57,14 +57,14 @@ export default defineCase({
       'entities for any client id',
     ).equals(texts(named));
 
-    expect('QTA-029', await found(true, ofUser), 'entities for the user, strict').equals(texts(alone));
-    expect('QTA-029', await found(false, ofUser), 'entities for the user').equals(
+    expect('QTA-029.2', await found(true, ofUser), 'entities for the user, strict').equals(texts(alone));
+    expect('QTA-029.1', await found(false, ofUser), 'entities for the user').equals(
       texts(alone, named, withDefault),
     );
-    expect('QTA-029', await found(true, ofClientId), 'entities for the client id, strict').equals(
+    expect('QTA-029.2', await found(true, ofClientId), 'entities for the client id, strict').equals(
       texts(ofClient(clientId)),
     );
-    expect('QTA-029', await found(false, ofClientId), 'entities for the client id').equals(
+    expect('QTA-029.1', await found(false, ofClientId), 'entities for the client id').equals(
       texts(ofClient(clientId), named),
     );
   },

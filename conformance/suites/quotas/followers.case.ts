@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { applyQuotas, burstBytes, Traffic, trafficApis } from '../../testkit/security/quota-traffic.ts';
@@ -22,7 +21,9 @@ export default defineCase({
 
     for (const time of ['first', 'second']) {
       const { errorCode } = await client.produce(traffic.topic, 0, traffic.batch(burstBytes), { acks: -1 });
-      expect('QTA-035', errorCode, `error code of the ${time} Produce with acks=all`).equals(NONE).orStop();
+      expect('QTA-035', errorCode, `error code of the ${time} Produce with acks=all`)
+        .isError('NONE')
+        .orStop();
     }
   },
 });

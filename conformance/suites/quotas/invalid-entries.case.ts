@@ -18,15 +18,15 @@ export default defineCase({
     };
     const codes = await alterQuotas(client, [...Object.values(invalid), set(valid, values)]);
     for (const [at, name] of Object.keys(invalid).entries())
-      expect('QTA-026', codes[at], `error codes for ${name}`).holds(
+      expect('QTA-026.1', codes[at], `error codes for ${name}`, 'error').holds(
         (found: unknown[]) => found.length === 1 && found[0] !== 0,
         'one error',
       );
-    expect('QTA-026', codes.at(-1), 'error codes of the valid entry').equals([NONE]).orStop();
+    expect('QTA-026.2', codes.at(-1), 'error codes of the valid entry', 'error').equals([NONE]).orStop();
     const { found, wanted } = await untilDescribed(client, valid, values);
-    expect('QTA-026', found, 'quotas of the valid entry').equals(wanted);
+    expect('QTA-026.2', found, 'quotas of the valid entry').equals(wanted);
     expect(
-      'QTA-026',
+      'QTA-026.1',
       (await untilDescribed(client, misspelt, {})).found,
       'quotas of the entry with an unknown key',
     ).equals([]);

@@ -29,7 +29,7 @@ export default defineCase({
       'an entity twice': [valid, valid],
     };
     for (const [name, entries] of Object.entries(requests))
-      expect('QTA-027', (await alterQuotas(client, entries))[0], `error codes for ${name}`).equals([
+      expect('QTA-027', (await alterQuotas(client, entries))[0], `error codes for ${name}`, 'error').equals([
         INVALID_REQUEST,
       ]);
     // These entities are not the case's own.
@@ -43,6 +43,7 @@ export default defineCase({
         'QTA-027',
         await alterQuotas(client, [entry], { validateOnly: true }),
         `error codes for ${name}`,
+        'error',
       ).equals([[INVALID_REQUEST]]);
     await client.expectAlive();
   },

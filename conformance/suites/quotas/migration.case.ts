@@ -32,7 +32,7 @@ export default defineCase({
     const change = async (): Promise<unknown[][]> =>
       await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
     const codes = await client.eventually(change, ([found]) => found?.[0] === 0);
-    expect('QTA-033', codes, 'error codes of a change during the migration')
+    expect('QTA-033', codes, 'error codes of a change during the migration', 'error')
       .equals([[NONE]])
       .orStop();
     const stored = await client.eventually(

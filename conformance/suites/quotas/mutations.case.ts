@@ -47,17 +47,17 @@ export default defineCase({
     };
     const first = await mutations.create(mutationApis.CreateTopics, topic, 2);
     expect('QTA-019', first.errorCode, 'error code of a topic that is larger than the allowance')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
 
     const grown = await mutations.grow(mutationApis.CreatePartitions - 1, topic, 3);
-    expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').equals(NONE);
+    expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').isError('NONE');
     await expectDeficit(grown, 3, 'CreatePartitions');
     const created = await mutations.create(mutationApis.CreateTopics - 1, topicName('old'), 1);
-    expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').equals(NONE);
+    expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').isError('NONE');
     await expectDeficit(created, 4, 'CreateTopics');
     const deleted = await mutations.delete(mutationApis.DeleteTopics - 1, topic);
-    expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').equals(NONE);
+    expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').isError('NONE');
     await expectDeficit(deleted, 7, 'DeleteTopics');
 
     const notGrown = await mutations.grow(mutationApis.CreatePartitions, created.topic, 2);

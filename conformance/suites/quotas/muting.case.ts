@@ -30,7 +30,9 @@ export default defineCase({
     const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
     await first.call('ApiVersions', 0, {});
     const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
-    expect('QTA-003', tookMs, 'milliseconds until the next response').atLeast(throttleMs - roundingMs);
+    expect('QTA-003', tookMs, 'milliseconds until the next response', 'duration').atLeast(
+      throttleMs - roundingMs,
+    );
 
     const muted = await traffic.connect();
     await traffic.produce(long, minuteBytes, muted);

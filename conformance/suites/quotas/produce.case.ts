@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   burstBytes,
@@ -27,21 +26,21 @@ export default defineCase({
     await waitForQuota(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
 
     const throttled = await traffic.overdraw(limited);
-    expect('QTA-001', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
+    expect('QTA-001.1', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
     const { errorCode, baseOffset } = firstPartition(throttled) ?? {};
-    expect('QTA-001', errorCode, 'error code of the throttled Produce').equals(NONE).orStop();
+    expect('QTA-001.2', errorCode, 'error code of the throttled Produce').isError('NONE').orStop();
     const next = await client.store(traffic.topic, 0, traffic.batch(smallBytes));
-    expect('QTA-001', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
+    expect('QTA-001.2', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
 
     const apart = await traffic.produce(other, smallBytes);
-    expect('QTA-006', throttleOf(apart), 'throttle time of another client id').equals(0);
+    expect('QTA-006.2', throttleOf(apart), 'throttle time of another client id').equals(0);
     // On a slow machine the excess may have passed before the second connection is open.
     let shared = await traffic.produce(limited, smallBytes);
     for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) {
       await traffic.overdraw(limited);
       shared = await traffic.produce(limited, smallBytes);
     }
-    expect('QTA-006', throttleOf(shared), 'throttle time of a small Produce on another connection').atLeast(
+    expect('QTA-006.1', throttleOf(shared), 'throttle time of a small Produce on another connection').atLeast(
       1,
     );
 

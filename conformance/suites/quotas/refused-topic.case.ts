@@ -1,4 +1,4 @@
-import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
+import { TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
@@ -27,9 +27,9 @@ export default defineCase({
 
     await client.sleep(throttleMs + roundingMs);
     const again = await mutations.create(mutationApis.CreateTopics, topic, partitions);
-    expect('QTA-017', again.errorCode, 'error code of the second attempt')
+    expect('QTA-017', again.errorCode, 'error code of the second attempt', 'error')
       .notEquals(TOPIC_ALREADY_EXISTS)
       .orStop();
-    expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(NONE);
+    expect('QTA-020', again.errorCode, 'error code after the throttle time').isError('NONE');
   },
 });

@@ -34,7 +34,7 @@ export default defineCase({
     ];
     for (const [entity, key, value, errorCode] of rows) {
       const codes = await alterQuotas(client, [set(entity, { [key]: value })], { validateOnly: true });
-      expect('QTA-036', codes, `error codes for ${key}=${value} of ${entityText(entity)}`).equals([
+      expect('QTA-036', codes, `error codes for ${key}=${value} of ${entityText(entity)}`, 'error').equals([
         [errorCode],
       ]);
     }

@@ -42,6 +42,7 @@ export default defineCase({
       'QTA-007',
       Math.min(...delays),
       'delay of the next request, in percent of the throttle time',
+      'duration',
     ).atMost(mostPercent);
   },
 });

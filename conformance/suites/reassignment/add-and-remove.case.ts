@@ -37,8 +37,8 @@ export default defineCase({
 
     // The new replica gets no records, so the reassignment cannot end.
     await cluster.pause(third);
-    expect('RAS-003', await reassign([third, first]), 'error code')
-      .equals(NONE)
+    expect('RAS-003.1', await reassign([third, first]), 'error code')
+      .isError('NONE')
       .orStop();
     const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(third));
     if (during.isr.includes(third) && !during.replicas.includes(second))
@@ -53,17 +53,17 @@ export default defineCase({
         partitions.map((one) => [one.addingReplicas, one.removingReplicas]),
       );
     };
-    expect('RAS-014', await listed([0]), 'added and removed replicas').equals([[[third], [second]]]);
-    expect('RAS-014', await listed([1]), 'reassignments of another partition').equals([]);
+    expect('RAS-014.1', await listed([0]), 'added and removed replicas').equals([[[third], [second]]]);
+    expect('RAS-014.2', await listed([1]), 'reassignments of another partition').equals([]);
     await producer.write(1, 'b');
     const still = await partitionState(client, topic);
     expect(
-      'RAS-003',
+      'RAS-003.2',
       await inProgress(client, topic),
       'reassigned replicas before the new one is in sync',
     ).notEquals([]);
 
-    expect('RAS-005', await reassign(null), 'error code of the cancellation').equals(NONE);
+    expect('RAS-005', await reassign(null), 'error code of the cancellation').isError('NONE');
     const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(third));
     expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]);
     // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
@@ -92,11 +92,11 @@ export default defineCase({
       topic,
       ({ replicas, isr }) => replicas.join() === `${third},${first}` && isr.length === 2,
     );
-    expect('RAS-003', moved.replicas, 'replicas after the reassignment').equals([third, first]);
-    expect('RAS-003', moved.isr, 'ISR after the reassignment').equals(sorted([first, third]));
+    expect('RAS-003.1', moved.replicas, 'replicas after the reassignment').equals([third, first]);
+    expect('RAS-003.1', moved.isr, 'ISR after the reassignment').equals(sorted([first, third]));
     expect('RAS-006', await inProgress(client, topic), 'ListPartitionReassignments afterwards').equals([]);
     const { baseOffset } = await producer.write(1, 'c');
     const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
-    expect('RAS-003', read, 'records after the reassignment').equals(producer.acknowledged);
+    expect('RAS-003.1', read, 'records after the reassignment', 'log').equals(producer.acknowledged);
   },
 });

@@ -73,7 +73,7 @@ export default defineCase({
     const shrunk = topicName('shrunk');
     await createOn(context, shrunk, [first.id, absent], [first.id], oneIsEnough);
     expect('RAS-018', await errorOfReassignment(client, shrunk, [absent]), 'error code')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const topics = [{ name: shrunk, partitionIndexes: [0] }];
     const listed = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
@@ -87,6 +87,7 @@ export default defineCase({
       'RAS-018',
       [await errorOfReassignment(client, shrunk, null), await inProgress(client, shrunk)],
       'error code of its cancellation, and listed replicas afterwards',
+      'error',
     ).equals([0, []]);
 
     // The former replicas leave the ISR, the added one leads, and their brokers return.

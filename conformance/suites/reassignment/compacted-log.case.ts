@@ -21,6 +21,6 @@ export default defineCase({
     const before = dataOf(await table.cleanRound('CMP-019', rowsOf(3, 3, 'kept'), 'offsets before the move'));
 
     await movePartition(context, table.topic);
-    expect('RAS-021', dataOf(await table.read()), 'records after the move').equals(before);
+    expect('RAS-021.2', dataOf(await table.read()), 'records after the move', 'log').equals(before);
   },
 });

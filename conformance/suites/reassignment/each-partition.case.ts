@@ -42,11 +42,11 @@ export default defineCase({
       { name: missing, partitions: [entry(0, second)] },
       { name: topic, partitions: [entry(3, second), entry(0, second), entry(1, third)] },
     ]);
-    expect('RAS-013', codes, 'error codes')
+    expect('RAS-013.1', codes, 'error codes', 'error')
       .equals({ [`${missing}-0`]: 3, [`${topic}-3`]: 3, [`${topic}-0`]: 0, [`${topic}-1`]: 0 })
       .orStop();
     expect(
-      'RAS-013',
+      'RAS-013.2',
       [await untilOn(0, second), await untilOn(1, third), await replicasOf(2)],
       'replicas of the three partitions',
     ).equals([[second], [third], [first]]);
@@ -55,11 +55,11 @@ export default defineCase({
     const kept = await reassign([{ name: topic, partitions: [entry(2, first, second), entry(0, third)] }], {
       allowReplicationFactorChange: false,
     });
-    expect('RAS-013', kept, 'error codes when the replication factor must stay').equals({
+    expect('RAS-013.1', kept, 'error codes when the replication factor must stay', 'error').equals({
       [`${topic}-2`]: 38,
       [`${topic}-0`]: 0,
     });
-    expect('RAS-013', [await untilOn(0, third), await replicasOf(2)], 'replicas after it').equals([
+    expect('RAS-013.2', [await untilOn(0, third), await replicasOf(2)], 'replicas after it').equals([
       [third],
       [first],
     ]);

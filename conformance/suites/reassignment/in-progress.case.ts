@@ -38,14 +38,14 @@ export default defineCase({
       await errorOfReassignment(client, name, [added.id, absent]);
     }
 
-    expect('RAS-014', await own(), 'topic, partition, adding and removing replicas').equals([
+    expect('RAS-014.1', await own(), 'topic, partition, adding and removing replicas').equals([
       [topic, 0, sorted([added.id, absent]), [old.id]],
     ]);
     const others = [
       { name: topic, partitionIndexes: [1] },
       { name: topicName('missing'), partitionIndexes: [0] },
     ];
-    expect('RAS-014', await list(others), 'rows for another partition and a missing topic').equals([]);
+    expect('RAS-014.2', await list(others), 'rows for another partition and a missing topic').equals([]);
 
     // One added replica gets in sync, and is then the only one that is.
     const newIsrWithEpochs = [old, added].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));

@@ -52,14 +52,14 @@ export default defineCase({
 
     await movePartition(context, topic);
     expect(
-      'RAS-021',
+      'RAS-021.2',
       await answersOf(context, topic, time),
       'offsets and committed records after the move',
+      'other',
     ).equals(before);
     const again = await client.produce(topic, 0, retried);
-    expect('RAS-021', [again.errorCode, again.baseOffset], 'error code and offset of a retry').equals([
-      NONE,
-      baseOffset,
-    ]);
+    expect('RAS-021.2', [again.errorCode, again.baseOffset], 'error code and offset of a retry', [
+      'error',
+    ]).equals([NONE, baseOffset]);
   },
 });

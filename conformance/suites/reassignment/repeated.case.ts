@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
@@ -30,7 +29,7 @@ export default defineCase({
       sorted([old, added]),
     );
     expect('RAS-010', await errorOfReassignment(client, topic, null), 'error code of the cancellation')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const { replicas } = await eventualPartition(client, topic, (state) => state.replicas.length === 1);
     expect('RAS-010', replicas, 'replicas after the cancellation').equals([old]);

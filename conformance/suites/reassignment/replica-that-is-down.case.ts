@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -19,7 +18,7 @@ export default defineCase({
     await cluster.stop(down, 'clean');
     await untilInSync(client, topic, [removed]);
     expect('RAS-011', await errorOfReassignment(client, topic, [added, down]), 'error code')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     const { replicas } = await eventualPartition(client, topic, (state) => !state.replicas.includes(removed));
     expect('RAS-011', replicas, 'replicas while the one that stays is down').equals([added, down]);

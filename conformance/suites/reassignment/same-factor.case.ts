@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
@@ -29,7 +28,7 @@ export default defineCase({
         }),
       );
     expect('RAS-019', await reassign([added]), 'error code of the first reassignment')
-      .equals(NONE)
+      .isError('NONE')
       .orStop();
     for (const replicas of [
       [old, other],
@@ -43,7 +42,7 @@ export default defineCase({
     expect('RAS-019', await inProgress(client, name), 'replicas after the refusals').equals(
       sorted([old, added]),
     );
-    expect('RAS-019', await reassign([other]), 'error code for one replica during it').equals(NONE);
-    expect('RAS-019', await reassign(null), 'error code of a cancellation').equals(NONE);
+    expect('RAS-019', await reassign([other]), 'error code for one replica during it').isError('NONE');
+    expect('RAS-019', await reassign(null), 'error code of a cancellation').isError('NONE');
   },
 });

@@ -19,7 +19,7 @@ export default defineCase({
     const sides = ['leader', 'follower'] as const;
     const rates = sides.map((side) => [`${side}.replication.throttled.rate`, SET, '1'] as const);
     const codes = await errorsOf(client, [[BROKER, '', rates]]);
-    expect('RAS-008', codes, 'error code of setting the rates').equals([NONE]).orStop();
+    expect('RAS-008', codes, 'error code of setting the rates', 'error').equals([NONE]).orStop();
     const topic = topicName();
     const configs = Object.fromEntries(sides.map((side) => [`${side}.replication.throttled.replicas`, '*']));
     const other = topicName('not-throttled');
@@ -38,7 +38,7 @@ export default defineCase({
       const waitedMs = await writeMs(producer, `${count}`);
       if (waitedMs > mostMs && (await writeMs(toOther, `${count}`)) > mostMs)
         untestable('writes to a topic without a throttle are as slow');
-      expect('RAS-008', waitedMs, 'milliseconds of a write with acks=all').atMost(mostMs);
+      expect('RAS-008', waitedMs, 'milliseconds of a write with acks=all', 'duration').atMost(mostMs);
       const { isr } = await partitionState(client, topic);
       expect('RAS-008', isr, 'ISR after a write with acks=all').equals(sorted(cluster.nodes));
       evidence('written');

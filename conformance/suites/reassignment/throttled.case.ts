@@ -27,7 +27,7 @@ export default defineCase({
     const { side } = axis;
     const rate = [`${side}.replication.throttled.rate`, SET, `${bytesPerSecond}`] as const;
     const codes = await errorsOf(client, [[BROKER, '', [rate]]]);
-    expect('RAS-007', codes, 'error code of setting the rate').equals([NONE]).orStop();
+    expect('RAS-007.1', codes, 'error code of setting the rate', 'error').equals([NONE]).orStop();
     const topic = topicName();
     const throttled = {
       [`${side}.replication.throttled.replicas`]: `0:${side === 'leader' ? first : second}`,
@@ -37,11 +37,16 @@ export default defineCase({
 
     const { monotonicMs: startMs } = await client.now();
     const code = await errorOfReassignment(client, topic, [first, second]);
-    expect('RAS-007', code, 'error code of the reassignment').equals(NONE).orStop();
+    expect('RAS-007.1', code, 'error code of the reassignment').isError('NONE').orStop();
     const { isr } = await eventualIsr(client, topic, [first, second]);
     const { monotonicMs: endMs } = await client.now();
-    expect('RAS-007', isr, 'ISR after the copy').equals(sorted([first, second]));
-    expect('RAS-007', endMs - startMs, 'milliseconds until the new replica was in sync').atLeast(leastMs);
+    expect('RAS-007.2', isr, 'ISR after the copy').equals(sorted([first, second]));
+    expect(
+      'RAS-007.1',
+      endMs - startMs,
+      'milliseconds until the new replica was in sync',
+      'duration',
+    ).atLeast(leastMs);
     await untilPartition(
       client,
       topic,

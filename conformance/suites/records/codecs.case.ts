@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, contents } from '../../testkit/records/batches.ts';
@@ -22,15 +21,15 @@ export default defineCase({
     for (const size of sizes) {
       const sent = Array.from({ length: size }, (_, i) => mixed(i, now, noise));
       const result = await client.produce(topic, 0, batch(sent, { codec: axis.codec as Codec }));
-      expect('BAT-008', result.errorCode, `error code of ${size} records`).equals(NONE).orStop();
+      expect('BAT-008.2', result.errorCode, `error code of ${size} records`).isError('NONE').orStop();
 
       const stored = await client.fetchAll(topic, 0, result.baseOffset);
       const used = stored.map(({ codec }) => codec);
-      expect('BAT-008', used, `codec of the stored ${size} records`).equals([axis.codec]);
+      expect('BAT-008.1', used, `codec of the stored ${size} records`).equals([axis.codec]);
       const read = contents(stored);
-      expect('BAT-008', read.length, 'records read').equals(size);
+      expect('BAT-008.2', read.length, 'records read', 'records').equals(size);
       const wrong = read.findIndex((one, i) => !isSame(one, sent[i]!));
-      expect('BAT-008', wrong, `first of ${size} records that differs, −1 for none`).equals(-1);
+      expect('BAT-008.2', wrong, `first of ${size} records that differs, −1 for none`, 'records').equals(-1);
       evidence('read', read.length);
     }
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, concat, contents, records } from '../../testkit/records/batches.ts';
@@ -35,10 +34,10 @@ export default defineCase({
       await client.createTopic(topic, { configs: { 'compression.type': compressionType } });
       const on = `on a topic with compression.type=${compressionType}`;
       const result = await client.produce(topic, 0, batch(sent, { codec, payload }));
-      expect('BAT-014', result.errorCode, `error code ${on}`).equals(NONE).orStop();
+      expect('BAT-014.1', result.errorCode, `error code ${on}`).isError('NONE').orStop();
 
       const read = contents(await client.fetchAll(topic, 0, result.baseOffset)).map(({ value }) => value);
-      expect('BAT-014', read, `values read ${on}`).equals(sent.map(({ value }) => value));
+      expect('BAT-014.2', read, `values read ${on}`, 'records').equals(sent.map(({ value }) => value));
       evidence('read', read.length);
     }
   },

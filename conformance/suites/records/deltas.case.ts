@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, records } from '../../testkit/records/batches.ts';
@@ -23,7 +22,7 @@ export default defineCase({
       0,
       batch(sent, { codec: axis.codec as Codec }),
     );
-    expect('BAT-003', errorCode, 'error code').equals(NONE).orStop();
+    expect('BAT-003.1', errorCode, 'error code').isError('NONE').orStop();
 
     const created = axis.type === 'CreateTime';
     if (!created && logAppendTimeMs < 0n) untestable('the broker sets no time of its own (VAL-008)');
@@ -32,19 +31,26 @@ export default defineCase({
     const read = contents(await client.fetchAll(topic, 0)).filter(({ offset }) => offset >= baseOffset);
     for (const [i, time] of times.entries()) {
       const expected = created ? time : logAppendTimeMs;
-      expect('BAT-003', read[i]?.timestamp, `timestamp of record ${i}`).equals(expected);
-      expect('BAT-003', read[i]?.offset, `offset of record ${i}`).equals(baseOffset + BigInt(i));
+      expect('BAT-003.2', read[i]?.timestamp, `timestamp of record ${i}`, 'time').equals(expected);
+      expect('BAT-003.1', read[i]?.offset, `offset of record ${i}`).equals(baseOffset + BigInt(i));
       if (!canLookUp) continue;
       const found = await client.listOffset(topic, 0, time);
-      expect('BAT-003', found.offset, `offset found for the time of record ${i}`).equals(
+      expect('BAT-003.2', found.offset, `offset found for the time of record ${i}`).equals(
         baseOffset + BigInt(i),
       );
-      expect('BAT-003', found.timestamp, `time found for record ${i}`).equals(time);
+      expect('BAT-003.2', found.timestamp, `time found for record ${i}`, 'time').equals(time);
     }
     if (!created) {
       const found = await client.listOffset(topic, 0, now - 5_000n);
-      expect('BAT-003', found.offset, 'first offset that is not older than the producer claimed').equals(0n);
-      expect('BAT-003', found.timestamp >= now - 1_000n, 'the timestamp is that of the append').equals(true);
+      expect('BAT-003.2', found.offset, 'first offset that is not older than the producer claimed').equals(
+        0n,
+      );
+      expect(
+        'BAT-003.2',
+        found.timestamp >= now - 1_000n,
+        'the timestamp is that of the append',
+        'time',
+      ).equals(true);
     }
     evidence('looked', read.length);
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
@@ -23,13 +22,13 @@ export default defineCase({
 
     for (const [what, sent] of Object.entries(all)) {
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent, { codec }));
-      expect('BAT-001', errorCode, `error code for ${what}`).equals(NONE).orStop();
+      expect('BAT-001.1', errorCode, `error code for ${what}`).isError('NONE').orStop();
       const batches = await client.fetchAll(topic, 0, baseOffset);
       const wanted = parseBatches(batch(sent, { baseOffset }));
-      expect('BAT-001', contents(batches), `records with ${what}`).equals(contents(wanted));
+      expect('BAT-001.1', contents(batches), `records with ${what}`).equals(contents(wanted));
       const flaws = batches.filter(({ error, crcValid }) => error !== undefined || !crcValid);
-      expect('BAT-001', flaws.length, `malformed batches with ${what}`).equals(0);
-      expect('VAL-009', batches[0]?.maxTimestamp, `max timestamp with ${what}`).equals(
+      expect('BAT-001.1', flaws.length, `malformed batches with ${what}`).equals(0);
+      expect('VAL-009', batches[0]?.maxTimestamp, `max timestamp with ${what}`, 'time').equals(
         wanted[0]!.maxTimestamp,
       );
     }
@@ -37,7 +36,7 @@ export default defineCase({
     const rising = all['rising timestamps']!.map(({ timestamp }) => timestamp!);
     for (const target of rising) {
       const { offset, timestamp } = await client.listOffset(topic, 0, target);
-      expect('LOF-003', { offset, timestamp }, `record for the time ${target}`).equals(
+      expect('LOF-003.1', { offset, timestamp }, `record for the time ${target}`, 'offset').equals(
         firstAtOrAfter(rising, target),
       );
     }

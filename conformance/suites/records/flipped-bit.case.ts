@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, flipBit, records } from '../../testkit/records/batches.ts';
@@ -26,11 +25,11 @@ export default defineCase({
     }
 
     const outside = batch(sent, { codec: axis.codec as Codec, partitionLeaderEpoch: 5 });
-    expect('BAT-002', outside.slice(17, 21), 'crc with another leader epoch').equals(good.slice(17, 21));
+    expect('BAT-002.1', outside.slice(17, 21), 'crc with another leader epoch').equals(good.slice(17, 21));
     const result = await client.produce(topic, 0, outside);
-    expect('BAT-002', result.errorCode, 'error code with another leader epoch').equals(NONE);
+    expect('BAT-002.1', result.errorCode, 'error code with another leader epoch').isError('NONE');
     const [stored] = await client.fetchAll(topic, 0);
-    expect('BAT-002', stored?.crcValid, 'stored checksum').equals(true);
+    expect('BAT-002.1', stored?.crcValid, 'stored checksum').equals(true);
     await client.expectAlive();
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { fromHex } from '../../wire/bytes.ts';
@@ -32,15 +31,18 @@ export default defineCase({
     const { hex, seen } = golden[axis.batch as keyof typeof golden];
     const bytes = fromHex(hex.replaceAll(/\s/g, ''))!;
     const result = await client.produce(topic, 0, bytes);
-    expect('BAT-001', result.errorCode, 'error code').equals(NONE).orStop();
+    expect('BAT-001.1', result.errorCode, 'error code').isError('NONE').orStop();
     const { batches } = await client.fetch(topic, 0, result.baseOffset, { maxWaitMs: 500 });
-    expect('BAT-001', batches.length, `batches read at ${result.baseOffset}`).equals(1).orStop();
+    expect('BAT-001.1', batches.length, `batches read at ${result.baseOffset}`, 'records').equals(1).orStop();
     const [stored] = batches;
-    expect('BAT-001', stored?.bytes.slice(16), 'bytes from magic to the end').equals(bytes.slice(16));
-    expect('BAT-001', stored?.batchLength, 'batch length').equals(bytes.length - 12);
+    expect('BAT-001.1', stored?.bytes.slice(16), 'bytes from magic to the end', 'records').equals(
+      bytes.slice(16),
+    );
+    expect('BAT-001.1', stored?.batchLength, 'batch length').equals(bytes.length - 12);
     expect(
-      'BAT-001',
+      'BAT-001.1',
       contents(batches).map(({ offset: _, ...rest }) => rest),
+      'records',
       'records',
     ).equals(seen);
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, concat, records } from '../../testkit/records/batches.ts';
@@ -20,7 +19,7 @@ export default defineCase({
         0,
         batch(records(3 + i, now, `${codec}-`), { codec }),
       );
-      expect('BAT-006', errorCode, `error code of the ${codec} batch`).equals(NONE);
+      expect('BAT-006', errorCode, `error code of the ${codec} batch`).isError('NONE');
     }
     const fetched = await client.fetchAll(topic, 0);
     const file = await cluster.disk(cluster.nodes[0]!).read(`${topic}-0/00000000000000000000.log`);

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
@@ -25,7 +24,7 @@ export default defineCase({
     for (const damage of damagesOf(codec)) {
       await expectRefused(context, 'BAT-005', topic, damagedBatch(damage, codec, now), { what: damage });
       const { errorCode } = await client.produce(topic, 0, batch(records(1, now), { codec }));
-      expect('BAT-005', errorCode, 'error code of a valid batch afterwards').equals(NONE);
+      expect('BAT-005', errorCode, 'error code of a valid batch afterwards').isError('NONE');
       evidence('appended');
     }
     await client.expectAlive();

@@ -81,13 +81,15 @@ export default defineCase({
     await cluster.mend(second, first);
 
     const last = await client.produce(topic, 0, batch(recordOf('last', now + 5n)), { timeoutMs: 25_000 });
-    expect('REP-001', [last.errorCode, last.baseOffset], 'error code and offset of the next record')
+    expect('REP-001', [last.errorCode, last.baseOffset], 'error code and offset of the next record', [
+      'error',
+    ])
       .equals([NONE, 5n])
       .orStop();
     const log = await readUpTo(client, topic, 6n);
     const connection = await client.connect(first);
     const read = valuesOf(await readUpTo(client, topic, 6n, { connection }));
-    expect('REP-001', read, 'records of the follower')
+    expect('REP-001', read, 'records of the follower', 'records')
       .equals(['both', 'kept1', 'kept2', 'kept3', 'kept4', 'last'])
       .orStop();
 

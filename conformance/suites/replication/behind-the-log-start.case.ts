@@ -33,7 +33,7 @@ export default defineCase({
     const { logStartOffset } = await client.fetch(topic, 0, 5n, { connection });
     expect('REP-002', logStartOffset, 'log start offset of the rejoined broker').equals(5n);
     const read = valuesOf(await readUpTo(client, topic, 8n, { connection, from: 5n }));
-    expect('REP-002', read, 'records of the rejoined broker').equals(producer.acknowledged.slice(5));
+    expect('REP-002', read, 'records of the rejoined broker', 'log').equals(producer.acknowledged.slice(5));
     evidence('returned');
   },
 });

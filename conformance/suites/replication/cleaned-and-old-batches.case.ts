@@ -55,6 +55,8 @@ export default defineCase({
     const last = await leader.eventually(({ fetchOffset }) => fetchOffset >= end);
     expect('REP-022', last?.fetchOffset, 'fetch offset after all batches').equals(end).orStop();
     const read = await readUpTo(client, leader.topic, end);
-    expect('REP-022', concat(...read.map(({ bytes }) => bytes)), 'batches of the follower').equals(whole);
+    expect('REP-022', concat(...read.map(({ bytes }) => bytes)), 'batches of the follower', 'records').equals(
+      whole,
+    );
   },
 });

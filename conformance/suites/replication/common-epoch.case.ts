@@ -22,7 +22,7 @@ export default defineCase({
     const asked = leader.positions
       .filter(({ currentLeaderEpoch }) => currentLeaderEpoch === leader.leaderEpoch)
       .map(({ fetchOffset, lastFetchedEpoch }) => [fetchOffset, lastFetchedEpoch]);
-    context.expect('REP-014', asked, 'fetch offsets and last fetched epochs').equals([
+    context.expect('REP-014', asked, 'fetch offsets and last fetched epochs', 'offset').equals([
       [6n, 3], // The leader has no records of epoch 3. Its epoch 2 ends at 4.
       [4n, 1], // The follower has none of epoch 2. The leader has none of epoch 1; its epoch 0 ends at 1.
       [1n, 0],

@@ -41,7 +41,7 @@ export default defineCase({
     await untilInSync(client, damaged, [source, follower], 'ISR-003');
     const connection = await client.connect(follower);
     const read = valuesOf(await readUpTo(client, damaged, 3n, { connection }));
-    expect('REP-004', read, 'records of the follower after the repair').equals(['a0', 'b0', 'c0']);
+    expect('REP-004', read, 'records of the follower after the repair', 'records').equals(['a0', 'b0', 'c0']);
     evidence('repaired');
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
@@ -38,16 +37,19 @@ export default defineCase({
     };
     for (const offset of [3n, 4n]) {
       const { errorCode, partition, batches } = await fetchAsReplica(offset, before.leaderEpoch);
-      expect('REP-010', errorCode, `error code at offset ${offset}`).equals(NONE);
+      expect('REP-010', errorCode, `error code at offset ${offset}`).isError('NONE');
       expect('REP-010', partition.divergingEpoch, `diverging epoch at offset ${offset}`).equals({
         epoch: before.leaderEpoch,
         endOffset: 2n,
       });
-      expect('REP-010', batches.length, `batches at offset ${offset}`).equals(0);
+      expect('REP-010', batches.length, `batches at offset ${offset}`, 'records').equals(0);
       evidence('diverging');
     }
     const common = await fetchAsReplica(2n, before.leaderEpoch);
-    expect('REP-010', valuesOf(common.batches), 'records after the common prefix').equals(['b0', 'b1']);
+    expect('REP-010', valuesOf(common.batches), 'records after the common prefix', 'records').equals([
+      'b0',
+      'b1',
+    ]);
 
     const other = leader === next ? last : next;
     await cluster.cut(leader, other);
@@ -55,7 +57,9 @@ export default defineCase({
     await client.store(topic, 0, bytes, { acks: 1, connection });
     const consumed = await client.fetch(topic, 0, 4n, { maxWaitMs: 0, connection });
     const replicated = await fetchAsReplica(4n, leaderEpoch);
-    expect('REP-008', valuesOf(replicated.batches), 'records above the high watermark').equals(['c0']);
+    expect('REP-008', valuesOf(replicated.batches), 'records above the high watermark', 'records').equals([
+      'c0',
+    ]);
     if (consumed.highWatermark === 4n) evidence('uncommitted');
     await cluster.mend(leader, other);
   },

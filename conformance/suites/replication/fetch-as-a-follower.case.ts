@@ -45,7 +45,7 @@ export default defineCase({
     } else expect('FEN-001', (await fetchAs(0n)).errorCode, 'error code without an epoch').isError('NONE');
 
     const first = await fetchAs(0n);
-    expect('REP-008', first.batches.length, 'batches above the high watermark').equals(1);
+    expect('REP-008', first.batches.length, 'batches above the high watermark', 'records').equals(1);
     const received = await client.fetch(topic, 0, 0n, { maxWaitMs: 0 });
     expect('REP-009', received.highWatermark, 'high watermark after the follower received them').equals(0n);
     const second = await fetchAs(2n);

@@ -31,7 +31,7 @@ export default defineCase({
     const { logStartOffset } = await client.fetch(topic, 0, 3n, { connection });
     expect('REP-006', logStartOffset, 'log start offset of the new replica').equals(3n);
     const read = valuesOf(await readUpTo(client, topic, 6n, { connection, from: 3n }));
-    expect('REP-006', read.at(-1), 'last record of the new replica').equals('b0');
+    expect('REP-006', read.at(-1), 'last record of the new replica', 'records').equals('b0');
 
     const left = await client.eventually(
       async () => await namesIn(cluster.disk(from), ''),

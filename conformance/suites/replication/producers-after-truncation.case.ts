@@ -62,11 +62,12 @@ export default defineCase({
         'REP-018',
         [answer.errorCode, answer.baseOffset],
         `error code and offset for a retry of the batch ${what}`,
+        ['error'],
       )
         .equals([NONE, offset])
         .orStop();
     }
-    expect('REP-018', valuesOf(await readUpTo(client, topic, 3n)), 'records').equals([
+    expect('REP-018', valuesOf(await readUpTo(client, topic, 3n)), 'records', 'log').equals([
       'kept0',
       'other0',
       'removed0',

@@ -38,7 +38,7 @@ export default defineCase({
     await producer.write(1, 'last');
     for (const node of cluster.nodes) {
       const read = valuesOf(await readUpTo(client, topic, 4n, { connection: await client.connect(node) }));
-      expect('REP-001', read, `records at broker ${node}`).equals(producer.acknowledged);
+      expect('REP-001', read, `records at broker ${node}`, 'log').equals(producer.acknowledged);
     }
   },
 });

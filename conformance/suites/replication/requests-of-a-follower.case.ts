@@ -14,7 +14,7 @@ export default defineCase({
     const { expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     const first = await leader.eventually();
-    expect('REP-011', first, 'Fetch without records').equals({
+    expect('REP-011', first, 'Fetch without records', 'offset').equals({
       fetchOffset: 0n,
       lastFetchedEpoch: -1,
       currentLeaderEpoch: 0,

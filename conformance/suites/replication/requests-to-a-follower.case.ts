@@ -34,8 +34,9 @@ export default defineCase({
     expect('PURG-004', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
     if (reply.kind === 'answer') {
       const { errorCode, batches } = readFetch(reply.body);
-      if (errorCode === NONE) expect('PURG-004', batches.length, 'batches that end the wait').atLeast(1);
-      expect('FET-033', batches.length, 'batches for the consumer').equals(2);
+      if (errorCode === NONE)
+        expect('PURG-004', batches.length, 'batches that end the wait', 'records').atLeast(1);
+      expect('FET-033', batches.length, 'batches for the consumer', 'records').equals(2);
     }
 
     const listed = async (replicaId: number, timestamp: bigint) => {
@@ -63,17 +64,16 @@ export default defineCase({
     for (const [what, code] of Object.entries(codes))
       expect('ISR-026', code, `error code of ${what}`).isError('NOT_LEADER_OR_FOLLOWER');
     const { logStartOffset } = readFetch(await connection.call('Fetch', 12, fetch));
-    expect('ISR-026', logStartOffset, 'log start offset after DeleteRecords').equals(0n);
+    expect('ISR-026.1', logStartOffset, 'log start offset after DeleteRecords').equals(0n);
 
     for (const [timestamp, wanted] of [
       [special.latest, 3n],
       [special.earliest, 0n],
     ] as const) {
       const { errorCode, offset } = await listed(debuggerId, timestamp);
-      expect('LOF-020', [errorCode, offset], `error code and offset for timestamp ${timestamp}`).equals([
-        NONE,
-        wanted,
-      ]);
+      expect('LOF-020', [errorCode, offset], `error code and offset for timestamp ${timestamp}`, [
+        'error',
+      ]).equals([NONE, wanted]);
     }
   },
 });

@@ -34,7 +34,7 @@ export default defineCase({
     const leader = await SessionLeader.open(context);
     const followed = async (what: string): Promise<void> => {
       await leader.serve();
-      expect('REP-024', leader.known, `log start and fetch offsets in the session ${what}`)
+      expect('REP-024', leader.known, `log start and fetch offsets in the session ${what}`, 'offset')
         .equals(leader.wanted)
         .orStop();
     };
@@ -50,7 +50,9 @@ export default defineCase({
     const [elsewhere] = await other.lead(topicName('other'), 1);
     elsewhere!.logEndOffset = 2n;
     await other.serve();
-    expect('REP-024', other.known, 'offsets in the session with another leader').equals(other.wanted);
+    expect('REP-024', other.known, 'offsets in the session with another leader', 'offset').equals(
+      other.wanted,
+    );
 
     b!.logStartOffset = 1n;
     await followed('after a new log start offset');

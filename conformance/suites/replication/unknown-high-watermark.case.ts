@@ -57,6 +57,6 @@ export default defineCase({
     await cluster.stop(next, 'kill');
     await untilLeader(context, topic, [last], 'ELE-001');
     const read = await readUpTo(client, topic, 1n, { connection: await client.connect(last) });
-    expect('REP-001', valuesOf(read), 'records at the last replica').equals(['a0']);
+    expect('REP-001', valuesOf(read), 'records at the last replica', 'records').equals(['a0']);
   },
 });

@@ -54,8 +54,14 @@ export default defineCase({
       await leader.answerWith({ errorCode: errorCodes[error], records: next(), highWatermark: 2n });
       const offset = await nextOffset();
       const waitedMs = (await client.now()).monotonicMs - before.monotonicMs;
-      expect('REP-021', [offset, ...(await known())], `offsets after ${error}`).equals([2n, 0n, 0n]);
-      expect('REP-021', waitedMs, `milliseconds until the Fetch after ${error}`).atLeast(0.9 * backoffMs);
+      expect('REP-021', [offset, ...(await known())], `offsets after ${error}`, 'offset').equals([
+        2n,
+        0n,
+        0n,
+      ]);
+      expect('REP-021', waitedMs, `milliseconds until the Fetch after ${error}`, 'duration').atLeast(
+        0.9 * backoffMs,
+      );
     }
 
     for (const [logStartOffset, highWatermark, wanted] of [

@@ -29,7 +29,7 @@ export default defineCase({
 
     for (let i = 0; i < 5; i++) {
       const other = await client.tryRequest('ApiVersions', 0, {});
-      expect('PIPE-008', other, 'reply to another client meanwhile').isAnswer().orStop();
+      expect('PIPE-008.1', other, 'reply to another client meanwhile').isAnswer().orStop();
       await client.sleep(20);
     }
     for (let i = 0; i < fetches; i++) {
@@ -40,11 +40,11 @@ export default defineCase({
         `response ${i} when the client reads`,
       );
       const answer = decodeResponse('Fetch', version, frame);
-      expect('PIPE-008', answer.header.correlationId, 'correlation id of the response').equals(i).orStop();
+      expect('PIPE-008.2', answer.header.correlationId, 'correlation id of the response').equals(i).orStop();
       if (Number(answer.body.throttleTimeMs) > 0)
         untestable('the account was throttled: the case reads 5 MB at once');
       const { records } = readFetch(answer.body);
-      expect('PIPE-008', records.length, `bytes in response ${i}`).atLeast(valueBytes);
+      expect('PIPE-008.2', records.length, `bytes in response ${i}`).atLeast(valueBytes);
       evidence('bytesFetched', records.length);
     }
   },

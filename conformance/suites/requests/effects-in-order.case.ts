@@ -38,7 +38,7 @@ export default defineCase({
       const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(0);
       if (correlationId === produceId) untestable('the broker responds to a Produce with acks=0 (PRD-001)');
       const { offset } = readListOffset(decodeResponse('ListOffsets', list, frame).body, list);
-      expect('PIPE-001', offset, `log end after ${round} batches`).equals(round);
+      expect('PIPE-001.2', offset, `log end after ${round} batches`).equals(round);
       evidence('rounds');
     }
   },

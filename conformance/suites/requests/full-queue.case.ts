@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
@@ -34,7 +33,7 @@ export default defineCase({
           'response to a queued Produce',
         );
         const { errorCode, baseOffset } = readProduce(response);
-        expect('PIPE-003', errorCode, 'error code').equals(NONE);
+        expect('PIPE-003', errorCode, 'error code').isError('NONE');
         offsets.add(baseOffset);
         evidence('recordsAcknowledged');
       }

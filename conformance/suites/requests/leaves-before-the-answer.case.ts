@@ -25,11 +25,11 @@ export default defineCase({
         intervalMs: 20,
       });
       await leaving.close();
-      expect('PIPE-006', end, `log end after ${left} clients`).equals(left);
+      expect('PIPE-006.1', end, `log end after ${left} clients`).equals(left);
       evidence('left');
     }
     const stored = await client.fetchAll(topic, 0);
-    expect('PIPE-006', stored.length, 'batches in the log').equals(5);
+    expect('PIPE-006.1', stored.length, 'batches in the log', 'records').equals(5);
     await client.expectAlive();
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
@@ -20,9 +19,9 @@ export default defineCase({
       evidence('left');
     }
     const produced = await client.produce(topic, 0, await aBatch(client));
-    expect('PIPE-006', produced.errorCode, 'error code of a Produce after they left').equals(NONE);
+    expect('PIPE-006.2', produced.errorCode, 'error code of a Produce after they left').isError('NONE');
     const fetched = await client.fetch(topic, 0, 0n);
-    expect('PIPE-006', fetched.batches.length, 'batches for another consumer').equals(1);
+    expect('PIPE-006.2', fetched.batches.length, 'batches for another consumer', 'records').equals(1);
     evidence('recordsFetched', fetched.batches.length);
     await client.expectAlive();
   },

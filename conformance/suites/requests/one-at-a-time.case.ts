@@ -26,8 +26,8 @@ export default defineCase({
         'response to the Produce',
       );
       // If the broker had handled the Produce already, it would have completed the Fetch.
-      expect('PIPE-001', readFetch(fetched).records.length, 'bytes that the Fetch returned').equals(0);
-      expect('PIPE-001', readProduce(produced).baseOffset, 'offset of the Produce after it').equals(offset);
+      expect('PIPE-001.1', readFetch(fetched).records.length, 'bytes that the Fetch returned').equals(0);
+      expect('PIPE-001.1', readProduce(produced).baseOffset, 'offset of the Produce after it').equals(offset);
       evidence('rounds');
     }
   },

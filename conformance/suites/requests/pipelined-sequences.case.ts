@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readProduce } from '../../driver/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -31,10 +30,12 @@ export default defineCase({
       const result = readProduce(
         expectResponse(expect, 'PIPE-001', await connection.receive(), `response ${i}`),
       );
-      expect('PIPE-001', result.errorCode, `error code of batch ${i}`).equals(NONE);
+      expect('PIPE-001.1', result.errorCode, `error code of batch ${i}`).isError('NONE');
       offsets.push(result.baseOffset);
       evidence('recordsAcknowledged');
     }
-    expect('PIPE-001', offsets, 'offsets').equals(Array.from({ length: count }, (_, i) => BigInt(i)));
+    expect('PIPE-001.1', offsets, 'offsets', 'offset').equals(
+      Array.from({ length: count }, (_, i) => BigInt(i)),
+    );
   },
 });

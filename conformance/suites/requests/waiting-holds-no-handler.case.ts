@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { readFetch } from '../../driver/data-requests.ts';
@@ -33,7 +32,7 @@ export default defineCase({
       const reply = await connection.receive(patienceMs);
       if (reply.kind !== 'answer')
         return untestable(`Fetch ${i} got no response after the append (PURG-004)`);
-      expect('PIPE-002', readFetch(reply.body).errorCode, 'error code').equals(NONE);
+      expect('PIPE-002', readFetch(reply.body).errorCode, 'error code').isError('NONE');
       evidence('parked');
     }
   },

@@ -1,4 +1,4 @@
-import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
@@ -32,13 +32,18 @@ export default defineCase({
     const before = contents(await client.fetchAll(topic, 0, 2n));
     await afterRetention(context);
 
-    expect('RET-001', await earliest(context, topic), 'earliest offset').equals(2n);
+    expect('RET-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(2n);
     const below = await client.fetch(topic, 0, 1n);
-    expect('RET-001', below.errorCode, 'error code of a fetch below the start').equals(OFFSET_OUT_OF_RANGE);
+    expect('RET-001.2', below.errorCode, 'error code of a fetch below the start').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
     const at = await client.fetch(topic, 0, 2n);
-    expect('RET-001', [at.errorCode, at.batches[0]?.baseOffset], 'a fetch at the start').equals([NONE, 2n]);
+    expect('RET-001.2', [at.errorCode, at.batches[0]?.baseOffset], 'a fetch at the start', ['error']).equals([
+      NONE,
+      2n,
+    ]);
     const after = contents(await client.fetchAll(topic, 0, 2n));
-    expect('RET-001', after, 'records from the start on').equals(before);
+    expect('RET-001.2', after, 'records from the start on').equals(before);
     evidence('kept', after.length);
   },
 });

@@ -37,7 +37,7 @@ export default defineCase({
     for (const [more, gone] of limits) {
       const bytes = 3 * batchBytes + more;
       const at = `earliest offset of six segments of ${batchBytes} bytes under retention.bytes=${bytes}`;
-      expect('RET-002', await earliest(context, topicName(`${bytes}`)), at).equals(gone);
+      expect('RET-002', await earliest(context, topicName(`${bytes}`)), at, 'log-start').equals(gone);
     }
   },
 });

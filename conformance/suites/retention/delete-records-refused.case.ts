@@ -24,19 +24,23 @@ export default defineCase({
       return errorCode;
     };
     expect('DRC-005', await code(topic, 0), 'a compacted topic').isError('POLICY_VIOLATION');
-    expect('DRC-005', await earliest(context, topic), 'earliest offset of the compacted topic').equals(0n);
+    expect(
+      'DRC-005.1',
+      await earliest(context, topic),
+      'earliest offset of the compacted topic',
+      'log-start',
+    ).equals(0n);
     const missing = 'UNKNOWN_TOPIC_OR_PARTITION';
-    expect('DRC-005', await code(topic, 7), 'a partition that does not exist').isError(missing);
-    expect('DRC-005', await code(topicName('absent'), 0), 'a topic that does not exist').isError(missing);
+    expect('DRC-005.2', await code(topic, 7), 'a partition that does not exist').isError(missing);
+    expect('DRC-005.2', await code(topicName('absent'), 0), 'a topic that does not exist').isError(missing);
 
     const both = topicName('both');
     await client.createTopic(both, { configs: { 'cleanup.policy': 'compact,delete' } });
     await client.store(both, 0, batch(records(3, await wallClock(client))));
     const allowed = await deleteRecords(client, both, 1n, { version });
-    expect('DRC-005', [allowed.errorCode, allowed.lowWatermark], 'response for compact,delete').equals([
-      NONE,
-      1n,
-    ]);
+    expect('DRC-005.1', [allowed.errorCode, allowed.lowWatermark], 'response for compact,delete', [
+      'error',
+    ]).equals([NONE, 1n]);
     await client.expectAlive();
   },
 });

@@ -1,4 +1,4 @@
-import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -26,40 +26,47 @@ export default defineCase({
     // At the base offset of a batch, inside a batch, at its last record, and at the log end offset.
     for (const target of [4n, 6n, 7n, 12n]) {
       const { errorCode, lowWatermark } = await deleteRecords(client, topic, target, { version });
-      expect('DRC-001', errorCode, `error code of a deletion up to ${target}`).equals(NONE);
-      expect('DRC-001', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
-      expect('DRC-001', await earliest(context, topic), 'earliest offset').equals(target);
+      expect('DRC-001.1', errorCode, `error code of a deletion up to ${target}`).isError('NONE');
+      expect('DRC-001.2', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
+      expect('DRC-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(target);
       const { offset, timestamp } = await client.listOffset(topic, 0, special.earliest);
       if (lowWatermark >= target)
-        expect('LOF-002', [offset, timestamp], 'offset and timestamp of −2').equals([target, -1n]);
+        expect('LOF-002.1', [offset, timestamp], 'offset and timestamp of −2', ['offset', 'detail']).equals([
+          target,
+          -1n,
+        ]);
       const below = await client.fetch(topic, 0, target - 1n);
-      expect('DRC-001', below.errorCode, `error code of a fetch at ${target - 1n}`).equals(
-        OFFSET_OUT_OF_RANGE,
+      expect('DRC-001.3', below.errorCode, `error code of a fetch at ${target - 1n}`).isError(
+        'OFFSET_OUT_OF_RANGE',
       );
       const at = await client.eventually(
         async () => await client.fetch(topic, 0, target, { maxWaitMs: 0 }),
         (result) => target === 12n || result.errorCode !== NONE || result.batches.length > 0,
       );
       expect(
-        'DRC-001',
+        'DRC-001.3',
         [at.errorCode, at.logStartOffset],
         `error code and log start of a fetch at ${target}`,
+        ['error'],
       ).equals([NONE, target]);
-      expect('DRC-001', offsetsOf(at).includes(target), `it returns record ${target}`).equals(target < 12n);
+      expect('DRC-001.3', offsetsOf(at).includes(target), `it returns record ${target}`, 'records').equals(
+        target < 12n,
+      );
       for (const again of target === 7n ? [7n, 0n] : []) {
         const repeated = await deleteRecords(client, topic, again, { version });
         const answer = [repeated.errorCode, repeated.lowWatermark, await earliest(context, topic)];
-        expect(
-          'DRC-003',
-          answer,
-          `error, low watermark and start after another deletion up to ${again}`,
-        ).equals([0, 7n, 7n]);
+        expect('DRC-003', answer, `error, low watermark and start after another deletion up to ${again}`, [
+          'error',
+        ]).equals([0, 7n, 7n]);
         evidence('unchanged');
       }
       for (const wrong of target === 6n ? [13n, maxInt64, -2n, -maxInt64] : []) {
         const refused = await deleteRecords(client, topic, wrong, { version });
         const answer = [refused.errorCode, await earliest(context, topic)];
-        expect('DRC-004', answer, `error and start after a deletion up to ${wrong}`).equals([1, 6n]);
+        expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
+          compares: ['error'],
+          api: 'DeleteRecords',
+        }).equals([1, 6n]);
         if (refused.errorCode !== NONE)
           expect('WIRE-021', refused.lowWatermark, 'low watermark returned with an error').equals(-1n);
         evidence('refused');
@@ -71,7 +78,9 @@ export default defineCase({
     await client.store(other, 0, batch(records(5, await wallClock(client))));
     const all = await deleteRecords(client, other, -1n, { version });
     const answer = [all.errorCode, all.lowWatermark, await earliest(context, other)];
-    expect('DRC-004', answer, 'error, low watermark and start after a deletion up to -1').equals([0, 5n, 5n]);
+    expect('DRC-004.2', answer, 'error, low watermark and start after a deletion up to -1', ['error']).equals(
+      [0, 5n, 5n],
+    );
     await client.expectAlive();
   },
 });

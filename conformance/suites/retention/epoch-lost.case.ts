@@ -31,16 +31,15 @@ export default defineCase({
       const { errorCode, epoch, endOffset } = await endOfEpoch(client, version, { topic, leaderEpoch: old });
       return [errorCode, epoch, endOffset];
     };
-    expect('OLE-005', await ask(), 'error, epoch and end offset while the epoch has records').equals([
-      0,
-      old,
-      3n,
-    ]);
+    expect('OLE-005', await ask(), 'error, epoch and end offset while the epoch has records', [
+      'error',
+    ]).equals([0, old, 3n]);
     await deleteRecords(client, topic, 3n);
     expect(
       'OLE-005',
       await ask(),
       'error, epoch and end offset after the records of the epoch were deleted',
+      ['error'],
     ).equals([0, old, 3n]);
   },
 });

@@ -24,6 +24,7 @@ export default defineCase({
       'RET-004',
       await earliest(context, topic),
       'earliest offset if the second segment has a future timestamp',
+      'time',
     ).equals(1n);
   },
 });

@@ -38,11 +38,14 @@ export default defineCase({
         `start and end after ${count} old segments`,
       ).equals([BigInt(count), BigInt(count)]);
       const next = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
-      expect('RET-006', [next.errorCode, next.baseOffset], 'error code and offset of the next append').equals(
-        [NONE, BigInt(count)],
-      );
+      expect('RET-006', [next.errorCode, next.baseOffset], 'error code and offset of the next append', [
+        'error',
+      ]).equals([NONE, BigInt(count)]);
       const read = await client.fetch(topic, 0, BigInt(count));
-      expect('RET-006', [read.errorCode, read.batches.length], 'a fetch at the new start').equals([NONE, 1]);
+      expect('RET-006', [read.errorCode, read.batches.length], 'a fetch at the new start', ['error']).equals([
+        NONE,
+        1,
+      ]);
     }
   },
 });

@@ -35,7 +35,7 @@ export default defineCase({
     }
     await deleteRecords(client, topic, BigInt(batches - 1));
     await afterRetention(context);
-    expect('RET-008', await earliest(context, topic), 'earliest offset').equals(BigInt(batches - 1));
+    expect('RET-008.1', await earliest(context, topic), 'earliest offset').equals(BigInt(batches - 1));
     for (let at = 0; at < fetches; at++) {
       const reply = await connection.receive(60_000);
       const response = expectResponse(
@@ -47,16 +47,15 @@ export default defineCase({
       const answer = readFetch(response);
       evidence('answers');
       if (answer.errorCode === OFFSET_OUT_OF_RANGE) {
-        expect('RET-008', answer.records.length, 'bytes of records with OFFSET_OUT_OF_RANGE').equals(0);
+        expect('RET-008.1', answer.records.length, 'bytes of records with OFFSET_OUT_OF_RANGE').equals(0);
         continue;
       }
       const [first] = answer.batches;
-      expect('RET-008', [answer.errorCode, first?.baseOffset], 'error code and first batch').equals([
-        NONE,
-        BigInt(at),
-      ]);
+      expect('RET-008.1', [answer.errorCode, first?.baseOffset], 'error code and first batch', [
+        'error',
+      ]).equals([NONE, BigInt(at)]);
       expect(
-        'RET-008',
+        'RET-008.1',
         answer.batches.every(({ crcValid }) => crcValid),
         'checksums of all batches',
       ).equals(true);

@@ -44,7 +44,9 @@ export default defineCase({
     await createSegmented(context, second, configs);
     const { afterMs } = await expire(context, second);
     // A check that was late is followed sooner by the next one.
-    expect('RET-013', afterMs - beforeMs, 'milliseconds between two checks').atLeast(intervalMs / 4);
+    expect('RET-013', afterMs - beforeMs, 'milliseconds between two checks', 'duration').atLeast(
+      intervalMs / 4,
+    );
 
     const askedMs = (await client.now()).monotonicMs;
     await client.deleteTopic(first);
@@ -56,6 +58,6 @@ export default defineCase({
       'directories of the deleted topic',
     ).equals([]);
     const keptMs = (await client.now()).monotonicMs - askedMs;
-    expect('LOG-019', keptMs, 'milliseconds until they were removed').atLeast(0.9 * delayMs);
+    expect('LOG-019', keptMs, 'milliseconds until they were removed', 'duration').atLeast(0.9 * delayMs);
   },
 });

@@ -33,7 +33,7 @@ export default defineCase({
     await afterRetention(context, 'age');
     for (const [name, ms, bytes, start] of topics) {
       const at = `earliest offset with retention.ms=${ms} and retention.bytes=${bytes}`;
-      expect('RET-005', await earliest(context, topicName(name)), at).equals(start);
+      expect('RET-005', await earliest(context, topicName(name)), at, 'log-start').equals(start);
     }
   },
 });

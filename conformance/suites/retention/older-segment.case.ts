@@ -21,7 +21,7 @@ export default defineCase({
         maxWaitMs: longWaitMs,
       });
       const waitedMs = (await client.now()).monotonicMs - monotonicMs;
-      expect('FET-030', waitedMs, `milliseconds of a fetch at ${offset}`).atMost(patienceMs);
+      expect('FET-030', waitedMs, `milliseconds of a fetch at ${offset}`, 'duration').atMost(patienceMs);
       expect(
         'FET-030',
         [batches[0]?.baseOffset, records.length >= batchBytes],

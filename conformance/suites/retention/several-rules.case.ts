@@ -82,7 +82,7 @@ export default defineCase({
         async () => await earliest(context, topicName(name)),
         (offset) => offset >= start,
       );
-      expect(requirement, found, `earliest offset of ${name}`).equals(start);
+      expect(requirement, found, `earliest offset of ${name}`, 'log-start').equals(start);
     }
   },
 });

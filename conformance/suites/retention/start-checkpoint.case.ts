@@ -45,6 +45,7 @@ export default defineCase({
       'DRC-002',
       left.map(({ offset }) => offset).filter((at) => at >= 4n),
       'remaining offsets',
+      'log',
     ).equals([4n, 5n]);
   },
 });

@@ -41,7 +41,9 @@ export default defineCase({
       untestable('the records are committed without the follower');
     await afterRetention(context);
     const start = async (): Promise<bigint> => await earliest(context, topic);
-    expect('RET-003', await start(), 'log start offset while the follower has no record').equals(0n);
+    expect('RET-003', await start(), 'log start offset while the follower has no record', 'log-start').equals(
+      0n,
+    );
     evidence('kept');
 
     await cluster.mend(leader, follower);

@@ -32,12 +32,13 @@ export default defineCase({
     }
     await afterRetention(context, 'age');
     await afterRetention(context, 'size');
-    expect('RET-011', await earliest(context, topic), 'earliest offset').equals(0n);
+    expect('RET-011', await earliest(context, topic), 'earliest offset', 'lost-records').equals(0n);
     const kept = contents(await client.fetchAll(topic, 0));
     expect(
       'RET-011',
       kept.map(({ key }) => key),
       'keys of a compacted topic, all different',
+      'log',
     ).equals(['row-0', 'row-1', 'row-2', 'row-3', 'row-4']);
     evidence('kept', kept.length);
   },

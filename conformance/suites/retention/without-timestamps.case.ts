@@ -26,7 +26,17 @@ export default defineCase({
 
     await client.sleep(2 * shortMs);
     await afterRetention(context, 'age');
-    expect('RET-014', await earliest(context, long), 'earliest offset with a retention of a day').equals(0n);
-    expect('RET-014', await earliest(context, short), `earliest offset with ${shortMs} ms`).atLeast(1n);
+    expect(
+      'RET-014',
+      await earliest(context, long),
+      'earliest offset with a retention of a day',
+      'lost-records',
+    ).equals(0n);
+    expect(
+      'RET-014',
+      await earliest(context, short),
+      `earliest offset with ${shortMs} ms`,
+      'log-start',
+    ).atLeast(1n);
   },
 });

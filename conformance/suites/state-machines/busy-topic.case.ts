@@ -52,10 +52,10 @@ export default defineCase({
     };
 
     await errorOfReassignment(client, moved, [silent]);
-    expect('RAS-014', await list(0, 1), 'partition, adding and removing replicas').equals([
+    expect('RAS-014.1', await list(0, 1), 'partition, adding and removing replicas').equals([
       [0, [silent], [node]],
     ]);
-    expect('RAS-014', await list(1), 'rows for the other partition').equals([]);
+    expect('RAS-014.2', await list(1), 'rows for the other partition').equals([]);
     const id = 'STM-020';
     await expectNoEffect(context, async () => await znodeOf(moved), [
       {

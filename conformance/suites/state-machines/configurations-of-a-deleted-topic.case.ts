@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -30,12 +29,13 @@ export default defineCase({
       'STM-016',
       await errorInNewTopic({}),
       'error code of a batch above max.message.bytes of the deleted topic',
-    ).equals(NONE);
+    ).isError('NONE');
     await client.deleteTopic(topic);
     expect(
       'STM-016',
       await errorInNewTopic(smallLimit),
       'error code of a batch above max.message.bytes of the new topic',
+      'error',
     ).equals(first);
   },
 });

@@ -28,7 +28,9 @@ export default defineCase({
       expect('STM-021', await zookeeper.children('/brokers/topics'), `topics ${when}`)
         .holds((names: readonly string[]) => names.includes(topic), 'the topic stays')
         .orStop();
-      expect('STM-021', valuesOf(await readUpTo(client, topic, 1n)), `records ${when}`).equals(['kept0']);
+      expect('STM-021', valuesOf(await readUpTo(client, topic, 1n)), `records ${when}`, 'log').equals([
+        'kept0',
+      ]);
     };
 
     await zookeeper.change({ create: `${orders}/${topic}` });

@@ -92,6 +92,7 @@ export default defineCase({
         'STM-023',
         await write(3 * lagMs),
         'error code of Produce after another node wrote the znode',
+        'error',
       ).notEquals(NONE);
       expect('STM-023', (await zookeeper.get(path))?.data, 'state after it').equals(data);
     }

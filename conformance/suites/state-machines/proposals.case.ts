@@ -68,6 +68,7 @@ export default defineCase({
         'STM-035',
         [errorCode, isr, partitionEpoch],
         `error code, ISR and partition epoch of version ${version}`,
+        ['error'],
       ).equals([NONE, [leader], 1]);
       expect('STM-035', (await storedPartition(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
     }

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
@@ -45,11 +44,16 @@ export default defineCase({
 
     for (let offset = 0n; offset < end; offset++) {
       const { errorCode, batches, partition } = await topic.fetch(offset, { isolationLevel: 1 });
-      expect('TIR-026', errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
-      expect('TIR-020', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();
+      expect('TIR-026.1', errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
+      expect('TIR-020.1', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();
       const delivered = batches.filter(isCommitted((partition.abortedTransactions ?? []) as readonly Tree[]));
       const committed = rowsOf(batches).filter((row) => !aborted.includes(row.offset));
-      expect('TIR-026', rowsOf(delivered), `records that a consumer delivers from offset ${offset} on`)
+      expect(
+        'TIR-026',
+        rowsOf(delivered),
+        `records that a consumer delivers from offset ${offset} on`,
+        'records',
+      )
         .equals(committed)
         .orStop();
     }

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -18,10 +17,12 @@ export default defineCase({
     // Inside a remote segment, at the last and the first offset of one, and inside the local one.
     for (const start of [7n, 9n, 15n, 21n]) {
       const deleted = await deleteRecords(client, topic.name, start);
-      expect('TIR-014', deleted.errorCode, `error code of DeleteRecords to ${start}`).equals(NONE).orStop();
+      expect('TIR-014.1', deleted.errorCode, `error code of DeleteRecords to ${start}`)
+        .isError('NONE')
+        .orStop();
       if (start === 9n) await afterTiering(context);
       expect(
-        'TIR-014',
+        'TIR-014.1',
         await topic.offset(special.earliest),
         `log start offset after DeleteRecords to ${start}`,
       ).equals(start);
@@ -35,9 +36,11 @@ export default defineCase({
     // The segment is copied with a record that is deleted already.
     await topic.write(10);
     await topic.untilRemote(30n);
-    expect('TIR-014', await topic.offset(special.earliest), 'log start offset after the next copies').equals(
-      21n,
-    );
+    expect(
+      'TIR-014.1',
+      await topic.offset(special.earliest),
+      'log start offset after the next copies',
+    ).equals(21n);
     expect(
       'TIR-014',
       (await topic.fetch(20n)).errorCode,

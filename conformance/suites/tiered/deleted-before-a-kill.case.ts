@@ -32,7 +32,7 @@ export default defineCase({
       await topic.expectRead('TIR-059', `the remaining records ${what}`, 7n);
       const { errorCode, batches } = await topic.fetch(5n);
       const deleted = rowsOf(batches).filter(({ offset }) => offset < 7n);
-      expect('TIR-059', deleted, `the deleted records ${what}`).equals([]);
+      expect('TIR-059', deleted, `the deleted records ${what}`, 'records').equals([]);
       expect('TIR-059', errorCode, `error code at a deleted offset ${what}`).isError('OFFSET_OUT_OF_RANGE');
     }
   },

@@ -58,15 +58,15 @@ export default defineCase({
         );
         const at = `for the partitions ${order.join(', ')} with max_bytes ${maxBytes} and partition_max_bytes ${partitionMaxBytes}`;
         const [whole] = parseBatches(first, { tolerant: true });
-        expect('TIR-023', whole?.baseOffset, `offset of the first whole batch ${at}`).equals(0n).orStop();
+        expect('TIR-023.2', whole?.baseOffset, `offset of the first whole batch ${at}`).equals(0n).orStop();
         const firstBytes = whole!.bytes.length;
-        expect('TIR-023', first.length, `bytes of the first partition ${at}`).atMost(
+        expect('TIR-023.1', first.length, `bytes of the first partition ${at}`, 'detail').atMost(
           Math.max(partitionMaxBytes, firstBytes),
         );
         for (const { length } of others)
-          expect('TIR-023', length, `bytes of a later partition ${at}`).atMost(partitionMaxBytes);
+          expect('TIR-023.1', length, `bytes of a later partition ${at}`, 'detail').atMost(partitionMaxBytes);
         const total = others.reduce((sum, { length }) => sum + length, first.length);
-        expect('TIR-023', total, `all bytes ${at}`).atMost(Math.max(maxBytes, firstBytes));
+        expect('TIR-023.1', total, `all bytes ${at}`, 'detail').atMost(Math.max(maxBytes, firstBytes));
       }
     }
   },

@@ -52,13 +52,15 @@ export default defineCase({
       expect(id, await topic.offset(special.earliestLocal), `local log start offset ${under}`).equals(
         localStart,
       );
-      expect(id, await topic.offset(special.earliest), `log start offset ${under}`).equals(0n);
+      expect(id, await topic.offset(special.earliest), `log start offset ${under}`, 'log-start').equals(0n);
 
       const directories = await describe(await atLeaderOf(client, topic.name), [
         { topic: topic.name, partitions: [0] },
       ]);
       const sizes = directories.flatMap(({ replicas }) => replicas.map(({ sizeBytes }) => sizeBytes));
-      expect('TIR-052', sizes, `size ${under}`).equals([(23n - localStart) * BigInt(topic.batchBytes)]);
+      expect('TIR-052', sizes, `size ${under}`, 'other').equals([
+        (23n - localStart) * BigInt(topic.batchBytes),
+      ]);
     }
   },
 });

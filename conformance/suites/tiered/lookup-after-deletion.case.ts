@@ -19,6 +19,8 @@ export default defineCase({
     await topic.write(23, { timestampOf: (index) => topic.timestampOf(index === 1 ? 7 : index) });
     await topic.untilRemote(20n);
     await deleteRecords(client, topic.name, 3n);
-    expect('TIR-031', await topic.offset(topic.timestampOf(7)), 'offset for the time of record 7').equals(7n);
+    expect('TIR-031', await topic.offset(topic.timestampOf(7)), 'offset for the time of record 7', {
+      key: 'offset',
+    }).equals(7n);
   },
 });

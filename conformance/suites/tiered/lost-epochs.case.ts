@@ -20,11 +20,14 @@ export default defineCase({
     });
     await untilServed(client, topic.name);
     await afterTiering(context);
-    expect('TIR-062', await topic.offset(special.earliest), 'log start offset')
+    expect('TIR-062', await topic.offset(special.earliest), 'log start offset', {
+      compares: 'log-start',
+      key: 'log-start',
+    })
       .equals(0n)
       .orStop();
-    expect('TIR-062', (await topic.fetch(0n)).errorCode, 'error code at offset 0')
-      .equals(0)
+    expect('TIR-062', (await topic.fetch(0n)).errorCode, 'error code at offset 0', { key: 'fetch' })
+      .isError('NONE')
       .orStop();
     await topic.expectRead('TIR-062', 'the records');
   },

@@ -33,8 +33,8 @@ export default defineCase({
     await afterTiering(context, running);
     const start = await topic.offset(special.earliest);
     const what = 'log start offset of 28 batches under a limit of 18';
-    expect('TIR-012', start, what).atLeast(6n).orStop();
-    expect('TIR-012', start, what).atMost(10n).orStop();
+    expect('TIR-012.1', start, what, 'log-start').atLeast(6n).orStop();
+    expect('TIR-012.2', start, what, 'log-start').atMost(10n).orStop();
     if (start === 6n) untestable('the log still has a record of the old leader');
 
     const left = await untilTiered(

@@ -35,8 +35,11 @@ export default defineCase({
     });
     await afterTiering(context);
     const { delivered, errorCode } = await fetchCommitted(topic, 0n);
-    expect('TIR-060', errorCode, 'error code').equals(0).orStop();
+    expect('TIR-060', errorCode, 'error code').isError('NONE').orStop();
     const offsets = delivered.map(({ offset }) => offset).filter((offset) => offset < 5n);
-    expect('TIR-060', offsets, 'offsets below 5 that a consumer gets').equals([0n, 1n, 2n, 4n]);
+    expect('TIR-060', offsets, 'offsets below 5 that a consumer gets', {
+      compares: 'records',
+      key: 'aborted-offsets',
+    }).equals([0n, 1n, 2n, 4n]);
   },
 });

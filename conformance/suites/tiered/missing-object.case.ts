@@ -16,15 +16,19 @@ async function expectNoSkip(
 ): Promise<void> {
   const offset = BigInt(index);
   const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-034', errorCode, `error code of a Fetch without ${lost}`).notEquals(OFFSET_OUT_OF_RANGE);
+  expect('TIR-034.1', errorCode, `error code of a Fetch without ${lost}`, 'error').notEquals(
+    OFFSET_OUT_OF_RANGE,
+  );
   const rows = rowsOf(batches);
-  expect('TIR-034', rows, `records without ${lost}`).equals(topic.written(offset).slice(0, rows.length));
+  expect('TIR-034.1', rows, `records without ${lost}`, 'records').equals(
+    topic.written(offset).slice(0, rows.length),
+  );
   const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-034', found.errorCode, `error code of a lookup by time without ${lost}`).notEquals(
+  expect('TIR-034.1', found.errorCode, `error code of a lookup by time without ${lost}`, 'error').notEquals(
     OFFSET_OUT_OF_RANGE,
   );
   if (found.errorCode === NONE)
-    expect('TIR-034', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
+    expect('TIR-034.1', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
 }
 
 /** Partition 0 needs the missing object, partition 1 is local. */
@@ -40,15 +44,19 @@ async function expectOthersServed(
   const fetch = async (): Promise<ReturnType<typeof partitionsOf>> =>
     partitionsOf(await client.call('Fetch', version, body));
   const found = await client.within(5_000, fetch, (each) => each.get(0)?.errorCode !== NONE, tieringPauses);
-  expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(
-    NONE,
-  );
+  expect(
+    'TIR-036',
+    found.get(0)?.errorCode,
+    'error code of the partition without its object',
+    'error',
+  ).notEquals(NONE);
   const records = found.get(1)?.records ?? new Uint8Array(0);
-  expect('TIR-036', found.get(1)?.errorCode, 'error code of the other partition').equals(NONE);
+  expect('TIR-036', found.get(1)?.errorCode, 'error code of the other partition').isError('NONE');
   expect(
     'TIR-036',
     rowsOf(parseBatches(records, { tolerant: true })),
     'records of the other partition',
+    'records',
   ).equals(local.written());
   if (boundaryOf(context) === 'none') return;
   await topic.write(1);
@@ -65,15 +73,17 @@ async function expectNoSkipOfDamage(
   const { client, expect } = context;
   const offset = BigInt(index);
   const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`).notEquals(OFFSET_OUT_OF_RANGE);
+  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`, 'error').notEquals(
+    OFFSET_OUT_OF_RANGE,
+  );
   const offsets = rowsOf(batches)
     .map((row) => row.offset)
     .filter((each) => each >= offset);
-  expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`).equals(
+  expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`, 'records').equals(
     offsets.map((_, at) => offset + BigInt(at)),
   );
   const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`).notEquals(
+  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`, 'error').notEquals(
     OFFSET_OUT_OF_RANGE,
   );
   if (found.errorCode === NONE)

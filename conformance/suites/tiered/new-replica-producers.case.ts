@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
@@ -40,8 +39,8 @@ export default defineCase({
     const delivered: Row[] = [];
     for (let offset = 0n; offset <= marker.baseOffset; ) {
       const answer = await fetchCommitted(topic, offset);
-      expect('TIR-044', answer.errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
-      expect('TIR-044', answer.next, `end of the batches from offset ${offset} on`)
+      expect('TIR-044.1', answer.errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
+      expect('TIR-044.1', answer.next, `end of the batches from offset ${offset} on`)
         .atLeast(offset + 1n)
         .orStop();
       delivered.push(...answer.delivered);
@@ -49,11 +48,15 @@ export default defineCase({
     }
     const isAborted = ({ offset }: Row): boolean => aborted.includes(offset);
     const abortedOffsets = delivered.filter(isAborted).map(({ offset }) => offset);
-    expect('TIR-044', abortedOffsets, 'offsets of aborted records that a consumer gets').equals([]);
+    expect('TIR-044.1', abortedOffsets, 'offsets of aborted records that a consumer gets', {
+      compares: 'records',
+      key: 'aborted-offsets',
+    }).equals([]);
     expect(
-      'TIR-044',
+      'TIR-044.1',
       delivered.filter((row) => !isAborted(row)),
       'the other records',
+      'records',
     ).equals(topic.written());
 
     const end = await topic.offset(special.latest);
@@ -65,6 +68,9 @@ export default defineCase({
       tieringLimits(context),
     );
     const copies = (await topic.read(typeof end === 'bigint' ? end : marker.baseOffset + 1n)).length;
-    expect('TIR-044', copies, 'number of records that a repeated batch appends').equals(0);
+    expect('TIR-044.2', copies, 'number of records that a repeated batch appends', {
+      compares: 'records',
+      key: 'repeated-batch',
+    }).equals(0);
   },
 });

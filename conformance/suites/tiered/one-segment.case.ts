@@ -34,6 +34,7 @@ export default defineCase({
         'TIR-024',
         offsetsOf(await topic.fetch(5n, { partitionMaxBytes: limit })),
         `offsets within ${limit} bytes`,
+        'other',
       ).equals(offsets);
     }
 

@@ -32,7 +32,7 @@ export default defineCase({
     expectRows(context, 'TIR-008', 'the records while the transaction is open', others, topic.written());
 
     const { lastStableOffset } = await topic.fetch(0n, { isolationLevel: 1 });
-    expect('TIR-021', lastStableOffset, 'last stable offset of a Fetch at offset 0').equals(open);
+    expect('TIR-021.1', lastStableOffset, 'last stable offset of a Fetch at offset 0').equals(open);
     await writer.end(true);
     if (boundaryOf(context) === 'visible')
       expect(

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
@@ -11,13 +10,13 @@ const versions = [4, 5, 7, 12, 13];
 async function expectEveryOffset({ expect }: CaseContext, topic: TieredTopic, end: bigint): Promise<void> {
   for (let offset = 0n; offset < end; offset++) {
     const answer = await topic.fetch(offset);
-    expect('TIR-020', answer.errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
+    expect('TIR-020.1', answer.errorCode, `error code at offset ${offset}`).isError('NONE').orStop();
     const rows = rowsOf(answer.batches).filter((row) => row.offset >= offset);
-    expect('TIR-020', rows, `records at offset ${offset}`)
+    expect('TIR-020.1', rows, `records at offset ${offset}`, 'records')
       .equals(topic.written(offset).slice(0, Math.max(1, rows.length)))
       .orStop();
     expect(
-      'TIR-020',
+      'TIR-020.1',
       answer.batches[0]?.records.at(-1)?.offset,
       `end of the first batch at offset ${offset}`,
     ).atLeast(offset);
@@ -32,9 +31,10 @@ async function expectOffsetsInFetch(
   for (const isolationLevel of [0, 1]) {
     const { highWatermark, lastStableOffset, logStartOffset } = await topic.fetch(1n, { isolationLevel });
     const at = `of a remote Fetch with isolation level ${isolationLevel}`;
-    expect('TIR-021', highWatermark, `high watermark ${at}`).equals(end);
-    if (isolationLevel === 1) expect('TIR-021', lastStableOffset, `last stable offset ${at}`).equals(end);
-    if (client.version('Fetch') >= 5) expect('TIR-021', logStartOffset, `log start offset ${at}`).equals(0n);
+    expect('TIR-021.1', highWatermark, `high watermark ${at}`).equals(end);
+    if (isolationLevel === 1) expect('TIR-021.1', lastStableOffset, `last stable offset ${at}`).equals(end);
+    if (client.version('Fetch') >= 5)
+      expect('TIR-021.1', logStartOffset, `log start offset ${at}`).equals(0n);
   }
   for (const offset of [-1n, end + 1n])
     expect('TIR-021', (await topic.fetch(offset)).errorCode, `error code at offset ${offset}`).isError(
@@ -63,7 +63,7 @@ export default defineCase({
     const end = 40n;
     await topic.untilRemote(31n);
 
-    expect('TIR-028', await ends(), 'earliest and latest offset').equals([0n, end]);
+    expect('TIR-028.1', await ends(), 'earliest and latest offset').equals([0n, end]);
     await expectEveryOffset(context, topic, end);
     await expectOffsetsInFetch(context, topic, end);
     const { min = 0, max = 0 } = client.versions('Fetch') ?? {};
@@ -76,12 +76,12 @@ export default defineCase({
       if (boundaryOf(context) === 'visible') await topic.untilLocalStart(end, 'TIR-011');
       else await topic.untilRemote(end);
     }
-    expect('TIR-028', await ends(), 'earliest and latest offset with the fewest local records').equals([
+    expect('TIR-028.1', await ends(), 'earliest and latest offset with the fewest local records').equals([
       0n,
       end,
     ]);
     await topic.write(1);
-    expect('TIR-028', topic.written().at(-1)?.offset, 'offset of the next record').equals(end);
+    expect('TIR-028.2', topic.written().at(-1)?.offset, 'offset of the next record').equals(end);
     await topic.expectRead('TIR-020', 'the records with the fewest local ones');
   },
 });

@@ -32,6 +32,7 @@ export default defineCase({
       'TIR-010',
       await untilTiered(context, localSize, isTrimmed),
       'bytes on the disk of the follower',
+      'other',
     ).holds(isTrimmed, `from 1 to ${most}`);
     await topic.expectRead('TIR-053', 'the records that the follower serves', 0n, { connection });
   },

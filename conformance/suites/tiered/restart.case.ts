@@ -19,13 +19,14 @@ async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, i
       ['Fetch', fetched],
       ['ListOffsets', found],
     ] as const)
-      expect('TIR-040', errorCode, `error code of ${api} after the restart`)
+      expect('TIR-040.2', errorCode, `error code of ${api} after the restart`, 'error')
         .notEquals(OFFSET_OUT_OF_RANGE)
         .orStop();
     if (found.errorCode === NONE)
-      expect('TIR-040', found.offset, 'offset of a lookup by time').equals(offset).orStop();
+      expect('TIR-040.2', found.offset, 'offset of a lookup by time').equals(offset).orStop();
     const [first] = rowsOf(fetched.batches);
-    if (first) expect('TIR-040', first, 'first record').equals(topic.written(offset)[0]).orStop();
+    if (first)
+      expect('TIR-040.1', first, 'first record', 'records').equals(topic.written(offset)[0]).orStop();
     return first !== undefined && found.errorCode === NONE;
   };
   await client.waitFor(

@@ -56,8 +56,8 @@ export default defineCase({
       const { id, configs, least, most } = limits[at]!;
       const start = await topic.offset(special.earliest);
       const under = `under ${JSON.stringify(configs(topic.batchBytes))}`;
-      expect(id, start, `log start offset ${under}`).atLeast(least);
-      expect(id, start, `log start offset ${under}`).atMost(most);
+      expect(id, start, `log start offset ${under}`, 'log-start').atLeast(least);
+      expect(id, start, `log start offset ${under}`, 'log-start').atMost(most);
       await topic.expectRead(id, `the records that must stay ${under}`, most);
     }
   },

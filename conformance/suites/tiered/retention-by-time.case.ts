@@ -22,18 +22,28 @@ export default defineCase({
     await topic.untilLogStart(10n);
     await afterTiering(context);
     const start = await topic.offset(special.earliest);
-    expect('TIR-013', start, 'log start offset when 14 records have expired, five to a segment').atLeast(10n);
-    expect('TIR-013', start, 'log start offset when 14 records have expired').atMost(14n);
+    expect(
+      'TIR-013.1',
+      start,
+      'log start offset when 14 records have expired, five to a segment',
+      'log-start',
+    ).atLeast(10n);
+    expect('TIR-013.1', start, 'log start offset when 14 records have expired', 'log-start').atMost(14n);
     await topic.expectRead('TIR-013', 'the younger records', 14n);
-    expect('TIR-013', (await topic.fetch(9n)).errorCode, 'error code at an expired offset').isError(
+    expect('TIR-013.1', (await topic.fetch(9n)).errorCode, 'error code at an expired offset').isError(
       'OFFSET_OUT_OF_RANGE',
     );
 
     await topic.change({ 'retention.ms': String(30n * minuteMs) });
-    expect('TIR-013', await topic.untilLogStart(23n), 'log start offset when all have expired').equals(23n);
-    expect('TIR-013', await topic.offset(special.latest), 'log end offset').equals(23n);
+    expect(
+      'TIR-013.2',
+      await topic.untilLogStart(23n),
+      'log start offset when all have expired',
+      'log-start',
+    ).equals(23n);
+    expect('TIR-013.2', await topic.offset(special.latest), 'log end offset').equals(23n);
     await topic.write(1);
-    expect('TIR-013', topic.written().at(-1)?.offset, 'offset of the next record').equals(23n);
+    expect('TIR-013.2', topic.written().at(-1)?.offset, 'offset of the next record').equals(23n);
     await topic.expectRead('TIR-013', 'the records afterwards', 23n);
   },
 });

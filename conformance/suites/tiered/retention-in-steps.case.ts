@@ -20,10 +20,10 @@ async function expectKept(
   await afterTiering(context);
   const start = await topic.offset(special.earliest);
   const what = `log start offset of ${length} batches under a limit of ${batches}`;
-  expect('TIR-012', start, what)
+  expect('TIR-012.1', start, what, 'log-start')
     .atLeast(most - 4n)
     .orStop();
-  expect('TIR-012', start, what).atMost(most).orStop();
+  expect('TIR-012.2', start, what, 'log-start').atMost(most).orStop();
   await topic.expectRead('TIR-012', `the last ${batches} records`, most);
 }
 

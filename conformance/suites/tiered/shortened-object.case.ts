@@ -17,13 +17,16 @@ async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bi
     (answer) => answer.errorCode !== NONE || answer.batches.length > 0,
     tieringPauses,
   );
-  expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`).notEquals(
+  expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`, 'error').notEquals(
     OFFSET_OUT_OF_RANGE,
   );
   const rows = rowsOf(batches).filter((row) => row.offset >= offset);
   const first = rows[0]?.offset ?? offset;
-  expect('TIR-035', first, `first offset of a Fetch at the lost offset ${offset}`).equals(offset);
-  expect('TIR-035', rows, `records from offset ${first} on`).equals(
+  expect('TIR-035', first, `first offset of a Fetch at the lost offset ${offset}`, {
+    compares: 'records',
+    key: 'first-offset',
+  }).equals(offset);
+  expect('TIR-035', rows, `records from offset ${first} on`, 'records').equals(
     topic.written(first).slice(0, rows.length),
   );
 }

@@ -40,6 +40,9 @@ export default defineCase({
       await topic.offset(special.earliest),
       'log start offset when the topic is tiered again',
     ).equals(0n);
-    expect('TIR-019', await topic.read(), 'records when the topic is tiered again').equals(topic.written());
+    expect('TIR-019', await topic.read(), 'records when the topic is tiered again', {
+      compares: 'records',
+      key: 'records',
+    }).equals(topic.written());
   },
 });

@@ -55,7 +55,7 @@ export async function expectCommitted(
     }
     offset = next;
   }
-  expect('TIR-026', found, `offsets that a consumer delivers from ${from} on, ${what}`).equals(
+  expect('TIR-026', found, `offsets that a consumer delivers from ${from} on, ${what}`, 'records').equals(
     committed.filter((offset) => offset >= from),
   );
 }

@@ -20,7 +20,7 @@ export default defineCase({
     const topic = await afterUncleanElection(context);
     // A broker whose replicas share their storage may have lost nothing.
     const end = await topic.offset(special.latest);
-    expect('TIR-047', end, 'log end offset of the new leader').atLeast(0n).orStop();
+    expect('TIR-047.1', end, 'log end offset of the new leader').atLeast(0n).orStop();
     topic.forgetFrom(end as bigint);
     await topic.expectRead('TIR-047', 'the records after the election');
 
@@ -32,7 +32,7 @@ export default defineCase({
     // The times of the last lost record in the shared segment, of a later lost one, and of the first new one.
     for (const index of [9, 17, 23].filter((each) => each >= (end as bigint)))
       expect(
-        'TIR-047',
+        'TIR-047.1',
         await topic.offset(topic.timestampOf(index)),
         `offset for the time of record ${index}`,
       ).equals(replacing);

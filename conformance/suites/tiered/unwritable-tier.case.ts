@@ -23,22 +23,21 @@ export default defineCase({
     for (let offset = 8; offset < 23; offset++) {
       const bytes = topic.nextBatch();
       const { errorCode, baseOffset } = await client.produce(topic.name, 0, bytes);
-      if (!expect('TIR-009', errorCode, 'error code of Produce during the outage').equals(NONE).passed) break;
+      if (!expect('TIR-009', errorCode, 'error code of Produce during the outage').isError('NONE').passed)
+        break;
       topic.noteStored(bytes, baseOffset);
     }
     await client.sleep(cluster.waits.tieringMs ?? outageMs);
     const local = topic.written(10n);
     if (local.length > 0) await topic.expectRead('TIR-009', 'the local records during the outage', 10n);
     const { errorCode, offset } = await client.listOffset(topic.name, 0, topic.timestampOf(12));
-    expect(
-      'TIR-032',
-      [errorCode, offset],
-      'error code and offset for a time in a segment whose copy fails',
-    ).equals([NONE, 12n]);
+    expect('TIR-032', [errorCode, offset], 'error code and offset for a time in a segment whose copy fails', [
+      'error',
+    ]).equals([NONE, 12n]);
 
     const errorOfFetch = async (): Promise<number> => (await client.fetch(topic.name, 0, 0n)).errorCode;
     const code = await client.within(outageMs, errorOfFetch, (each) => each !== 0, tieringPauses);
-    expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(NONE);
+    expect('TIR-036', code, 'error code of a remote Fetch during the outage', 'error').notEquals(NONE);
 
     await cluster.remote.setDown(false);
     (await topic.expectRead('TIR-009', 'the records after the outage')).orStop();

@@ -20,26 +20,28 @@ export default defineCase({
 
     const after = await newProducer(context);
     const next = await settled(client, async () => await after.tryInit());
-    expect('TXN-004', next.errorCode, 'final error code of InitProducerId').equals(0).orStop();
-    expect('TXN-002', next.producerId, 'producer id').equals(before.producerId).orStop();
-    expect('TXN-002', next.producerEpoch, 'epoch').atLeast(before.producerEpoch + 1);
+    expect('TXN-004.1', next.errorCode, 'final error code of InitProducerId').isError('NONE').orStop();
+    expect('TXN-002.2', next.producerId, 'producer id', 'other').equals(before.producerId).orStop();
+    expect('TXN-002.2', next.producerEpoch, 'epoch').atLeast(before.producerEpoch + 1);
     const { highWatermark, lastStableOffset } = await endsOf(context, topic);
-    expect('TXN-004', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
+    expect('TXN-004.2', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,
     );
     const { errorCode } = await before.tryWrite(topic, 'fenced ');
     expect(
-      'TXN-003',
+      'TXN-003.2',
       errorCode,
       'error code of Produce with the older epoch, before the new producer has written',
     ).isError('INVALID_PRODUCER_EPOCH');
-    expect('TXN-003', await endOffset(client, topic), 'log end offset after it').equals(highWatermark);
+    expect('TXN-003.2', await endOffset(client, topic), 'log end offset after it', 'records').equals(
+      highWatermark,
+    );
 
     after.take(next);
     await after.add(topic);
     await after.write(topic, 'after ');
     await after.finish(true);
     const values = await committedValues(client, topic, 1);
-    expect('TXN-004', values, 'committed records').equals(['after 0']);
+    expect('TXN-004.1', values, 'committed records', 'records').equals(['after 0']);
   },
 });

@@ -60,9 +60,9 @@ async function commitWithoutFollower(
 
   producer.followCoordinator();
   expect('TXN-041', await endedWith(client, producer, true), 'error code of the repeated EndTxn')
-    .equals(0)
+    .isError('NONE')
     .orStop();
-  expect('TXN-041', await committedValues(client, topic, 1), 'committed records')
+  expect('TXN-041', await committedValues(client, topic, 1), 'committed records', 'log')
     .equals(['a0'])
     .orStop();
 }
@@ -118,7 +118,7 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
     const errorCode = reply.kind === 'answer' ? firstErrorIn(reply.body) : 0;
     const fatal =
       errorCode === 0 || errorRow(errorCode)?.retriable ? null : (errorName(errorCode) ?? errorCode);
-    expect('TXN-042', fatal, `error of ${api} that is not retriable, ${when}`).equals(null);
+    expect('TXN-042.1', fatal, `error of ${api} that is not retriable, ${when}`, 'error').equals(null);
   };
   const askBoth = async (when: string): Promise<void> => {
     await expectRetriable(leader, 'Produce', produce, when);
@@ -139,8 +139,8 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
     async () => await client.produce(topic, 0, bytes, { version, transactionalId }),
     ({ errorCode }) => errorRow(errorCode)?.retriable !== true,
   );
-  expect('TXN-042', written.errorCode, 'error code of Produce when the coordinator is back')
-    .equals(0)
+  expect('TXN-042.2', written.errorCode, 'error code of Produce when the coordinator is back')
+    .isError('NONE')
     .orStop();
   const committed = await client.eventually(
     async () =>
@@ -153,8 +153,8 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
       ),
     (errorCode) => errorRow(errorCode)?.retriable !== true,
   );
-  expect('TXN-042', committed, 'error code of TxnOffsetCommit when the coordinator is back')
-    .equals(0)
+  expect('TXN-042.2', committed, 'error code of TxnOffsetCommit when the coordinator is back')
+    .isError('NONE')
     .orStop();
   const ended = await client.eventually(
     async () =>
@@ -168,9 +168,9 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
       ),
     (errorCode) => errorRow(errorCode)?.retriable !== true,
   );
-  expect('TXN-042', ended, 'error code of EndTxn').equals(0).orStop();
-  expect('TXN-042', await committedValues(client, topic, 1), 'committed records').equals(['b0']);
-  expect('TXN-042', await stableOffset(client, groupId, topic), 'committed offset').equals(4n);
+  expect('TXN-042.2', ended, 'error code of EndTxn').isError('NONE').orStop();
+  expect('TXN-042.2', await committedValues(client, topic, 1), 'committed records', 'log').equals(['b0']);
+  expect('TXN-042.2', await stableOffset(client, groupId, topic), 'committed offset').equals(4n);
 }
 
 export default defineCase({

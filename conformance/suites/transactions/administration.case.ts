@@ -42,7 +42,7 @@ export default defineCase({
       topic: partitions?.topic,
       partitions: [...((partitions?.partitions ?? []) as readonly number[])].sort(),
     };
-    expect('TXN-017', found, 'description of the open transaction').equals({
+    expect('TXN-017.1', found, 'description of the open transaction').equals({
       errorCode: 0,
       state: 'Ongoing',
       timeout: 50_000,
@@ -65,7 +65,7 @@ export default defineCase({
       ['with state Empty', { stateFilters: ['Empty'] }, [first]],
       ['with the producer id of the open one', { producerIdFilters: [producerId] }, [second]],
     ] as const)
-      expect('TXN-017', await listed(context, ids, filters), `listed ids ${what}`).equals(wanted);
+      expect('TXN-017.2', await listed(context, ids, filters), `listed ids ${what}`).equals(wanted);
     await busy.finish(false);
   },
 });

@@ -59,8 +59,8 @@ export default defineCase({
       await writeAll(value);
       await producer.end(committed);
       await crash();
-      expect('TXN-011', await endedWith(client, producer, committed), 'error code of the repeated EndTxn')
-        .equals(0)
+      expect('TXN-011.2', await endedWith(client, producer, committed), 'error code of the repeated EndTxn')
+        .isError('NONE')
         .orStop();
     }
     await producer.add(topic, ...partitions);
@@ -71,17 +71,21 @@ export default defineCase({
         async () => await producer.tryWrite(topic, 'd', { partition }),
         (result) => !protocolRetriableErrors.has(result.errorCode),
       );
-      expect('TXN-011', errorCode, 'error code of Produce in the transaction that was open')
-        .equals(0)
+      expect('TXN-011.1', errorCode, 'error code of Produce in the transaction that was open')
+        .isError('NONE')
         .orStop();
     }
-    expect('TXN-011', await endedWith(client, producer, true), 'error code of its commit')
-      .equals(0)
+    expect('TXN-011.1', await endedWith(client, producer, true), 'error code of its commit')
+      .isError('NONE')
       .orStop();
 
     for (const partition of partitions) {
       const values = await committedValues(client, topic, 3, partition);
-      expect('TXN-011', values, `committed records of partition ${partition}`).equals(['a0', 'c0', 'd0']);
+      expect('TXN-011', values, `committed records of partition ${partition}`, 'log').equals([
+        'a0',
+        'c0',
+        'd0',
+      ]);
     }
   },
 });

@@ -54,6 +54,6 @@ export default defineCase({
       async () => await slow.tryWrite(topic, 'again ', { version: produceVersion }),
       ({ errorCode }) => errorCode !== CONCURRENT_TRANSACTIONS,
     );
-    expect('TXN-021', written.errorCode, 'error code of Produce in the next transaction').equals(0);
+    expect('TXN-021', written.errorCode, 'error code of Produce in the next transaction').isError('NONE');
   },
 });

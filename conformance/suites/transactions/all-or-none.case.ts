@@ -21,7 +21,7 @@ export default defineCase({
     ] as const;
     const codes = await producer.tryAdd(asked, version);
     const wanted = { [`${topic}-0`]: 55, [`${topic}-7`]: 3, [`${missing}-0`]: 3 };
-    expect('TXN-007', codes, 'error codes with two missing partitions').equals(wanted);
+    expect('TXN-007', codes, 'error codes with two missing partitions', 'error').equals(wanted);
     const { errorCode } = await producer.tryEnd(true);
     expect('TXN-007', errorCode, 'error code of a commit after it').isError('INVALID_TXN_STATE');
 

@@ -38,8 +38,13 @@ export default defineCase({
         (code) => code === 0,
       );
       const others = [...repeated].filter((code) => code !== 0 && code !== 51);
-      expect('TXN-006', others, 'retried EndTxn: errors other than CONCURRENT_TRANSACTIONS').equals([]);
-      expect('TXN-006', repeated.has(0), 'whether the retried EndTxn eventually succeeded').equals(true);
+      expect(
+        'TXN-006.1',
+        others,
+        'retried EndTxn: errors other than CONCURRENT_TRANSACTIONS',
+        'error',
+      ).equals([]);
+      expect('TXN-006.1', repeated.has(0), 'whether the retried EndTxn eventually succeeded').equals(true);
       const opposite = await producer.tryEnd(!isCommitted);
       expect('TXN-006', opposite.errorCode, 'error code of EndTxn with the other result').isError(
         'INVALID_TXN_STATE',
@@ -47,10 +52,15 @@ export default defineCase({
     }
     for (const partition of partitions) {
       const values = await committedValues(client, topic, 2, partition);
-      expect('TXN-005', values, `committed records of partition ${partition}`).equals(['a0', 'c0']);
+      expect('TXN-005.2', values, `committed records of partition ${partition}`, 'records').equals([
+        'a0',
+        'c0',
+      ]);
       const batches = await client.fetchAll(topic, partition);
       const markers = batches.filter(({ control }) => control).map(({ records }) => records[0]!.key![3]);
-      expect('TXN-005', markers, `types of the markers in partition ${partition}`).equals([1, 0, 1]);
+      expect('TXN-005.1', markers, `types of the markers in partition ${partition}`, 'records').equals([
+        1, 0, 1,
+      ]);
     }
 
     await producer.init();

@@ -25,7 +25,7 @@ export default defineCase({
 
     for (const what of ['EndTxn', 'the repeated EndTxn'])
       expect('TXN-025', await endedWith(client, producer, committed), `error code of ${what}`)
-        .equals(0)
+        .isError('NONE')
         .orStop();
     await producer.add(kept);
     await producer.write(kept, 'b');
@@ -35,6 +35,7 @@ export default defineCase({
       'TXN-025',
       await committedValues(client, kept, wanted.length),
       'committed records of the other topic',
+      'records',
     ).equals(wanted);
   },
 });

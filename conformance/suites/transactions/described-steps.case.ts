@@ -30,12 +30,13 @@ export default defineCase({
         ({ transactionState }) => !String(transactionState).startsWith('Prepare'),
       );
       expect(
-        'TXN-017',
+        'TXN-017.1',
         [row.transactionState, row.producerId, row.producerEpoch, row.transactionTimeoutMs],
         `state, producer id, epoch and timeout after ${step}`,
+        ['other', 'other'],
       ).equals([state, producer.producerId, producer.producerEpoch, timeoutMs]);
       if (state === 'Ongoing')
-        expect('TXN-017', row.partitions, `partitions after ${step}`).equals(
+        expect('TXN-017.1', row.partitions, `partitions after ${step}`).equals(
           partitions.map((partition) => `${topic}-${partition}`),
         );
       await client.sleep(pauseMs);
@@ -70,7 +71,7 @@ export default defineCase({
     if ((client.versions('EndTxn')?.max ?? 0) < 5 || !(await hasRaisedEpochs(client))) return;
     producer.take(await untilDone(client, 'EndTxn', async () => await producer.tryEnd(false, 5)));
     const { transactionStartTimeMs } = await describeTransaction(client, transactionalId);
-    expect('TXN-047', transactionStartTimeMs, 'start time after an abort without partitions').atLeast(
+    expect('TXN-047', transactionStartTimeMs, 'start time after an abort without partitions', 'time').atLeast(
       startMs + 1n,
     );
   },

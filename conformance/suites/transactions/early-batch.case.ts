@@ -26,7 +26,9 @@ export default defineCase({
     }
     for (const sequence of [0, 1]) {
       const { errorCode } = await producer.tryWrite(topic, 'again', { sequence });
-      expect('TXN-022', errorCode, `error code for sequence ${sequence}, sent again in order`).equals(0);
+      expect('TXN-022', errorCode, `error code for sequence ${sequence}, sent again in order`).isError(
+        'NONE',
+      );
     }
     await producer.finish(false);
   },

@@ -24,19 +24,19 @@ export default defineCase({
     const current = await newProducer(context);
     const init = async (): Promise<Initialized> => {
       const answer = await settled(client, async () => await current.tryInit(Math.min(version, 2)));
-      expect('TXN-002', answer.errorCode, 'error code of InitProducerId').equals(0).orStop();
+      expect('TXN-002.1', answer.errorCode, 'error code of InitProducerId').isError('NONE').orStop();
       return answer;
     };
     const first = await init();
-    expect('TXN-002', first.producerId, 'producer id').atLeast(0n);
-    expect('TXN-002', first.producerEpoch, 'first epoch').equals(0);
+    expect('TXN-002.1', first.producerId, 'producer id', 'other').atLeast(0n);
+    expect('TXN-002.1', first.producerEpoch, 'first epoch').equals(0);
     const old = new TransactionalProducer(client, current.transactionalId, {
       connection: current.connection,
     });
     old.take(first);
     for (const producerEpoch of [1, 2]) {
       const { errorCode: _, ...next } = await init();
-      expect('TXN-002', next, `identity after InitProducerId number ${producerEpoch + 1}`).equals({
+      expect('TXN-002.2', next, `identity after InitProducerId number ${producerEpoch + 1}`).equals({
         producerId: first.producerId,
         producerEpoch,
       });
@@ -45,7 +45,7 @@ export default defineCase({
 
     const fenced = version < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     const refused = (api: string, errorCode: unknown): void => {
-      expect('TXN-003', errorCode, `error code of ${api} with an older epoch`).isError(fenced);
+      expect('TXN-003.1', errorCode, `error code of ${api} with an older epoch`).isError(fenced);
       evidence('fenced');
     };
     const supported = (api: string): number => client.version(api, version);
@@ -61,10 +61,10 @@ export default defineCase({
     await current.write(topic, 'new');
     const before = await endOffset(client, topic);
     const late = await old.tryWrite(topic, 'old', { version: client.version('Produce', classic.Produce) });
-    expect('TXN-003', late.errorCode, 'error code of Produce with an older epoch').isError(
+    expect('TXN-003.2', late.errorCode, 'error code of Produce with an older epoch').isError(
       'INVALID_PRODUCER_EPOCH',
     );
-    expect('TXN-003', await endOffset(client, topic), 'log end offset after it').equals(before);
+    expect('TXN-003.2', await endOffset(client, topic), 'log end offset after it', 'records').equals(before);
     evidence('fenced');
     await current.finish(true);
   },

@@ -36,20 +36,23 @@ export default defineCase({
         (code) => code !== 0,
       );
       expect('TXN-019', gone, `error code of ${what}`).isError('TRANSACTIONAL_ID_NOT_FOUND').orStop();
-      expect('TXN-046', (await nowMs()) - usedMs, `milliseconds until ${what} is deleted`).atLeast(
-        expirationMs - toleranceMs,
-      );
+      expect(
+        'TXN-046',
+        (await nowMs()) - usedMs,
+        `milliseconds until ${what} is deleted`,
+        'duration',
+      ).atLeast(expirationMs - toleranceMs);
     };
     await expectExpiry(unused.transactionalId, initializedMs, 'an unused id');
     expect(
       'TXN-019',
       await errorOf(open.transactionalId),
       'error code of an id with an open transaction',
-    ).equals(0);
+    ).isError('NONE');
     const before = unused.producerId;
     await unused.init();
     expect('TXN-019', unused.producerEpoch, 'epoch of the next producer').equals(0);
-    expect('TXN-019', unused.producerId, 'its producer id').notEquals(before);
+    expect('TXN-019', unused.producerId, 'its producer id', 'other').notEquals(before);
 
     const endedMs = await nowMs();
     await open.end(false);

@@ -74,7 +74,7 @@ export default defineCase({
     };
     const succeeded = async (api: string, ask: () => Promise<Initialized>): Promise<ProducerId> => {
       const answer = await settled(client, ask);
-      expect('TXN-039', answer.errorCode, `error code of ${api}`).equals(0).orStop();
+      expect('TXN-039', answer.errorCode, `error code of ${api}`).isError('NONE').orStop();
       return answer;
     };
     const init = async (producer: TransactionalProducer, known?: ProducerId): Promise<ProducerId> =>
@@ -82,10 +82,9 @@ export default defineCase({
 
     const restarting = await reopen('restarting');
     const last = await init(restarting);
-    expect('TXN-039', [last.producerId, last.producerEpoch], 'producer id and the last epoch').equals([
-      restarting.producerId,
-      lastEpoch,
-    ]);
+    expect('TXN-039', [last.producerId, last.producerEpoch], 'producer id and the last epoch', [
+      'other',
+    ]).equals([restarting.producerId, lastEpoch]);
     expectNewId(last, await init(restarting), 'InitProducerId');
 
     const recovering = await reopen('recovering');
@@ -101,7 +100,7 @@ export default defineCase({
     });
     for (const [what, wrong] of Object.entries(wrongProducersOf(recovering))) {
       const { errorCode } = await wrong.tryInit(undefined, wrong);
-      expect('TXN-028', errorCode, `error code of InitProducerId with ${what}`).isOneOfErrors([
+      expect('TXN-028.1', errorCode, `error code of InitProducerId with ${what}`).isOneOfErrors([
         'PRODUCER_FENCED',
         'INVALID_PRODUCER_EPOCH',
       ]);
@@ -122,8 +121,14 @@ export default defineCase({
       'TXN-039',
       successor.producerId,
       'producer id after InitProducerId during the last transaction',
+      'other',
     ).notEquals(abandoning.producerId);
-    expect('TXN-004', await markersIn(client, other, 0, 1), 'markers of that transaction').equals(['ABORT']);
+    expect(
+      'TXN-004.1',
+      await markersIn(client, other, 0, 1),
+      'markers of that transaction',
+      'records',
+    ).equals(['ABORT']);
 
     if ((client.versions('EndTxn')?.max ?? 0) < 5) return;
     const ending = await reopen('ending');
@@ -144,7 +149,7 @@ export default defineCase({
     await ending.add(topic);
     await ending.write(topic, 'first');
     await end();
-    expect('TXN-039', await committedValues(client, topic, 2), 'committed records').equals([
+    expect('TXN-039', await committedValues(client, topic, 2), 'committed records', 'records').equals([
       'last0',
       'first0',
     ]);

@@ -47,38 +47,38 @@ export default defineCase({
       },
     ];
 
-    expect('TXN-017', await listed({}), 'rows without a filter').equals([ongoing, complete]);
+    expect('TXN-017.2', await listed({}), 'rows without a filter').equals([ongoing, complete]);
     const both = { stateFilters: ['Ongoing'], producerIdFilters: [done.producerId] };
     expect(
-      'TXN-017',
+      'TXN-017.2',
       await listed(both),
       'rows with the state of one and the producer id of the other',
     ).equals([]);
     const { partitions } = await describeTransaction(client, done.transactionalId);
-    expect('TXN-017', partitions, 'partitions of a completed transaction').equals([]);
+    expect('TXN-017.1', partitions, 'partitions of a completed transaction').equals([]);
 
     const stateFilters = ['Ongoing', 'Unheard'];
-    expect('TXN-031', (await list({ stateFilters })).unknownStateFilters, 'unknown states').equals([
+    expect('TXN-031.1', (await list({ stateFilters })).unknownStateFilters, 'unknown states').equals([
       'Unheard',
     ]);
     expect(
-      'TXN-031',
+      'TXN-031.2',
       await listed({ stateFilters, durationFilter: 1_000n }),
       'open for more than a second',
     ).equals([ongoing]);
     expect(
-      'TXN-031',
+      'TXN-031.2',
       await listed({ stateFilters, durationFilter: hourMs }),
       'open for more than an hour',
     ).equals([]);
     if (version >= 2) {
       expect(
-        'TXN-031',
+        'TXN-031.3',
         await listed({ transactionalIdPattern: '.*done.*' }),
         'rows that match .*done.*',
       ).equals([complete]);
       expect(
-        'TXN-031',
+        'TXN-031.3',
         await listed({ transactionalIdPattern: 'done' }),
         'rows that match a part of an id',
       ).equals([]);

@@ -53,6 +53,8 @@ export default defineCase({
     const state = await client.eventually(stateNow, (now) => now === 'CompleteCommit');
     expect('TXN-020', state, 'state of the transaction').equals('CompleteCommit');
     const values = (await committedIn(client, topic)).map(({ value }) => value);
-    expect('TXN-020', values, 'committed records once the partition had a leader again').equals(['a0']);
+    expect('TXN-020', values, 'committed records once the partition had a leader again', 'log').equals([
+      'a0',
+    ]);
   },
 });

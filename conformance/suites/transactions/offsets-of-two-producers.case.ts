@@ -82,11 +82,18 @@ export default defineCase({
       entry(3, 13n),
       entry(9, 19n),
     );
-    expect('TXN-029', codes, 'error codes with long metadata and a missing partition').equals([0, 12, 0, 3]);
-    expect('TXN-012', await send(second, entry(1, 21n)), 'error codes of the second producer').equals([0]);
+    expect('TXN-029.1', codes, 'error codes with long metadata and a missing partition', 'error').equals([
+      0, 12, 0, 3,
+    ]);
+    expect(
+      'TXN-012.1',
+      await send(second, entry(1, 21n)),
+      'error codes of the second producer',
+      'error',
+    ).equals([0]);
     const [, , refused] = await offsets();
-    expect('TXN-029', refused, 'stable offset of the partition that was refused').equals(1n);
-    expect('TXN-012', await offsets(), 'stable offsets while both are open').equals([
+    expect('TXN-029.2', refused, 'stable offset of the partition that was refused').equals(1n);
+    expect('TXN-012.3', await offsets(), 'stable offsets while both are open', 'offset').equals([
       unstable,
       unstable,
       refused,
@@ -99,13 +106,20 @@ export default defineCase({
       'TXN-012',
       (await untilStable(0)).slice(0, 2),
       'stable offsets after the commit of the first',
+      'offset',
     ).equals([10n, unstable]);
     const [{ metadata, committedLeaderEpoch } = {}] = await fetch();
-    expect('TXN-012', [metadata, committedLeaderEpoch], 'metadata and leader epoch').equals(['m', 0]);
+    expect('TXN-012.1', [metadata, committedLeaderEpoch], 'metadata and leader epoch', 'detail').equals([
+      'm',
+      0,
+    ]);
     await second.finish(false);
     const [zero, one, two, three] = await untilStable(1);
-    expect('TXN-012', [zero, one], 'stable offsets after the abort of the second').equals([10n, 1n]);
-    expect('TXN-029', two, 'final stable offset of the partition that was refused').equals(1n);
-    expect('TXN-012', three, 'offset sent by OffsetCommit after the transactional offset').equals(33n);
+    expect('TXN-012.2', [zero, one], 'stable offsets after the abort of the second', 'offset').equals([
+      10n,
+      1n,
+    ]);
+    expect('TXN-029.2', two, 'final stable offset of the partition that was refused').equals(1n);
+    expect('TXN-012.1', three, 'offset sent by OffsetCommit after the transactional offset').equals(33n);
   },
 });

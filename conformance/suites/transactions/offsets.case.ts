@@ -39,9 +39,9 @@ export default defineCase({
       [true, 12n, 12n],
     ] as const) {
       const { errorCode } = await tryCommitOffset(client, producer, { groupId: id, topic, offset });
-      expect('TXN-012', errorCode, 'error code of TxnOffsetCommit').equals(0);
+      expect('TXN-012.1', errorCode, 'error code of TxnOffsetCommit').isError('NONE');
       const during = await fetchOffset(client, id, topic);
-      expect('TXN-012', during.committedOffset, 'offset while the transaction is open').equals(5n);
+      expect('TXN-012.1', during.committedOffset, 'offset while the transaction is open').equals(5n);
       expect('TXN-012', await stable(), 'error code with require_stable').isError('UNSTABLE_OFFSET_COMMIT');
       evidence('pending');
       await producer.finish(committed);
@@ -58,7 +58,7 @@ export default defineCase({
       (await tryCommitOffset(client, producer, { groupId: group.id, topic, offset, member: named }))
         .errorCode;
     const present = await commitAs(3n, { generationId: generation, memberId });
-    expect('TXN-013', present, 'error code for the member').equals(0);
+    expect('TXN-013', present, 'error code for the member').isError('NONE');
     const unknown = await commitAs(4n, { generationId: generation, memberId: 'nobody' });
     expect('TXN-013', unknown, 'error code for an unknown member').isError('UNKNOWN_MEMBER_ID');
     const late = await commitAs(5n, { generationId: generation - 1, memberId });
@@ -70,7 +70,7 @@ export default defineCase({
     );
 
     const unnamed = await commitAs(6n, { generationId: -1, memberId: '', groupInstanceId: null });
-    expect('TXN-040', unnamed, 'error code without a member').equals(0).orStop();
+    expect('TXN-040', unnamed, 'error code without a member').isError('NONE').orStop();
     await producer.finish(true);
     expect('TXN-040', await stored(), 'offset that was committed without a member').equals(6n);
   },

@@ -46,9 +46,9 @@ export default defineCase({
       );
     };
 
-    expect('TXN-037', await codesOf(adding), 'error codes without verify_only').equals([0, 0]);
+    expect('TXN-037', await codesOf(adding), 'error codes without verify_only', 'error').equals([0, 0]);
     const [added, missing] = await codesOf(asking);
-    expect('TXN-037', added, 'error code for a partition of the transaction').equals(0);
+    expect('TXN-037', added, 'error code for a partition of the transaction').isError('NONE');
     expect('TXN-037', missing, 'error code for another partition').isOneOfErrors(
       ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
       'AMB-TXN-2',

@@ -57,7 +57,10 @@ export default defineCase({
     ).isError('INVALID_PRODUCER_EPOCH');
     for (const partition of [0, 1]) {
       const values = await committedValues(client, topic, 2, partition);
-      expect('TXN-016', values, `committed records of partition ${partition}`).equals(['a0', 'c0']);
+      expect('TXN-016', values, `committed records of partition ${partition}`, 'records').equals([
+        'a0',
+        'c0',
+      ]);
     }
   },
 });

@@ -19,19 +19,19 @@ export default defineCase({
         ({ errorCode }) => errorCode !== 51,
       );
     const next = { errorCode: 0, producerId, producerEpoch: producerEpoch + 1 };
-    expect('TXN-014', await ask(producerEpoch), 'response with the current epoch').equals(next);
-    expect('TXN-014', await ask(producerEpoch), 'response to the same request again').equals(next);
+    expect('TXN-014.1', await ask(producerEpoch), 'response with the current epoch').equals(next);
+    expect('TXN-014.1', await ask(producerEpoch), 'response to the same request again').equals(next);
     const after = { ...next, producerEpoch: producerEpoch + 2 };
-    expect('TXN-014', await ask(producerEpoch + 1), 'response with the next epoch').equals(after);
+    expect('TXN-014.1', await ask(producerEpoch + 1), 'response with the next epoch').equals(after);
     const { errorCode } = await producer.tryInit(version, { producerId, producerEpoch });
     const fenced = version < 4 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
-    expect('TXN-014', errorCode, 'error code with the first epoch').isError(fenced);
+    expect('TXN-014.2', errorCode, 'error code with the first epoch').isError(fenced);
 
     // The epoch before that of a new producer is not the one of a repeated request.
     await producer.init();
     for (const epoch of [after.producerEpoch, next.producerEpoch])
       expect(
-        'TXN-014',
+        'TXN-014.2',
         (await ask(epoch)).errorCode,
         `error code with epoch ${epoch} after another producer has begun`,
       ).isError(fenced);
@@ -41,10 +41,14 @@ export default defineCase({
     const forgotten = await newProducer(context, { name: 'forgotten' });
     const former = { producerId: (await client.initProducerId()).producerId, producerEpoch: 7 };
     const fresh = await settled(client, async () => await forgotten.tryInit(version, former));
-    expect('TXN-045', fresh.errorCode, 'error code for an unknown transactional id').equals(0).orStop();
+    expect('TXN-045.1', fresh.errorCode, 'error code for an unknown transactional id')
+      .isError('NONE')
+      .orStop();
     forgotten.take(fresh);
     const added = await settled(client, async () => ({ errorCode: await forgotten.tryAddOne(topic) }));
-    expect('TXN-045', added.errorCode, 'error code of AddPartitionsToTxn after it').equals(0).orStop();
+    expect('TXN-045.2', added.errorCode, 'error code of AddPartitionsToTxn after it')
+      .isError('NONE')
+      .orStop();
     await forgotten.finish(false);
   },
 });

@@ -71,16 +71,20 @@ export default defineCase({
     await producer.add(topic, 0, 1);
     await producer.write(topic, 'b', { partition: 1 });
     expect(id, await endedWith(client, producer, true), 'error code of the commit')
-      .equals(0)
+      .isError('NONE')
       .orStop();
     for (const [partition, value] of ['a0', 'b0'].entries()) {
-      expect(id, await markersIn(client, topic, partition, 1), `markers in partition ${partition}`).equals([
-        'COMMIT',
-      ]);
+      expect(
+        id,
+        await markersIn(client, topic, partition, 1),
+        `markers in partition ${partition}`,
+        'records',
+      ).equals(['COMMIT']);
       expect(
         id,
         await committedValues(client, topic, 1, partition),
         `committed records of partition ${partition}`,
+        'records',
       ).equals([value]);
     }
   },

@@ -58,7 +58,7 @@ export default defineCase({
       onlyRow(answer.topics)?.errorCode,
       'error code of TxnOffsetCommit without AddOffsetsToTxn',
     )
-      .equals(0)
+      .isError('NONE')
       .orStop();
     const next = producer.claiming(
       await untilDone(client, 'EndTxn', async () => await end(producer, committed)),
@@ -94,8 +94,11 @@ export default defineCase({
       },
     ]);
     await end(next, true);
-    expect(id, await committedValues(client, topic, 1), 'committed records of the next transaction').equals([
-      'a0',
-    ]);
+    expect(
+      id,
+      await committedValues(client, topic, 1),
+      'committed records of the next transaction',
+      'records',
+    ).equals(['a0']);
   },
 });

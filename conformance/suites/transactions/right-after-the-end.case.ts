@@ -41,7 +41,7 @@ export default defineCase({
     const { connection, transactionalId } = producer;
     const receive = async (): Promise<Tree> => {
       const reply = await connection.receive();
-      expect('TXN-023', reply, 'response to a request').isAnswer().orStop();
+      expect('TXN-023.1', reply, 'response to a request').isAnswer().orStop();
       return reply.kind === 'answer' ? reply.body : {};
     };
 
@@ -54,8 +54,8 @@ export default defineCase({
         connection.send('EndTxn', client.version('EndTxn', classic.EndTxn), end),
         connection.send(api, client.version(api, 3), nextRequest(api, producer, topic)),
       ]);
-      expect('TXN-023', (await receive()).errorCode, 'error code of EndTxn')
-        .equals(0)
+      expect('TXN-023.1', (await receive()).errorCode, 'error code of EndTxn')
+        .isError('NONE')
         .orStop();
       expect('TXN-023', errorOf(await receive()), `error code of ${api} after it`).isOneOfErrors([
         'NONE',
@@ -65,23 +65,25 @@ export default defineCase({
       if (api === 'InitProducerId') await producer.init();
       await producer.add(topic, 1);
       await producer.write(topic, 'aborted', { partition: 1 });
-      expect('TXN-023', await endedWith(client, producer, false), 'error code of the abort')
-        .equals(0)
+      expect('TXN-023.1', await endedWith(client, producer, false), 'error code of the abort')
+        .isError('NONE')
         .orStop();
     }
 
     const each = (value: string): string[] => Array.from({ length: rounds }, () => value);
     expect(
-      'TXN-023',
+      'TXN-023.2',
       await markersIn(client, topic, 0, rounds),
       'markers of the committed transactions',
+      'records',
     ).equals(each('COMMIT'));
     expect(
-      'TXN-023',
+      'TXN-023.2',
       await markersIn(client, topic, 1, rounds),
       'markers of the aborted transactions',
+      'records',
     ).equals(each('ABORT'));
-    expect('TXN-023', await committedValues(client, topic, rounds), 'committed records').equals(
+    expect('TXN-023.2', await committedValues(client, topic, rounds), 'committed records', 'records').equals(
       each('kept0'),
     );
   },

@@ -42,7 +42,7 @@ export default defineCase({
       ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
       'AMB-TXN-2',
     );
-    expect('TXN-009', [first, last], 'error codes of the others').equals([0, 0]);
+    expect('TXN-009', [first, last], 'error codes of the others', 'error').equals([0, 0]);
     await producer.finish(true);
     expect('TXN-009', await endOffset(client, topic, 1), 'its log end offset').equals(0n);
   },

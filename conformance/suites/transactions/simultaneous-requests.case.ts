@@ -65,8 +65,8 @@ export default defineCase({
     const { producerId, producerEpoch } = producer;
     identities.push({ producerId, producerEpoch });
     const distinct = (field: string): number => new Set(identities.map((one) => one[field])).size;
-    expect('TXN-048', distinct('producerId'), 'number of producer ids').equals(1);
-    expect('TXN-048', distinct('producerEpoch'), 'number of epochs').equals(identities.length);
+    expect('TXN-048.1', distinct('producerId'), 'number of producer ids').equals(1);
+    expect('TXN-048.1', distinct('producerEpoch'), 'number of epochs').equals(identities.length);
 
     const adds = partitions.map((partition) => ({
       v3AndBelowTransactionalId: transactionalId,
@@ -87,7 +87,9 @@ export default defineCase({
         async () => await producer.tryWrite(topic, 'a', { partition }),
         (answer) => errorRow(answer.errorCode)?.retriable !== true,
       );
-      expect('TXN-048', errorCode, `error code of Produce for partition ${partition}`).equals(0).orStop();
+      expect('TXN-048.1', errorCode, `error code of Produce for partition ${partition}`)
+        .isError('NONE')
+        .orStop();
     }
 
     const ends = [true, false].map((committed) => ({
@@ -98,12 +100,17 @@ export default defineCase({
     }));
     const ended = await together(connections, 'EndTxn', client.version('EndTxn', classic.EndTxn), ends);
     const [isCommitted, isAborted] = ended.map(({ errorCode }) => errorCode === 0);
-    expect('TXN-048', isCommitted && isAborted, 'both the commit and the abort have succeeded')
+    expect('TXN-048.2', isCommitted && isAborted, 'both the commit and the abort have succeeded')
       .equals(false)
       .orStop();
     if (!isCommitted && !isAborted) await producer.finish(true);
     for (const partition of partitions)
-      expect('TXN-048', (await markersIn(client, topic, partition, 1))[0], `marker in partition ${partition}`)
+      expect(
+        'TXN-048.2',
+        (await markersIn(client, topic, partition, 1))[0],
+        `marker in partition ${partition}`,
+        'records',
+      )
         .equals(isAborted ? 'ABORT' : 'COMMIT')
         .orStop();
   },

@@ -57,7 +57,7 @@ export default defineCase({
     for (const topic of [one, other])
       for (const partition of [0, 1]) await untilServed(client, topic, partition);
 
-    expect('TXN-027', await describe(), 'DescribeTransactions after the kill').equals(described);
+    expect('TXN-027.1', await describe(), 'DescribeTransactions after the kill').equals(described);
     const [fenced, open, committed, aborted] = before.map((producer) => producer.followCoordinator()) as [
       TransactionalProducer,
       TransactionalProducer,
@@ -66,7 +66,7 @@ export default defineCase({
     ];
     const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
     expect(
-      'TXN-027',
+      'TXN-027.1',
       await endedWith(client, old, true),
       'error code of EndTxn with the previous epoch',
     ).isOneOfErrors(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']);
@@ -74,29 +74,35 @@ export default defineCase({
       [committed, true],
       [aborted, false],
     ] as const) {
-      expect('TXN-027', await endedWith(client, producer, result), 'error code of a repeated EndTxn').equals(
-        0,
-      );
       expect(
-        'TXN-027',
+        'TXN-027.1',
+        await endedWith(client, producer, result),
+        'error code of a repeated EndTxn',
+      ).isError('NONE');
+      expect(
+        'TXN-027.1',
         await endedWith(client, producer, !result),
         'error code of EndTxn with the other result',
       ).isError('INVALID_TXN_STATE');
     }
     const { committedOffset } = await fetchOffset(client, groupId, one);
-    expect('TXN-027', committedOffset, 'offset of the open transaction').equals(-1n);
-    expect('TXN-027', await endedWith(client, open, true), 'error code of the commit of the open transaction')
-      .equals(0)
+    expect('TXN-027.2', committedOffset, 'offset of the open transaction').equals(-1n);
+    expect(
+      'TXN-027.1',
+      await endedWith(client, open, true),
+      'error code of the commit of the open transaction',
+    )
+      .isError('NONE')
       .orStop();
-    expect('TXN-027', await committedValues(client, other, 2, 1), 'committed records').equals([
+    expect('TXN-027.1', await committedValues(client, other, 2, 1), 'committed records', 'log').equals([
       'open0',
       'committed0',
     ]);
-    expect('TXN-027', await stableOffset(client, groupId, one), 'offset after the commit').equals(7n);
+    expect('TXN-027.2', await stableOffset(client, groupId, one), 'offset after the commit').equals(7n);
 
     const look = async (): Promise<unknown> =>
       (await describeTransaction(client, late.transactionalId)).transactionState;
     const state = await client.eventually(look, (found) => found !== 'Ongoing');
-    expect('TXN-010', state, 'state of a transaction beyond its timeout').notEquals('Ongoing');
+    expect('TXN-010.1', state, 'state of a transaction beyond its timeout').notEquals('Ongoing');
   },
 });

@@ -35,15 +35,19 @@ export default defineCase({
       await client.sleep(1_000);
       [errorCode] = Object.values(await growing.tryAdd([[many, partition]]));
     }
-    expect('TXN-010', errorCode, 'error code in a transaction that grows beyond its timeout').isOneOfErrors([
-      'PRODUCER_FENCED',
-      'INVALID_PRODUCER_EPOCH',
-    ]);
+    expect('TXN-010.2', errorCode, 'error code in a transaction that grows beyond its timeout').isOneOfErrors(
+      ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'],
+    );
 
     const beganMs = (await client.now()).monotonicMs;
     for (const producer of [idle, second]) {
       const codes = Object.values(await producer.tryAdd([[topic, 0]]));
-      expect('TXN-026', codes, 'error codes of AddPartitionsToTxn after a pause longer than the timeout')
+      expect(
+        'TXN-026',
+        codes,
+        'error codes of AddPartitionsToTxn after a pause longer than the timeout',
+        'error',
+      )
         .equals([0])
         .orStop();
     }
@@ -51,6 +55,8 @@ export default defineCase({
     const ended = [(await idle.tryEnd(true)).errorCode, (await second.tryEnd(true)).errorCode];
     if ((await client.now()).monotonicMs - beganMs >= timeoutMs)
       untestable('the requests took longer than the timeout');
-    expect('TXN-026', ended, 'error codes of EndTxn for a first and a second transaction').equals([0, 0]);
+    expect('TXN-026', ended, 'error codes of EndTxn for a first and a second transaction', 'error').equals([
+      0, 0,
+    ]);
   },
 });

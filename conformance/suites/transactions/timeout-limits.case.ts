@@ -29,17 +29,19 @@ export default defineCase({
       );
 
     expect(
-      'TXN-024',
+      'TXN-024.2',
       await endedWith(client, producer, true),
       'error code of the commit after the refused requests',
     )
-      .equals(0)
+      .isError('NONE')
       .orStop();
-    expect('TXN-024', await committedValues(client, topic, 1), 'committed records').equals(['a0']);
+    expect('TXN-024.2', await committedValues(client, topic, 1), 'committed records', 'records').equals([
+      'a0',
+    ]);
     await endedWith(client, producer, true);
     for (const timeoutMs of [1, ...(hasLimit ? [limitMs] : [])])
       expect(
-        'TXN-024',
+        'TXN-024.1',
         await errorWith(timeoutMs),
         `error code for a timeout of ${timeoutMs} ms`,
       ).isOneOfErrors(['NONE', 'CONCURRENT_TRANSACTIONS']);

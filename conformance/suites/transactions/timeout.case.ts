@@ -21,16 +21,16 @@ export default defineCase({
     await other.write(topic, 'in time ');
     await other.finish(true);
     const values = await committedValues(client, topic, 1);
-    expect('TXN-010', values, 'committed records after the timeout').equals(['in time 0']);
+    expect('TXN-010.1', values, 'committed records after the timeout', 'records').equals(['in time 0']);
     const fenced = (api: string): string =>
       client.version(api) < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     const ended = await slow.tryEnd(true); // Up to version 4, so TXN-021 does not apply.
-    expect('TXN-010', ended.errorCode, 'error code of a late EndTxn').isError(fenced('EndTxn'));
+    expect('TXN-010.2', ended.errorCode, 'error code of a late EndTxn').isError(fenced('EndTxn'));
     if (client.versions('AddOffsetsToTxn'))
-      expect('TXN-010', await slow.tryAddOffsets(topic), 'error code of a late AddOffsetsToTxn').isError(
+      expect('TXN-010.2', await slow.tryAddOffsets(topic), 'error code of a late AddOffsetsToTxn').isError(
         fenced('AddOffsetsToTxn'),
       );
     const written = await slow.tryWrite(topic, 'later still ');
-    expect('TXN-010', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');
+    expect('TXN-010.2', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');
   },
 });

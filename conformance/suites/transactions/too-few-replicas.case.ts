@@ -107,12 +107,14 @@ export default defineCase({
     await cluster.start(follower);
     await untilInSync(client, internal, replicas);
     expect(id, await endedWith(client, open, true), 'error code of EndTxn when the follower is back')
-      .equals(0)
+      .isError('NONE')
       .orStop();
-    expect(id, await committedValues(client, topic, 1), 'committed records').equals(['a0']);
+    expect(id, await committedValues(client, topic, 1), 'committed records', 'log').equals(['a0']);
     for (const [what, producer] of starting) {
       const { errorCode } = await settled(client, async () => await producer.tryInit());
-      expect(id, errorCode, `error code of InitProducerId for ${what} when the follower is back`).equals(0);
+      expect(id, errorCode, `error code of InitProducerId for ${what} when the follower is back`).isError(
+        'NONE',
+      );
     }
     const look = async (): Promise<unknown> =>
       (await describeTransaction(client, ending.transactionalId)).transactionState;

@@ -110,7 +110,7 @@ export default defineCase({
       'TXN-033',
       await endedWith(client, producer, true),
       'error code of EndTxn when the follower has the marker',
-    ).equals(0);
+    ).isError('NONE');
     expect('TXN-033', await ends(), 'final high watermark and last stable offset').equals([2n, 2n]);
   },
 });

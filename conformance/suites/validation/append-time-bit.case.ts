@@ -17,7 +17,7 @@ export default defineCase({
     const result = await expectRefused(context, 'VAL-018', topic, bytes, {
       what: 'attribute bit 3 set by the client',
     });
-    expect('VAL-018', result.errorCode, 'error code').isError('INVALID_TIMESTAMP');
+    expect('VAL-018', result.errorCode, 'error code', { api: 'Produce' }).isError('INVALID_TIMESTAMP');
     await client.expectAlive();
   },
 });

@@ -17,9 +17,9 @@ export default defineCase({
     const result = await expectRefused(context, 'VAL-006', topic, bytes, {
       what: `base offset ${axis.baseOffset}`,
     });
-    expect('VAL-006', result.errorCode, `error code for base offset ${axis.baseOffset}`).isError(
-      'INVALID_RECORD',
-    );
+    expect('VAL-006', result.errorCode, `error code for base offset ${axis.baseOffset}`, {
+      api: 'Produce',
+    }).isError('INVALID_RECORD');
     await client.expectAlive();
   },
 });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
@@ -23,7 +22,9 @@ export default defineCase({
     const refuse = async (what: string, content: typeof sent, spec: BatchSpec): Promise<void> => {
       const bytes = batch(content, { codec: axis.codec as Codec, ...spec });
       const { errorCode } = await expectRefused(context, 'VAL-020', topic, bytes, { what });
-      expect('VAL-020', errorCode, `error code for ${what}`).isError('UNKNOWN_SERVER_ERROR');
+      expect('VAL-020', errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'UNKNOWN_SERVER_ERROR',
+      );
     };
     for (const timestamp of [-2n, -5n, -86_400_000n]) {
       const early = [sent[0]!, { ...sent[1]!, timestamp }];
@@ -32,7 +33,7 @@ export default defineCase({
     const unnumbered = { producerId, producerEpoch: -1, baseSequence: 0 };
     await refuse('a producer id with the producer epoch −1', sent, unnumbered);
     const { errorCode } = await client.produce(topic, 0, batch([{ ...sent[0]!, timestamp: -1n }]));
-    expect('VAL-020', errorCode, 'error code for the timestamp −1').equals(NONE);
+    expect('VAL-020', errorCode, 'error code for the timestamp −1').isError('NONE');
     await client.expectAlive();
   },
 });

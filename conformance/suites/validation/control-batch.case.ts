@@ -19,7 +19,7 @@ export default defineCase({
     const bytes = batch([{ ...marker, timestamp: await wallClock(client) }], { control: true });
     const attempt = { what: 'a control batch', version: Number(axis.version) };
     const result = await expectRefused(context, 'VAL-003', topic, bytes, attempt);
-    expect('VAL-015', result.errorCode, 'error code').isError('INVALID_RECORD');
+    expect('VAL-015', result.errorCode, 'error code', { api: 'Produce' }).isError('INVALID_RECORD');
     await client.expectAlive();
   },
 });

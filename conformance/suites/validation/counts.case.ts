@@ -28,7 +28,9 @@ export default defineCase({
       const spec = { ...wrong, codec: axis.codec as Codec };
       const bytes = batch(records(3, await wallClock(client)), spec);
       const result = await expectRefused(context, 'VAL-004', topic, bytes, { what: lie });
-      expect('VAL-015', result.errorCode, `error code for ${lie}`).isError('INVALID_RECORD');
+      expect('VAL-015', result.errorCode, `error code for ${lie}`, { api: 'Produce' }).isError(
+        'INVALID_RECORD',
+      );
     }
     const now = await wallClock(client);
     const header = { recordsCount: 0, lastOffsetDelta: -1, baseTimestamp: now, maxTimestamp: now };

@@ -26,7 +26,9 @@ export default defineCase({
     for (const ahead of [hourMs + 60_000n, 48n * hourMs]) {
       const what = `a record ${ahead} ms ahead`;
       const result = await expectRefused(context, 'VAL-016', topic, batch(records(1, now + ahead)), { what });
-      expect('VAL-016', result.errorCode, `error code for ${what}`).isError('INVALID_TIMESTAMP');
+      expect('VAL-016', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'INVALID_TIMESTAMP',
+      );
     }
     const within = batch(records(1, now + hourMs - 60_000n));
     await expectAppended(context, 'VAL-016', topic, within, { what: 'a record 59 minutes ahead' });

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents } from '../../testkit/records/batches.ts';
@@ -39,13 +38,13 @@ export default defineCase({
       { codec: axis.codec as Codec },
     );
     const { errorCode } = await client.produce(topic, 0, bytes);
-    expect('VAL-013', errorCode, 'error code').equals(NONE).orStop();
+    expect('VAL-013.1', errorCode, 'error code').isError('NONE').orStop();
     const read = contents(await client.fetchAll(topic, 0)).map(({ key, value, headers }) => ({
       key,
       value,
       headers,
     }));
-    expect('VAL-013', read, 'records as read').equals(sent);
+    expect('VAL-013', read, 'records as read', 'records').equals(sent);
     evidence('records', read.length);
   },
 });

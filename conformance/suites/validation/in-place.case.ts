@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, records } from '../../testkit/records/batches.ts';
@@ -19,7 +18,7 @@ export default defineCase({
     for (const [round, count] of [1, 50].entries()) {
       const bytes = batch(records(count, now, `r${round}-`), { codec: axis.codec as Codec });
       const { errorCode, baseOffset } = await client.produce(topic, 0, bytes);
-      expect('VAL-014', errorCode, `error code of batch ${round}`).equals(NONE).orStop();
+      expect('VAL-014', errorCode, `error code of batch ${round}`).isError('NONE').orStop();
       const { batches } = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 500 });
       expect('VAL-014', batches[0]?.bytes.slice(crcAt), `bytes of batch ${round} from crc on`).equals(
         bytes.slice(crcAt),

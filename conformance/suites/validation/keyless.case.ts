@@ -20,7 +20,9 @@ export default defineCase({
       what: 'a null key among keys',
       version,
     });
-    expect('VAL-015', result.errorCode, 'error code for a null key').isError('INVALID_RECORD');
+    expect('VAL-015', result.errorCode, 'error code for a null key', { api: 'Produce' }).isError(
+      'INVALID_RECORD',
+    );
     const tombstone = batch(sent.map((record) => ({ ...record, value: null })));
     await expectAppended(context, 'VAL-001', topic, tombstone, { what: 'tombstones', version });
     await client.expectAlive();

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
@@ -24,20 +23,24 @@ export default defineCase({
     for (const count of [2, 1, 3]) {
       const spec = { partitionLeaderEpoch: Number(axis.claimedEpoch), codec: axis.codec as Codec };
       const result = await client.produce(topic, 0, batch(records(count, now), spec));
-      expect('VAL-007', result.errorCode, 'error code').equals(NONE);
+      expect('VAL-007.1', result.errorCode, 'error code').isError('NONE');
       answered.push(result.baseOffset);
     }
     const stored = await client.fetchAll(topic, 0);
     expect(
-      'VAL-007',
+      'VAL-007.1',
       stored.map(({ baseOffset }) => baseOffset),
       'base offsets of the stored batches',
+      'offset',
     ).equals(answered);
     for (const { partitionLeaderEpoch, crcValid, baseOffset } of stored) {
-      expect('VAL-007', partitionLeaderEpoch, `leader epoch of the batch at ${baseOffset}`).equals(
-        leaderEpoch,
-      );
-      expect('VAL-007', crcValid, `checksum of the batch at ${baseOffset} is valid`).equals(true);
+      expect(
+        'VAL-007.1',
+        partitionLeaderEpoch,
+        `leader epoch of the batch at ${baseOffset}`,
+        'detail',
+      ).equals(leaderEpoch);
+      expect('VAL-007.2', crcValid, `checksum of the batch at ${baseOffset} is valid`).equals(true);
       evidence('stored');
     }
   },

@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, records } from '../../testkit/records/batches.ts';
@@ -19,13 +18,13 @@ export default defineCase({
     const bytes = batch(records(3, before - 600_000n), { codec: axis.codec as Codec });
     const result = await client.produce(topic, 0, bytes);
     const after = await wallClock(client);
-    expect('VAL-008', result.errorCode, 'error code').equals(NONE).orStop();
-    expect('VAL-008', result.logAppendTimeMs, 'log append time').atLeast(before - clockSlackMs);
-    expect('VAL-008', result.logAppendTimeMs, 'log append time').atMost(after + clockSlackMs);
+    expect('VAL-008.1', result.errorCode, 'error code').isError('NONE').orStop();
+    expect('VAL-008.1', result.logAppendTimeMs, 'log append time', 'time').atLeast(before - clockSlackMs);
+    expect('VAL-008.1', result.logAppendTimeMs, 'log append time', 'time').atMost(after + clockSlackMs);
 
     const [stored] = await client.fetchAll(topic, 0);
-    expect('VAL-008', stored?.timestampType, 'timestamp type').equals('LogAppendTime');
-    expect('VAL-008', stored?.maxTimestamp, 'max timestamp').equals(result.logAppendTimeMs);
-    expect('VAL-008', stored?.crcValid, 'the checksum is valid').equals(true);
+    expect('VAL-008.1', stored?.timestampType, 'timestamp type').equals('LogAppendTime');
+    expect('VAL-008', stored?.maxTimestamp, 'max timestamp', 'time').equals(result.logAppendTimeMs);
+    expect('VAL-008.2', stored?.crcValid, 'the checksum is valid').equals(true);
   },
 });

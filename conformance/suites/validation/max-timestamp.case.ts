@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, records } from '../../testkit/records/batches.ts';
@@ -18,15 +17,16 @@ export default defineCase({
     const sent = records(3, now).map((record, i) => ({ ...record, timestamp: times[i]! }));
     const spec = { codec: axis.codec as Codec, maxTimestamp: claims[String(axis.claimed)]! };
     const { errorCode } = await client.produce(topic, 0, batch(sent, spec));
-    expect('VAL-009', errorCode, 'error code').equals(NONE).orStop();
+    expect('VAL-009', errorCode, 'error code').isError('NONE').orStop();
 
     const stored = await client.fetchAll(topic, 0);
-    expect('VAL-009', stored[0]?.maxTimestamp, 'max timestamp').equals(now - 10_000n);
+    expect('VAL-009', stored[0]?.maxTimestamp, 'max timestamp', 'time').equals(now - 10_000n);
     expect('VAL-009', stored[0]?.crcValid, 'the checksum is valid').equals(true);
     expect(
       'VAL-009',
       contents(stored).map(({ timestamp }) => timestamp),
       'timestamps of the records',
+      'time',
     ).equals(times);
   },
 });

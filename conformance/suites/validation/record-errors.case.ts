@@ -48,6 +48,7 @@ export default defineCase({
         'VAL-017',
         errors.map(({ batchIndex }) => batchIndex),
         `record errors for ${what}`,
+        'error',
       ).equals(bad);
     }
     await client.expectAlive();

@@ -19,7 +19,9 @@ export default defineCase({
     const result = await expectRefused(context, 'VAL-005', topic, bytes, {
       what: `sequence ${axis.sequence}`,
     });
-    expect('VAL-015', result.errorCode, `error code for sequence ${axis.sequence}`).isError('INVALID_RECORD');
+    expect('VAL-015', result.errorCode, `error code for sequence ${axis.sequence}`, {
+      api: 'Produce',
+    }).isError('INVALID_RECORD');
     await client.expectAlive();
   },
 });

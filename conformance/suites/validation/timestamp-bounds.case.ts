@@ -31,7 +31,9 @@ export default defineCase({
     for (const timestamp of [now - beforeMs - marginMs, now + afterMs + marginMs]) {
       const what = `a record ${timestamp - now} ms from now`;
       const result = await expectRefused(context, 'VAL-002', topic, at(timestamp), { what });
-      expect('VAL-002', result.errorCode, `error code for ${what}`).isError('INVALID_TIMESTAMP');
+      expect('VAL-002', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
+        'INVALID_TIMESTAMP',
+      );
     }
     for (const timestamp of [now - beforeMs + marginMs, now + afterMs - marginMs, -1n]) {
       const what = timestamp < 0n ? 'a record without timestamp' : `a record ${timestamp - now} ms from now`;

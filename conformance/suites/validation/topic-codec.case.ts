@@ -1,4 +1,3 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, contents, records } from '../../testkit/records/batches.ts';
@@ -28,15 +27,15 @@ export default defineCase({
     for (const [i, codec] of codecs.entries()) {
       const spec = { codec: codec as Codec, producerId, producerEpoch, baseSequence: i * 4 };
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent, spec));
-      expect('VAL-010', errorCode, `error code of the ${codec} batch`).equals(NONE).orStop();
+      expect('VAL-010.1', errorCode, `error code of the ${codec} batch`).isError('NONE').orStop();
       const { batches } = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 500 });
       const [stored] = batches;
       expect('VAL-010', stored?.codec, `stored codec of the ${codec} batch`).equals(
         target === 'producer' ? codec : target,
       );
-      expect('VAL-010', stored?.crcValid, `checksum of the ${codec} batch is valid`).equals(true);
+      expect('VAL-010.1', stored?.crcValid, `checksum of the ${codec} batch is valid`).equals(true);
       const header = [stored?.producerId, stored?.producerEpoch, stored?.baseSequence];
-      expect('VAL-010', header, `producer id, epoch, sequence of the ${codec} batch`).equals([
+      expect('VAL-010.2', header, `producer id, epoch, sequence of the ${codec} batch`, ['other']).equals([
         producerId,
         producerEpoch,
         i * 4,
@@ -47,7 +46,7 @@ export default defineCase({
         timestamp,
         headers,
       }));
-      expect('VAL-010', read, `records of the ${codec} batch`).equals(seen);
+      expect('VAL-010.2', read, `records of the ${codec} batch`).equals(seen);
       evidence('stored');
     }
   },

@@ -26,9 +26,12 @@ export default defineCase({
     const read = contents(stored).map(({ offset, value }) => ({ offset, value }));
     const kept = [...before, ...(errorCode === NONE ? sent : []), ...records(1, now, 'after-')];
     const consecutive = kept.map(({ value }, i) => ({ offset: BigInt(i), value }));
-    expect('VAL-019', read, `offsets and values after a batch that got error code ${errorCode}`).equals(
-      consecutive,
-    );
+    expect(
+      'VAL-019',
+      read,
+      `offsets and values after a batch that got error code ${errorCode}`,
+      'records',
+    ).equals(consecutive);
     expect(
       'VAL-019',
       stored.every(({ crcValid }) => crcValid),

@@ -31,7 +31,7 @@ export default defineCase({
     const { baseOffset } = await producer.write(1, 'without');
     expect('MEM-012', baseOffset, 'offset of a record that is written with acks=all').equals(1n);
     const read = valuesOf(await readUpTo(client, topic, 2n));
-    expect('MEM-012', read, 'records while ZooKeeper is down').equals(producer.acknowledged);
+    expect('MEM-012', read, 'records while ZooKeeper is down', 'log').equals(producer.acknowledged);
 
     await cluster.start(cluster.zookeeper!);
     const zookeeper = await ZooKeeper.open(context);

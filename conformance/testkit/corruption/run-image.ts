@@ -283,6 +283,7 @@ async function expectTimes(
       image.requirement,
       { offset, timestamp },
       `[${image.id}] the record found by the timestamp of record ${at}`,
+      'offset',
     ).equals({
       offset: record.offset,
       timestamp: record.timestamp,

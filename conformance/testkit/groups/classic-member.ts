@@ -249,10 +249,12 @@ export class Group {
   async gather(members: readonly Member[]): Promise<void> {
     for (const [index, newcomer] of members.entries()) {
       const present = members.slice(0, index);
-      await newcomer.sendJoin();
-      for (const member of present) await member.heartbeatUntilError();
-      for (const member of present) await member.sendJoin();
-      for (const member of [...present, newcomer]) await member.receiveJoin();
+      await admit(newcomer, present);
+      // Clients go on if a coordinator also asks a static member to take an id first (GRP-NNN).
+      if (newcomer.joined.errorCode === MEMBER_ID_REQUIRED) {
+        newcomer.id = newcomer.joined.memberId;
+        await admit(newcomer, present);
+      }
       if (index === 0) await rejoinIfGroupDeleted(this.#client, newcomer);
     }
   }
@@ -261,6 +263,13 @@ export class Group {
   async describe(): Promise<ResponseOf<'DescribeGroups'>['groups'][number]> {
     return (await this.#client.call('DescribeGroups', { groups: [this.id] })).groups[0]!;
   }
+}
+
+async function admit(newcomer: Member, present: readonly Member[]): Promise<void> {
+  await newcomer.sendJoin();
+  for (const member of present) await member.heartbeatUntilError();
+  for (const member of present) await member.sendJoin();
+  for (const member of [...present, newcomer]) await member.receiveJoin();
 }
 
 /**

@@ -39,8 +39,10 @@ export async function expectRefused(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const result = await client.produce(topic, partition, bytes, options);
-  expect(id, result.errorCode, `error code for ${what}`).notEquals(NONE);
-  expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`).equals(before);
+  expect(id, result.errorCode, `error code for ${what}`, 'error').notEquals(NONE);
+  expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`, 'records').equals(
+    before,
+  );
   evidence('refused');
   return result;
 }
@@ -55,7 +57,7 @@ export async function expectAppended(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const result = await client.produce(topic, partition, bytes, options);
-  expect(id, result.errorCode, `error code for ${what}`).equals(NONE);
+  expect(id, result.errorCode, `error code for ${what}`).isError('NONE');
   expect(id, result.baseOffset, `base offset of ${what}`).equals(before);
   evidence('appended');
   return result;

@@ -180,7 +180,9 @@ export class Table {
     const expected = this.survivingOffsets;
     const batches = await this.readUntil((found) => found.length <= expected.length);
     const found = recordOffsets(batches);
-    const outcome = this.#context.expect(id, found, what).equals(expected);
+    const outcome = this.#context
+      .expect(id, found, what, { compares: 'cleaned-log', key: 'remaining' })
+      .equals(expected);
     if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.
     return batches;
   }
@@ -202,12 +204,15 @@ export class Table {
     );
     const offsets = found.map(({ offset }) => offset);
     const ascending = [...new Set(offsets)].sort((a, b) => Number(a - b));
-    expect('CMP-002', offsets, `offsets ${what}`).equals(ascending);
+    expect('CMP-002', offsets, `offsets ${what}`, 'offset').equals(ascending);
     const rows = new Map(found.map(({ key, value }) => [key, value]));
     const lost = [...this.rows.values()].filter(
       ({ key, value }) => key !== null && !gone.has(key) && rows.get(key) !== value,
     );
-    expect('CMP-001', lost, `last values that are missing or wrong ${what}`).equals([]);
+    expect('CMP-001', lost, `last values that are missing or wrong ${what}`, {
+      compares: 'lost-records',
+      key: 'last-values',
+    }).equals([]);
   }
 }
 

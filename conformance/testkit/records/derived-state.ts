@@ -43,11 +43,11 @@ export async function expectReplica(
     const options = { connection, partitionMaxBytes: 1 };
     if (from >= stable) {
       const { batches } = await client.fetch(topic, 0, from, { ...options, maxWaitMs: 0 });
-      expect(id, batches[0]?.bytes, `batch at ${from} ${what}`).equals(one.bytes);
+      expect(id, batches[0]?.bytes, `batch at ${from} ${what}`, 'records').equals(one.bytes);
       continue;
     }
     const read = await readCommitted(context, topic, from, options);
-    expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`).equals(one.bytes);
+    expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`, 'records').equals(one.bytes);
     const possible = aborted.filter((txn) => txn.lastOffset >= from);
     const due = possible.filter(
       (txn) => txn.producerId === one.producerId && txn.firstOffset <= from && !one.control,
@@ -57,7 +57,7 @@ export async function expectReplica(
     );
     const missing = dueNames!.filter((name) => !read.aborted.includes(name));
     const wrong = read.aborted.filter((name) => !possibleNames!.includes(name));
-    expect(id, { missing, wrong }, `aborted transactions at ${from} ${what}`).equals({
+    expect(id, { missing, wrong }, `aborted transactions at ${from} ${what}`, 'records').equals({
       missing: [],
       wrong: [],
     });
@@ -119,7 +119,9 @@ export async function expectLeader(context: CaseContext, id: RequirementId, repl
   )) {
     const { offset, timestamp, leaderEpoch } = await client.listOffset(topic, 0, target);
     const wanted = kept.find((record) => record.timestamp >= target);
-    expect(id, { offset, timestamp, leaderEpoch }, `record for the time ${target} ${what}`).equals(wanted);
+    expect(id, { offset, timestamp, leaderEpoch }, `record for the time ${target} ${what}`, 'offset').equals(
+      wanted,
+    );
   }
   for (const leaderEpoch of new Set(kept.map((record) => record.leaderEpoch))) {
     const { endOffset } = await endOfEpoch(client, client.version('OffsetForLeaderEpoch', 4), {

@@ -51,7 +51,7 @@ export async function expectUnchanged(
   const { client, expect } = context;
   const where = `${topic}-${partition}`;
   await untilServed(client, topic, partition);
-  expect(id, await served(context, topic, partition), `records of ${where}`).equals(before);
+  expect(id, await served(context, topic, partition), `records of ${where}`, 'log').equals(before);
   await expectEnd(context, id, topic, BigInt(before.length), partition);
 }
 

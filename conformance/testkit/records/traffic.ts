@@ -4,7 +4,7 @@
  *     const traffic = await Traffic.begin(partition);
  *     await traffic.killLeader();
  *     const log = await traffic.finalLog();
- *     expect('GUA-014', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
+ *     expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
  *
  * Shape   every record has a value of its own and is sent once, so a record that got an error or no answer may or may not be in the log.
  */
@@ -179,12 +179,3 @@ function offsetAfter(row: FetchedRow | undefined): bigint | undefined {
 /** The records in a row of a Fetch response. */
 export const recordsOf = (row: FetchedRow | undefined): StoredRecord[] =>
   contents(batchesOf(row).filter(({ control }) => !control));
-
-/** The records that the log does not have at their offsets, each with what it has there. */
-export const missingIn = (log: Log, records: readonly StoredRecord[]): string[] =>
-  records
-    .filter(({ offset, value }) => log.get(offset) !== value)
-    .map(
-      ({ offset, value }) =>
-        `${value} at offset ${offset}, where the log has ${log.get(offset) ?? 'nothing'}`,
-    );

@@ -74,7 +74,6 @@ export const rowsOf = (batches: readonly ParsedBatch[]): Row[] =>
       })),
     );
 
-/** Expects the same rows. A failure shows the first one that differs. */
 export function expectRows(
   { expect }: CaseContext,
   id: RequirementId,
@@ -82,11 +81,5 @@ export function expectRows(
   actual: readonly Row[],
   expected: readonly Row[],
 ): Outcome {
-  const isSame = ({ offset, content }: Row, at: number): boolean =>
-    actual[at]?.offset === offset && actual[at].content === content;
-  const differing = expected.findIndex((row, at) => !isSame(row, at));
-  const at = differing < 0 ? expected.length : differing;
-  return expect(id, actual[at] ?? 'no record', `the first difference in ${what}`).equals(
-    expected[at] ?? 'no record',
-  );
+  return expect(id, actual, what, 'log').equals(expected);
 }

@@ -68,7 +68,7 @@ function checkRecords({ check }: Judge, log: KnownLog, { start, batches, records
   const damaged = batches.filter(({ crcValid }) => !crcValid).map(({ baseOffset }) => baseOffset);
   check('FET-015', `the batches of ${log.name} with a wrong checksum`, damaged, []);
   const unordered = records.filter(({ offset }, at) => at > 0 && offset <= records[at - 1]!.offset);
-  check('PRD-007', `the records of ${log.name} that are out of order`, unordered, []);
+  check('PRD-007.1', `the records of ${log.name} that are out of order`, unordered, [], 'records');
   const offsets = new Map(records.map(({ value, offset }) => [value, offset]));
   const repeated = records.filter(({ value, offset }) => offsets.get(value) !== offset);
   check(
@@ -76,13 +76,20 @@ function checkRecords({ check }: Judge, log: KnownLog, { start, batches, records
     `the records that ${log.name} has twice`,
     repeated.map(({ value }) => value),
     [],
+    'records',
   );
   const changed = records.filter(({ key, value, timestamp }) => {
     const sent = log.sent.get(value ?? '')?.records.find((record) => record.value === value);
     return sent?.key !== key || sent.timestamp !== timestamp;
   });
   const rule = log.cleanup === 'compaction' ? 'CMP-002' : 'FET-015';
-  check(rule, `the records of ${log.name} with another key or timestamp than was sent`, changed, []);
+  check(
+    rule,
+    `the records of ${log.name} with another key or timestamp than was sent`,
+    changed,
+    [],
+    'records',
+  );
 
   const mayBeRemoved = removable(log, records);
   const lost = new Map<RequirementId, bigint[]>([[log.rules.keepsAcknowledged, []]]);
@@ -92,7 +99,8 @@ function checkRecords({ check }: Judge, log: KnownLog, { start, batches, records
     const keptBy = isCleaned ? 'CMP-001' : requirement;
     lost.set(keptBy, [...(lost.get(keptBy) ?? []), ...(isKept ? [] : [offset])]);
   }
-  for (const [keptBy, missing] of lost) check(keptBy, `the offsets that ${log.name} has lost`, missing, []);
+  for (const [keptBy, missing] of lost)
+    check(keptBy, `the offsets that ${log.name} has lost`, missing, [], 'lost-records');
 }
 
 /** Compaction removes aborted records, and those whose key has a later committed record. */

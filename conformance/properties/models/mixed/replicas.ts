@@ -78,7 +78,7 @@ export class Replicas {
     const now = await log.partition.led(leader);
     if (now && now.leader !== leader)
       parts.advise(
-        'GUA-023',
+        'GUA-023.2',
         `whether the leader epoch of ${log.name} has risen`,
         now.leaderEpoch > leaderEpoch,
         true,

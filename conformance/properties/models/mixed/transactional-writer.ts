@@ -47,9 +47,9 @@ export class TransactionalWriter extends Writer {
     this.hasLostRequest = false;
     const request = this.#producer.initRequest();
     const { errorCode, producerId, producerEpoch } = await this.#ask(coordinator, request);
-    this.check('TXN-002', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
+    this.check('TXN-002.1', 'the error of InitProducerId', nameOf(errorCode), 'NONE');
     const isNew = before?.producerId !== producerId || producerEpoch > before.producerEpoch;
-    this.check('TXN-002', 'whether InitProducerId returns a new epoch', isNew, true);
+    this.check('TXN-002.2', 'whether InitProducerId returns a new epoch', isNew, true);
     this.#producer.take({ producerId, producerEpoch });
     this.identity = { producerId, producerEpoch, transactionalId: coordinator.key };
     this.batches.clear();

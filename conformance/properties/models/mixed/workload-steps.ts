@@ -56,7 +56,7 @@ const waitingRead = stepKind(2, { log: logField, producer }, async ({ workload }
   const log = workload.logs[step.log]!;
   const write = async (): Promise<void> => await workload.writerFor(log, step.producer).write(log, 1);
   const isWoken = await workload.readDuring(log, 0, write);
-  workload.parts.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true);
+  workload.parts.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true, 'records');
 });
 
 /** At any broker, from a place in thousandths of the known records. */

@@ -196,7 +196,7 @@ export class Workload {
     const row = response?.topics[0]?.partitions[0];
     if (row === undefined || isRetriable(row.errorCode)) return;
     this.parts.advise(
-      'DRC-004',
+      'DRC-004.1',
       'the error of DeleteRecords below the high watermark',
       nameOf(row.errorCode),
       'NONE',
