@@ -9,7 +9,7 @@ import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'j
 import { committedVerdicts } from '../ledger/verdict-file.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/header.ts';
-import { knownFaultOf, knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { summarise } from '../runner/summary.ts';
 import { judge } from '../runner/verdicts.ts';
 import { changed, marked } from './baseline/baseline.ts';
@@ -28,26 +28,17 @@ test('each known fault has an id of its own', () => {
   expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
 });
 
-test.each([
-  ['[{offset: 2, time: …', '[{offset: 2, time: 17}]', true],
-  ['[{offset: 2, time: …', '[{offset: 3, time: 17}]', false],
-  ['[{offset: 2, time: ', '[{offset: 2, time: 17}]', false],
-])('the recorded value %s explains %s: %s', (recorded, actual, isExplained) => {
-  const check = { req: 'CMP-001', path: 'values' };
-  const fault = { ...knownFaults[0], failures: [{ ...check, actual: recorded }] };
-  const result = { caseId: fault.case, verdict: 'fail', checks: [{ ...check, verdict: 'fail', actual }] };
-  expect(knownFaultOf(result, 'apache-kafka@4.3.1', [fault])).toBe(isExplained ? fault : undefined);
-});
-
 describe.each(knownFaults)('$id', async (fault) => {
   const { default: definition } = await import(`../suites/${fault.case}.case.ts`);
-  const observations = fault.failures.map(({ req, path, actual }) => ({
+  const observations = fault.failures.map(({ req, key, difference, actual }) => ({
     requirement: req,
     passed: false,
     diagnosis: 'equals',
     expected: 'another value',
     actual,
-    at: path,
+    at: 'any label',
+    key,
+    difference: { actual: 'a', expected: 'b', ...difference },
   }));
 
   const affected = fault.reproducedOn.at(-1);
@@ -96,11 +87,15 @@ describe.each(knownFaults)('$id', async (fault) => {
   });
 
   test.each([
-    ['another value', { observations: [{ ...observations[0], actual: 'something else' }] }],
     [
-      'a further failed check',
-      { observations: [...observations, { ...observations[0], at: 'another field' }] },
+      'another value',
+      {
+        observations: [
+          { ...observations[0], difference: { ...observations[0].difference, actual: 'something else' } },
+        ],
+      },
     ],
+    ['a further failed check', { observations: [...observations, { ...observations[0], key: undefined }] }],
     ['a closed connection', { ending: { kind: 'unexpected', diagnosis: 'closed', message: 'closed' } }],
     ['a crash', { ending: { kind: 'gone', how: 'crash', message: 'gone' } }],
   ])('does not excuse %s', (_, trace) => {

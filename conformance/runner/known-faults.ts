@@ -4,6 +4,7 @@
  * Shape   pure functions. Only Apache Kafka itself has known faults, whatever release another subject claims.
  * Source  spec/known-faults.json
  */
+import { isDeepStrictEqual } from 'node:util';
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
 import { appliesTo } from '../driver/releases.ts';
 import type { CaseResult, CheckResult, KnownFault } from './result.ts';
@@ -31,13 +32,14 @@ export function knownFaultOf(
 const releaseAt = (address: string): string | undefined =>
   address.includes('mode=mixed') ? undefined : /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(address)?.[1];
 
+/** A recorded difference leaves out the fields that vary from run to run. */
 const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
   failures.some(
-    ({ req, path, actual }) => req === check.req && path === check.path && matches(actual, check.actual),
+    ({ req, key, difference }) =>
+      req === check.req &&
+      key === check.key &&
+      isDeepStrictEqual({ ...check.difference, ...difference }, check.difference),
   );
-
-const matches = (known: string, actual = ''): boolean =>
-  known.endsWith('…') ? actual.startsWith(known.slice(0, -1)) : actual === known;
 
 /** The requirements that the fault violates. */
 export const violatedBy = ({ failures }: KnownFault): string[] => [

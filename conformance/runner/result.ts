@@ -117,8 +117,14 @@ export interface KnownFault {
   readonly until: string;
   readonly reproducedOn: readonly string[];
   readonly case: string;
-  /** The failed checks that it causes. An `actual` that ends with … is a prefix of the value. */
-  readonly failures: readonly { readonly req: string; readonly path: string; readonly actual: string }[];
+  /** The failed checks that it causes. `path` and `actual` are only shown; reports of earlier releases have nothing else. */
+  readonly failures: readonly {
+    readonly req: string;
+    readonly key?: string;
+    readonly difference?: object;
+    readonly path: string;
+    readonly actual: string;
+  }[];
   readonly evidence: readonly { readonly shows: string; readonly source: string }[];
 }
 

@@ -209,10 +209,15 @@ export class Table {
     const lost = [...this.rows.values()].filter(
       ({ key, value }) => key !== null && !gone.has(key) && rows.get(key) !== value,
     );
-    expect('CMP-001', lost, `last values that are missing or wrong ${what}`, {
-      compares: 'lost-records',
-      key: 'last-values',
-    }).equals([]);
+    expect(
+      'CMP-001',
+      lost.map(({ offset }) => offset),
+      `offsets of last values that are missing or wrong ${what}`,
+      {
+        compares: 'lost-records',
+        key: 'last-values',
+      },
+    ).equals([]);
   }
 }
 
