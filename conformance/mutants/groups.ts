@@ -37,6 +37,14 @@ export const groupMutants: readonly Mutant[] = [
     killedBy: 'groups/generations',
   },
   {
+    id: 'GRP-049-a',
+    requirement: 'GRP-049',
+    file: join,
+    from: 'instanceId === null && command.idFirst',
+    to: 'command.idFirst',
+    killedBy: 'groups/new-static-member',
+  },
+  {
     id: 'GRP-004-a',
     requirement: 'GRP-004',
     file: rebalance,

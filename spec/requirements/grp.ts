@@ -4,7 +4,7 @@
  * Shape   spliced by id into `spec/text/25-groups.md`.
  * Units   timeouts are milliseconds.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const MANAGER =
   'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
@@ -649,5 +649,16 @@ export const grp = area('GRP', {
     applies: always,
     seenBy: ['wire'],
     source: [`${MANAGER}#onUnloaded`],
+  }),
+  'GRP-049': should({
+    title: 'A static member joins with its first JoinGroup',
+    text: `A JoinGroup with a new instance id and without member id SHOULD NOT be answered with MEMBER_ID_REQUIRED (79).`,
+    why: 'The instance id already identifies the member. Clients that get this error need another round trip.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: always,
+    seenBy: ['wire'],
+    source: ['KIP-345'],
   }),
 });

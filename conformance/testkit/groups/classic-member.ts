@@ -250,9 +250,9 @@ export class Group {
     for (const [index, newcomer] of members.entries()) {
       const present = members.slice(0, index);
       await admit(newcomer, present);
-      // Clients go on if a coordinator also asks a static member to take an id first (GRP-NNN).
+      // Clients go on if a coordinator also asks a static member to take an id first (GRP-049).
       if (newcomer.joined.errorCode === MEMBER_ID_REQUIRED) {
-        newcomer.id = newcomer.joined.memberId;
+        newcomer.id = newcomer.joined.memberId!;
         await admit(newcomer, present);
       }
       if (index === 0) await rejoinIfGroupDeleted(this.#client, newcomer);

@@ -111,7 +111,7 @@ function joinNew(group: Group, command: JoinCommand, tools: GroupTools, now: Now
       id,
       tools.timers.start(now, command.sessionTimeoutMs, (then) => forgetId(group, id, tools, then)),
     );
-    reply(joinError(errorCodes.MEMBER_ID_REQUIRED, id)); // GRP-003
+    reply(joinError(errorCodes.MEMBER_ID_REQUIRED, id)); // GRP-003, GRP-049
   } else addMember(group, id, command, tools, now, reply);
 }
 
