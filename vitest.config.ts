@@ -19,7 +19,7 @@ const long = [
   'tests/group-clients/members.test.ts',
   'tests/package/installed-package.test.ts',
   'tests/replication/replication.test.ts',
-  'tests/subjects/{clients,leftovers,library,mutants,several-brokers}.test.ts',
+  'tests/subjects/{clients,leftovers,library,mutants,seen-once,several-brokers}.test.ts',
 ];
 
 /** Their tests run whole clusters, campaigns or exhaustive searches. */

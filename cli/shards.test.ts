@@ -93,6 +93,21 @@ test('completes a report with the cases that it lacks', () => {
   ]);
 });
 
+test('names a failure that it replaces, and keeps it in the report', () => {
+  const flags = ['builtin:reference', '--select', 'produce/invalid-acks[version=9]', '--out', 'replaced'];
+  ktck('run', ...flags);
+  const file = join(folder, 'replaced/report.json');
+  const report = readReport(file);
+  writeFileSync(
+    file,
+    JSON.stringify({ ...report, cases: [{ ...report.cases[0], verdict: 'crash', reason: 'gone' }] }),
+  );
+  expect(ktck('run', ...flags, '--continue', 'replaced').stderr).toContain(
+    'is now pass. This replaces crash (gone).',
+  );
+  expect(readReport(file).cases).toMatchObject([{ verdict: 'pass', replaces: { verdict: 'crash' } }]);
+});
+
 test('completes the report of a run that was killed', () => {
   ktck('run', 'builtin:reference', ...selected, '--out', 'killed');
   const whole = verdicts('killed');

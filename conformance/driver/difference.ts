@@ -38,6 +38,8 @@ export interface RecordCounts {
 export interface Wanted {
   readonly values: readonly unknown[];
   readonly text: string;
+  /** The only value that is wrong. */
+  readonly excluded?: unknown;
 }
 
 interface Part {
@@ -58,7 +60,11 @@ const replies: ReadonlyMap<unknown, string> = new Map([
 export const replyOf = (value: unknown): string | undefined =>
   replies.get(isObject(value) ? value.kind : value);
 
-export function differenceOf(actual: unknown, { values, text }: Wanted, compares?: Compared): Difference {
+export function differenceOf(
+  actual: unknown,
+  { values, text, excluded }: Wanted,
+  compares?: Compared,
+): Difference {
   const whole: Part = { keys: [], actual, expected: values[0] };
   const stated = compares ?? ([actual, values[0]].flat().some(isRecord) ? 'records' : undefined);
   const part = tellingPart(whole, stated);
@@ -68,12 +74,13 @@ export function differenceOf(actual: unknown, { values, text }: Wanted, compares
   const isWhole = part.keys.length === 0;
   const right = isWhole ? values : [part.expected];
   const isNamed = right.length > 0 && (kind === 'error' || kind === 'reply');
+  const described = excluded === undefined ? text : `anything but ${textOf(excluded)}`;
   const records = ofRecords.includes(kind) && recordCounts(listOf(part, whole, stated));
   return {
     kind,
     ...(!isWhole && { path: pathOf(part) }),
     actual: textOf(part.actual),
-    expected: isWhole && !isNamed ? text : right.map(textOf).join(' or '),
+    expected: isWhole && !isNamed ? described : right.map(textOf).join(' or '),
     // A value in place of an error means success.
     ...(kind === 'error' && isNamed && { errors: right.map((each) => nameOfError(each) ?? 'NONE') }),
     ...(isNumeric(part.actual) && isNumeric(part.expected) && { isAbove: part.actual > part.expected }),

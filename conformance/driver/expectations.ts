@@ -50,8 +50,9 @@ export function makeExpect(
       throw new Error(`the case asserts ${requirement} but does not declare it`);
     const { compares, ...meaning } = meaningOf(stated);
     const compare: Compare = (passed, diagnosis, expected, more = {}) => {
-      const { values = [], part = actual, shown = show(part), ambiguity, quantity } = more;
-      const difference = !passed && differenceOf(part, { values, text: expected }, compares ?? quantity);
+      const { values = [], excluded, part = actual, shown = show(part), ambiguity, quantity } = more;
+      const difference =
+        !passed && differenceOf(part, { values, excluded, text: expected }, compares ?? quantity);
       record({
         requirement,
         passed,
@@ -77,6 +78,7 @@ export function makeExpect(
 interface Comparison {
   /** The values that would be right, or the bound. */
   readonly values?: readonly unknown[];
+  readonly excluded?: unknown;
   readonly quantity?: Quantity;
   /** The part of the actual value that was compared. */
   readonly part?: unknown;
@@ -115,7 +117,8 @@ function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boole
   return {
     equals: (expected) =>
       compare(among([expected]), 'equals', showBeside(actual, expected), { values: [expected] }),
-    notEquals: (other) => compare(differs(other), 'not-equals', `anything but ${show(other)}`),
+    notEquals: (other) =>
+      compare(differs(other), 'not-equals', `anything but ${show(other)}`, { excluded: other }),
     // Baselines of earlier releases store the diagnosis, so these three keep those of the matchers that they replace.
     isPresent: () => compare(!lacksValue(actual), 'not-equals', 'a value'),
     isAbsent: () => compare(actual === undefined, 'equals', 'none'),

@@ -130,7 +130,7 @@ async function produce(player: Player, name: string, isIdempotent: boolean): Pro
       identity ? { producer: { ...identity, baseSequence: at } } : {},
     );
     if (offset !== BigInt(at))
-      throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007', {
+      throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007.1', {
         consequence: 'offset',
       });
   }
@@ -140,8 +140,8 @@ async function produce(player: Player, name: string, isIdempotent: boolean): Pro
 async function readAll(player: Player, topic: Topic): Promise<Reader> {
   const start = await listOffset(player, topic, -2n);
   if (start !== 0n)
-    throw new Broken(`ListOffsets answers ${start} for the start of a new log`, 'LOF-002', {
-      consequence: 'offset',
+    throw new Broken(`ListOffsets answers ${start} for the start of a new log`, 'LOF-002.1', {
+      consequence: start > 0n ? 'lost' : 'offset',
     });
   const reader = new Reader(player, topic, start, player.facts.readsCommitted ?? false);
   await reader.read(
@@ -164,9 +164,13 @@ async function consume(player: Player, name: string): Promise<void> {
   const { position } = await readAll(player, topic);
   const end = await listOffset(player, topic, -1n);
   if (end !== position)
-    throw new Broken(`ListOffsets answers ${end} for the end of a log that ends at ${position}`, 'LOF-001', {
-      consequence: 'offset',
-    });
+    throw new Broken(
+      `ListOffsets answers ${end} for the end of a log that ends at ${position}`,
+      'LOF-001.1',
+      {
+        consequence: 'offset',
+      },
+    );
   await new Reader(player, topic, end, false).fetch();
 }
 
@@ -176,7 +180,7 @@ async function consumeInGroup(player: Player, name: string): Promise<void> {
   await member.join();
   const first = await member.committed();
   if (first >= 0n)
-    throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002', {
+    throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002.1', {
       consequence: 'offset',
     });
   const { position } = await readAll(player, topic);
@@ -184,7 +188,7 @@ async function consumeInGroup(player: Player, name: string): Promise<void> {
   await member.commit(position);
   const committed = await member.committed();
   if (committed !== position)
-    throw new Broken(`OffsetFetch answers ${committed} after a commit of ${position}`, 'GOF-004', {
+    throw new Broken(`OffsetFetch answers ${committed} after a commit of ${position}`, 'GOF-004.1', {
       consequence: 'offset',
     });
   await member.leave();
@@ -211,7 +215,7 @@ async function transact(player: Player, transactionalId: string, apiVersions: Tr
   const reader = new Reader(player, topic, 0n, true);
   await reader.read(
     2,
-    new Broken('a read_committed Fetch does not return the committed records', 'TXN-005', {
+    new Broken('a read_committed Fetch does not return the committed records', 'TXN-005.2', {
       consequence: 'records',
     }),
   );

@@ -22,7 +22,7 @@ export async function findCoordinator(player: Player, keyType: 0 | 1, key: strin
   const response = await player.ask('FindCoordinator', { key, keyType, coordinatorKeys: [key] });
   const { nodeId, host, port } = rowsOf(response.coordinators)[0] ?? response;
   if (!(Number(nodeId) >= 0 && Number(port) > 0 && host !== ''))
-    throw new Broken('FindCoordinator without an error names no broker', 'TOP-026');
+    throw new Broken('FindCoordinator without an error names no broker', 'TOP-026.1');
 }
 
 export class Member {
@@ -97,6 +97,9 @@ export class Member {
     const { memberId, generationId } = response as { memberId: string; generationId: number };
     this.#identity = { ...this.#identity, memberId, generationId };
     if (response.errorCode !== errorCodes.MEMBER_ID_REQUIRED) return response;
-    return new Broken(`JoinGroup v${version} is answered with MEMBER_ID_REQUIRED again and again`, 'GRP-003');
+    return new Broken(
+      `JoinGroup v${version} is answered with MEMBER_ID_REQUIRED again and again`,
+      'GRP-003.1',
+    );
   }
 }

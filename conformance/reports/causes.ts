@@ -68,7 +68,7 @@ function textsOf(
 export const causeTitle = (cause: string | undefined, exchange: Exchange | undefined): string | undefined =>
   textsOf(cause, exchange)?.[0];
 
-/** The check in one line, beginning with what differs. The label may be a plural or a whole phrase, so no verb follows it. */
+/** The check in one line. The label may be a plural or a whole phrase, so no verb follows it. */
 export function foundIn({
   message,
   path: label = 'the value',
@@ -83,10 +83,13 @@ export function foundIn({
     isShort || kind === 'reply'
       ? `got ${whole}, expected ${wanted}`
       : `${path === undefined ? 'got' : `${path} is`} ${actual}, expected ${expected}`;
-  return `${records && path !== undefined ? `${countsText(records)}; ` : ''}${values}: ${label}`;
+  const found = records && path !== undefined ? `${countsText(records)}; ${values}` : values;
+  return label.length <= shortLabel ? `${label}: ${found}` : `${found}: ${label}`;
 }
 
 const shortValues = 60;
+/** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
+const shortLabel = 100;
 
 function countsText({ missing, extra, changed }: RecordCounts): string {
   const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);

@@ -4,7 +4,10 @@
  * Method  results made here, with the checks that young brokers have failed.
  */
 
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { playedClients } from '../played-clients/clients.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
@@ -79,7 +82,7 @@ test('shows the worst check of a requirement, and where long lists differ', () =
     check('TXN-004', log.with(63, record(63, 'x')), 'committed records').equals(log);
   });
   expect(findings(both)[0].found).toBe(
-    '1 missing, 1 unexpected; [63].value is "x", expected "v63": committed records',
+    'committed records: 1 missing, 1 unexpected; [63].value is "x", expected "v63"',
   );
 });
 
@@ -93,7 +96,7 @@ test('says what differs, what was sent and came back, what an application sees a
     errorMessage: 'no id',
   };
   expect(lines(differs('GRP-004', [79, -1], [0, -1], ['error'], exchange('JoinGroup', 5, seen)))).toEqual([
-    'Found: [0] is MEMBER_ID_REQUIRED, expected NONE: x',
+    'Found: x: [0] is MEMBER_ID_REQUIRED, expected NONE',
     'Sent: JoinGroup v5 {groupId: "g"}',
     'Received: errorCode: MEMBER_ID_REQUIRED in {…}',
     'Message: no id',
@@ -119,6 +122,17 @@ test('lists a failure under the basic failure that explains it, unless it is wor
     'TXN-004',
     'TXN-002',
   ]);
+});
+
+test('each clause that a check names exists', () => {
+  const cwd = join(import.meta.dirname, '..');
+  const named = globSync('**/*.ts', { cwd }).flatMap((path) => [
+    ...readFileSync(join(cwd, path), 'utf8').matchAll(/'([A-Z]+-\d{3})\.(\d)'/g),
+  ]);
+  expect(named.length).toBeGreaterThan(500);
+  expect(
+    named.filter(([, id, clause]) => !clausesOf(requirements[id])[clause - 1]).map(([text]) => text),
+  ).toEqual([]);
 });
 
 test('each requirement follows only from requirements that exist', () => {

@@ -26,7 +26,10 @@ function shows(response: TranscriptFrame | undefined, difference: Difference): b
   if (kind === 'reply') return response?.what === (actual === 'answer' ? 'frame' : actual);
   if (records && path !== undefined) return response?.api === 'Fetch';
   // Other values are often computed, and could be in any response by chance.
-  return ['error', 'offset', 'time'].includes(kind) && fieldsWith(response, difference).length > 0;
+  return (
+    (kind === 'error' || kind === 'time' || isOffset(difference)) &&
+    fieldsWith(response, difference).length > 0
+  );
 }
 
 /** Where no single field fits there is none: a wrong mark is worse than no mark. */
@@ -41,7 +44,7 @@ export function checkedField(
   );
   const isNamed = (node: TraceNode): boolean =>
     difference?.path?.endsWith(nameOf(node)) || at.toLowerCase().includes(wordsOf(node));
-  const isTyped = difference?.kind === 'error' || difference?.kind === 'offset';
+  const isTyped = difference?.kind === 'error' || isOffset(difference);
   // Of the error codes of a response and of its only partition, the latter.
   const innermost = withValue.filter(({ path }) => difference?.kind === 'error' && path !== 'errorCode');
   return (
@@ -49,6 +52,9 @@ export function checkedField(
     [withValue.filter(isNamed), isTyped ? withValue : [], innermost].find(({ length }) => length === 1)?.[0]
   );
 }
+
+export const isOffset = (difference: Difference | undefined): boolean =>
+  difference?.kind === 'offset' || difference?.kind === 'log-start';
 
 export const nameOf = ({ path }: TraceNode): string => path.slice(path.lastIndexOf('.') + 1);
 

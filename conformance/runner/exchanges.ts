@@ -18,7 +18,7 @@ import { readBatches } from '../wire/batch.ts';
 import { decodeRequest, decodeResponse } from '../wire/request.ts';
 import type { TraceNode } from '../wire/trace.ts';
 import type { Tree, Value } from '../wire/tree.ts';
-import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
+import { checkedField, checkedFrames, isOffset, nameOf } from './checked-field.ts';
 import type { Exchange } from './result.ts';
 
 const longestLine = 300;
@@ -41,7 +41,7 @@ function brief(value: Value, key = ''): string {
     const records = key === 'records' ? readBatches(value).batches.flatMap((batch) => batch.records) : [];
     return records.length > 0 ? `${records.length} in ${value.length} bytes` : `${value.length} bytes`;
   }
-  if (typeof value === 'string') return show(value.replace(/^ktck-[0-9a-f]{8}-([0-9a-f]{6}-)?/, '…'));
+  if (typeof value === 'string') return show(value.replace(/^ktck-[0-9a-f]{8}-(\d-)?([0-9a-f]{6}-)?/, '…'));
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value))
     return `[${value
@@ -117,9 +117,7 @@ export function sourceOf(observation: Observation): {
 } {
   const frames = checkedFrames(observation);
   const exchange = exchangeOf(frames, checkedField(observation, frames));
-  return observation.difference?.kind === 'offset'
-    ? { exchange, definedBy: ruleOfOffsets(frames[0]) }
-    : { exchange };
+  return isOffset(observation.difference) ? { exchange, definedBy: ruleOfOffsets(frames[0]) } : { exchange };
 }
 
 function ruleOfOffsets(sent: TranscriptFrame | undefined): RequirementId | undefined {

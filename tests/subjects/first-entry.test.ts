@@ -1,16 +1,20 @@
 /**
  * Goal    of one serious fault and several harmless ones, the serious one is the first entry of "What is wrong", once, under its own rule.
+ *         Nothing in the list depends on the words of labels and reasons.
  * Method  the simulated reference behind a proxy with the faults; `KTCK_SEED` chooses the harmless ones. The clients are played, and the
  *         cases run that check the serious rule, a rule that is known to fail with it, or one of the harmless ones. With
  *         `KTCK_ALL_CASES=1` all cases run that share a cluster.
  */
+
 import { expect, test } from 'vitest';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
+import { decisionsOf, scrambled } from '../support/scrambled-report.ts';
 import { briefSuite, isCheap, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
 
 const claims = { profiles: ['protocol'], release: '4.3.1' };
@@ -130,7 +134,8 @@ test.each(serious)(
     const broker = await faultyBroker([...others.map(([, each]) => each), fault]);
     const { clients } = await playClients(broker, { claims, timeoutScale: 1, limitMs: 6_000 });
     const { results } = await simRun(broker, cases, {}, { claims });
-    const findings = findingsOf({ cases: results, summary: { clients } });
+    const report = { cases: results, summary: { clients } };
+    const findings = findingsOf(report);
     const order = findings.map(
       ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
     );
@@ -138,5 +143,42 @@ test.each(serious)(
     expect(findings.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
     expect(findings[0].followers, context).toEqual(expect.arrayContaining(followers));
     expect(findings.length, context).toBeGreaterThan(2);
+    expect(decisionsOf(scrambled(report, seed)), context).toEqual(decisionsOf(report));
   },
 );
+
+const failuresOn = async (faults, ...ids) => {
+  const { results } = await simRun(
+    await faultyBroker(faults),
+    (await loadSuite()).filter(({ id }) => ids.includes(id)),
+    {},
+    { claims },
+  );
+  return { checks: results.flatMap(({ checks }) => checks), entries: findingsOf({ cases: results }) };
+};
+
+test('each failure of a random history has its own request', async () => {
+  const faults = serious.filter(([rule]) => ['PRD-007', 'LOF-002'].includes(rule)).map(([, fault]) => fault);
+  const { checks } = await failuresOn(faults, 'properties/one-partition');
+  const apis = Object.fromEntries(
+    checks.filter(({ exchange }) => exchange).map(({ req, exchange }) => [req, exchange?.api]),
+  );
+  expect(apis).toMatchObject({ 'PRD-007': 'Produce', 'LOF-002': 'ListOffsets' });
+});
+
+test('an entry begins its response with the wrong field, also if it is null', async () => {
+  const { entries } = await failuresOn(
+    [field('CreateTopics', 'response', 'configs', () => null)],
+    'controller/what-was-created',
+  );
+  expect(entries[0].exchange).toMatchObject({ api: 'CreateTopics', field: 'topics[0].configs: null' });
+});
+
+test('a rebalance that an unchanged JoinGroup starts is named', async () => {
+  let count = 0;
+  const changing = field('JoinGroup', 'request', 'metadata', (bytes) => Uint8Array.of(...bytes, count++));
+  const { entries } = await failuresOn([changing], 'groups/join-again');
+  expect(entries).toMatchObject([
+    { requirement: 'GRP-005', found: expect.stringContaining('REBALANCE_IN_PROGRESS') },
+  ]);
+});

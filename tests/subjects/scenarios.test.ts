@@ -2,11 +2,12 @@
  * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has checked.
  * Method  the real models for drawing; a model without requests for the rest. tests/external/models.external.ts runs them on mutants.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { unexpected } from '../../conformance/driver/endings.ts';
+import { CaseEnded, unexpected } from '../../conformance/driver/endings.ts';
 import { drawSteps, shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
 import { between, listOf } from '../../conformance/properties/scenarios/fields.ts';
 import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/properties/scenarios/model.ts';
@@ -107,6 +108,40 @@ test('a closed connection is shrunk and saved like a wrong answer', async () => 
   expect([verdict, steps]).toEqual(['fail', [{ do: 'add', numbers: [50] }]]);
 });
 
+test.each([
+  [
+    'a loss',
+    (stage) => stage.check('PRD-009', 'it', [], ['a'], 'log'),
+    { checks: ['PRD-007 fail', 'PRD-009 fail'] },
+  ],
+  [
+    'a crash',
+    () => Promise.reject(new CaseEnded({ kind: 'gone', how: 'crash', message: 'x' })),
+    { verdict: 'crash' },
+  ],
+])('%s counts that only one attempt of shrinking meets', async (_, strike, wanted) => {
+  let plays = 0;
+  const add = stepKind(1, numbers, async (stage) =>
+    ++plays === 2 ? await strike(stage) : stage.check('PRD-007', 'it', 1, 2),
+  );
+  expect(await played(drawnCase(modelWith({ add }), 1))).toMatchObject(wanted);
+});
+
+test('a loss is not shrunk to a milder failure of its requirement', async () => {
+  const add = stepKind(1, numbers, async (stage, step) =>
+    stage.check('PRD-009', 'it', [], ['a'], step.numbers.some((each) => each > 0) ? 'log' : 'other'),
+  );
+  expect((await played(drawnCase(modelWith({ add }), 1))).steps).toEqual([{ do: 'add', numbers: [1] }]);
+});
+
+test('a failure counts although its scenario becomes untestable afterwards', async () => {
+  const add = stepKind(1, {}, async (stage) => {
+    stage.advise('PRD-009', 'it', 1, 2);
+    stage.untestable('it cannot go on');
+  });
+  expect((await played(drawnCase(modelWith({ add }), 1))).verdict).toBe('fail');
+});
+
 test('shrinking makes no more attempts than its budget', async () => {
   let attempts = 0;
   const [model] = models;
@@ -117,8 +152,8 @@ test('shrinking makes no more attempts than its budget', async () => {
 const checking = modelWith({
   holds: stepKind(1, {}, async (stage) => stage.check('PRD-007', 'it', 1, 1)),
   fails: stepKind(1, {}, async (stage) => stage.check('PRD-009', 'it', 1, 2)),
-  refuses: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'the error code', 90, 47)),
-  accepts: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'the error code', 0, 47)),
+  refuses: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'it', 90, 47, 'error')),
+  accepts: stepKind(0, {}, async (stage) => stage.check('PRD-009', 'it', 0, 47, 'error')),
   warns: stepKind(1, {}, async (stage) => stage.advise('PRD-029', 'it', 1, 2)),
 });
 

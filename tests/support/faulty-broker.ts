@@ -1,4 +1,4 @@
-/** The simulated reference behind a proxy that changes requests and responses. */
+/** A subject, by default the simulated reference, behind a proxy that changes requests and responses. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { fromBase64, toBase64 } from '../../conformance/driver/perform.ts';
@@ -40,8 +40,10 @@ function orUnchanged(bytes: string, change: (payload: Uint8Array) => Uint8Array 
   }
 }
 
-export async function faultyBroker(faults: readonly Fault[]): Promise<Subject> {
-  const inner = await openSimulated(allProfiles);
+export const faultyBroker = async (faults: readonly Fault[]): Promise<Subject> =>
+  withFaults(await openSimulated(allProfiles), faults);
+
+export function withFaults(inner: Subject, faults: readonly Fault[]): Subject {
   const asked = new Map<string, ReturnType<typeof decodeRequest>>();
   const applied = (side: 'request' | 'response', api: string, body: Tree, request: Tree): Tree =>
     faults.reduce(

@@ -25,16 +25,18 @@ export default defineCase({
     };
     const topic = topicNamed(await metadataUntil(client, metadata, { topics: [{ name }] }, whole), name);
     if (version >= 5) {
-      expect('TOP-020', [result?.numPartitions, result?.replicationFactor], 'partitions and replicas').equals(
-        [2, client.replicationFactor],
-      );
+      expect('TOP-020', [result?.numPartitions, result?.replicationFactor], 'partitions and replicas', {
+        api: 'CreateTopics',
+      }).equals([2, client.replicationFactor]);
       const values = (result?.configs ?? []) as readonly Tree[];
       const found = values.find((row) => row.name === 'retention.ms');
-      expect('TOP-020', found?.value, 'retention.ms in the response', { field: 'configs' }).equals(
-        '123456789',
-      );
+      expect('TOP-020', found?.value, 'retention.ms in the response', {
+        api: 'CreateTopics',
+        field: 'configs',
+      }).equals('123456789');
     }
-    if (version >= 7) expect('TOP-020', result?.topicId, 'topic id').equals(topic?.topicId);
+    if (version >= 7)
+      expect('TOP-020', result?.topicId, 'topic id', { api: 'CreateTopics' }).equals(topic?.topicId);
     for (const row of topic?.partitions ?? []) {
       const index = row.partitionIndex as number;
       expect('TOP-007', row.isrNodes, `in-sync replicas of partition ${index}`).holds(

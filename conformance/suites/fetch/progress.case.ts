@@ -8,7 +8,7 @@ export default defineCase({
   why: `One batch larger than the limits must not stop consumers, but only the first partition with data may
     exceed them.`,
   checks: ['FET-004', 'FET-005', 'FET-042'],
-  axes: { version: fewVersions, limit: [0, 1, 61] },
+  axes: { version: fewVersions, limit: [61, 0, 1] },
   minEvidence: { wholeBatches: 1 },
 
   async run({ client, expect, axis, evidence, topicName }) {

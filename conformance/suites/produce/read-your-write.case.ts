@@ -22,12 +22,11 @@ export default defineCase({
       expect('PRD-009', errorCode, `error code of write ${i}`).isError('NONE').orStop();
       const read = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 0, connection: reader });
       expect('PRD-009', read.highWatermark, `high watermark after write ${i}`).equals(baseOffset + 2n);
-      expect(
-        'PRD-009',
-        contents(read.batches).map(({ value }) => value),
-        `values read at ${baseOffset}`,
-        'records',
-      ).equals([`r${i}-0`, `r${i}-1`]);
+      const values = contents(read.batches).map(({ value }) => value);
+      const written = [`r${i}-0`, `r${i}-1`];
+      // A base offset that is too low also returns earlier records.
+      const consequence = written.every((value) => values.includes(value)) ? 'offset' : 'records';
+      expect('PRD-009', values, `values read at ${baseOffset}`, { consequence }).equals(written);
       evidence('read');
     }
   },

@@ -31,7 +31,7 @@ export default defineCase({
       'RET-012',
       await earliest(context, topic),
       'earliest offset of a record of 10 days, with a retention of 30',
-      { compares: 'lost-records', key: 'log-start' },
+      { compares: 'log-start', key: 'log-start' },
     ).equals(0n);
   },
 });

@@ -32,7 +32,7 @@ export default defineCase({
     }
     await afterRetention(context, 'age');
     await afterRetention(context, 'size');
-    expect('RET-011', await earliest(context, topic), 'earliest offset', 'lost-records').equals(0n);
+    expect('RET-011', await earliest(context, topic), 'earliest offset', 'log-start').equals(0n);
     const kept = contents(await client.fetchAll(topic, 0));
     expect(
       'RET-011',

@@ -30,7 +30,7 @@ export default defineCase({
       'RET-014',
       await earliest(context, long),
       'earliest offset with a retention of a day',
-      'lost-records',
+      'log-start',
     ).equals(0n);
     expect(
       'RET-014',

@@ -1,0 +1,60 @@
+/** Shows that nothing is decided by the words of a report. */
+import { chanceOf } from '../../conformance/driver/chance.ts';
+import { changed, linesOf, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { effectText } from '../../conformance/reports/finding-text.ts';
+import { type Findable, findingsOf } from '../../conformance/reports/findings.ts';
+import { knownFaultOf } from '../../conformance/runner/known-faults.ts';
+import { summarise } from '../../conformance/runner/summary.ts';
+
+const texts = [
+  'path',
+  'message',
+  'expected',
+  'actual',
+  'reason',
+  'cause',
+  'label',
+  'request',
+  'response',
+  'field',
+  'errorMessage',
+];
+const data = ['difference', 'ending', 'axes'];
+
+/** The report with random letters in place of every label, reason and shown value. */
+export function scrambled<Value>(
+  value: Value,
+  seed: number,
+  draw: (bound: number) => number = chanceOf(seed, 'letters'),
+): Value {
+  if (Array.isArray(value)) return value.map((each) => scrambled(each, seed, draw)) as Value;
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).map(([key, each]) => {
+    if (texts.includes(key) && typeof each === 'string')
+      return [key, String.fromCharCode(...Array.from({ length: 20 }, () => 97 + draw(26)))];
+    return [key, data.includes(key) ? each : scrambled(each, seed, draw)];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Order, groups and effects of the entries, known faults, the baseline, and the summary without and with it. */
+export function decisionsOf(report: Findable): object {
+  const { cases: results } = report;
+  const baseline = changed(
+    { schemaVersion: 1, failures: [] },
+    { results, exists: () => true, reason: 'known' },
+  );
+  return {
+    entries: findingsOf(report).map((each) => [
+      each.requirement,
+      each.cases,
+      each.followers,
+      effectText(each),
+    ]),
+    faults: results.map((result) => knownFaultOf(result, 'apache-kafka@4.3.1')?.id),
+    baseline: linesOf(baseline),
+    summaries: [results, results.map((result) => marked(baseline, result))].map((each) =>
+      summarise(each, [], false),
+    ),
+  };
+}
