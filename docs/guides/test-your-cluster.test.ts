@@ -7,6 +7,7 @@ import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../cli/subjects/subject-settings.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { endAll, start } from '../../tests/support/children.ts';
+import { fileInGuide } from '../../tests/support/cluster-guide.ts';
 
 const page = readFileSync(join(import.meta.dirname, 'test-your-cluster.md'), 'utf8');
 const example = join(import.meta.dirname, '../../examples/cluster');
@@ -20,8 +21,7 @@ test.each(['ktck.subject.yaml', 'start-node'])('the page shows %s as it is', (na
   expect(page).toContain(readFileSync(join(example, name), 'utf8')),
 );
 
-const formOf = (title: string): string =>
-  new RegExp(`(# ktck.subject.yaml, ${title}.*?)\`\`\``, 's').exec(page)![1]!;
+const formOf = (title: string): string => fileInGuide(`ktck.subject.yaml, ${title}`);
 
 async function verdictsOn(subject: string, ...cases: string[]): Promise<string[]> {
   const run = start(['run', '--subject', subject, ...cases.flatMap((id) => ['--select', id]), '--out', out]);

@@ -90,6 +90,7 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
     copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));
     run(folder, node, node, ['every-command.mjs']);
+    runClusterExample(folder, node);
     runTestRunners(folder, node);
     return installedBytes;
   } finally {
@@ -110,6 +111,12 @@ function checkGuides(folder: string, node: string): void {
       .map((link) => `${page}: ${link}`);
   });
   if (broken.length > 0) throw new Error(`add these to "files" in package.json:\n${broken.join('\n')}`);
+}
+
+/** With the commands of the guide. */
+function runClusterExample(folder: string, node: string): void {
+  const guide = readFileSync(join(clone, 'docs/guides/test-your-cluster.md'), 'utf8');
+  run(folder, node, 'sh', ['-ec', /^cp -R node_modules[^`]*/m.exec(guide)![0]]);
 }
 
 function compileAndRun(folder: string, node: string): void {

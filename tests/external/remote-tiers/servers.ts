@@ -8,7 +8,7 @@ import { globSync, mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { freePorts, ManagedProcess } from '../../../adapters/common/processes.ts';
 import { SubjectUnavailable } from '../../../conformance/driver/operations.ts';
-import { cached, runTool } from '../../support/tool-cache.ts';
+import { cached, fromCondaForge, runTool } from '../../support/tool-cache.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -32,18 +32,7 @@ const succeeds = (tool: string, ...args: string[]): boolean => spawnSync(tool, a
 function rclone(): string {
   if (/--auth-key/.test(spawnSync('rclone', ['serve', 's3', '--help']).stdout?.toString() ?? ''))
     return 'rclone';
-  const folder = cached('rclone', [], (into) => {
-    if (!succeeds('micromamba', '--version'))
-      throw new SubjectUnavailable(
-        'There is no rclone 1.65 or newer, and no micromamba to install it: install one of them.',
-      );
-    runTool(
-      'micromamba',
-      ['create', '-y', '-q', '-p', join(into, 'env'), '-c', 'conda-forge', 'rclone'],
-      into,
-    );
-  });
-  return join(folder, 'env/bin/rclone');
+  return join(fromCondaForge('rclone'), 'rclone');
 }
 
 export async function startS3(home: string): Promise<TierServer> {

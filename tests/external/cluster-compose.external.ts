@@ -1,0 +1,144 @@
+/**
+ * Tests the files for Docker Compose in test-your-cluster.md. The real Docker Compose from conda-forge reads each
+ * Compose file and each command line; cluster-compose/docker.ts performs the commands, with the reference as image.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, execSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { freePorts } from '../../adapters/common/processes.ts';
+import type { SubjectFile } from '../../cli/subjects/subject-keys.ts';
+import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
+import { expectVerdict, fileInGuide, reference, writeScript } from '../support/cluster-guide.ts';
+import { conclude } from '../support/external-session.ts';
+import { fromCondaForge } from '../support/tool-cache.ts';
+import type { Container } from './cluster-compose/docker.ts';
+
+const { path: cwd } = temporaryDirectory('ktck-compose-');
+const [zookeeperPort, ...ports] = await freePorts(7);
+const three = [1, 2, 3];
+const inKraft = `${three.map((id) => `--controller ${id}@127.0.0.1:${ports[id + 2]}`).join(' ')} --cluster-id bXktY2x1c3Rlci1pbi10Yw`;
+
+/** A file of the guide, with free ports in place of its fixed ones. */
+function subjectPart(title: string, free: readonly number[] = ports): SubjectFile {
+  let used = 0;
+  return parse(
+    fileInGuide(`ktck.subject.yaml, ${title}`).replace(/(?<=127\.0\.0\.1:)\d+/g, () => String(free[used++])),
+  );
+}
+
+const guide = subjectPart('beside');
+const commands = guide.commands!;
+
+/** `images`: each service with the arguments of its `ktck reference`. */
+function writeProject(compose: string, images: readonly (readonly [string, string])[]): void {
+  writeFileSync(join(cwd, 'compose.yaml'), compose);
+  writeFileSync(
+    join(cwd, 'config.json'),
+    execFileSync('docker-compose', ['config', '--format', 'json'], { cwd }),
+  );
+  for (const [service, args] of images)
+    writeScript(join(cwd, 'images', service), `exec ${reference} --data "$1" ${args}`);
+}
+
+/** A project with one network, in which each service depends on the next. */
+function writeChain(images: readonly (readonly [string, string])[]): void {
+  const names = images.map(([name]) => name);
+  const services = names.map((name, at) => [
+    name,
+    { image: 'my-broker', volumes: [`${name}:/data`], depends_on: names.slice(at + 1, at + 2) },
+  ]);
+  const volumes = Object.fromEntries(names.map((name) => [name, {}]));
+  writeProject(stringify({ name: 'my-cluster', services: Object.fromEntries(services), volumes }), images);
+}
+
+async function run(changes: object, cases: readonly string[], verdict: string): Promise<string> {
+  writeFileSync(join(cwd, 'ktck.subject.yaml'), stringify({ ...guide, ...changes }));
+  const output = await expectVerdict(cwd, cases, verdict);
+  assert.deepEqual(readdirSync(join(cwd, 'state')), [], 'containers or volumes are left');
+  return output;
+}
+
+function checkIsolation(): void {
+  const perform = (command: string): unknown =>
+    execSync(command, { cwd, env: { ...process.env, KTCK_NODE_NAME: 'node-1' } });
+  const networksOf = (id: number): Container['networks'] =>
+    JSON.parse(readFileSync(join(cwd, `state/node-${id}.json`), 'utf8')).networks;
+  perform('docker compose create');
+  const before = networksOf(1);
+  perform(commands.isolate!);
+  const left = Object.keys(networksOf(1));
+  assert(left.length > 0, 'an isolated node has no network for clients');
+  assert(
+    !left.some((name) => name in networksOf(2) || name in networksOf(3)),
+    'an isolated node shares a network',
+  );
+  perform(commands.rejoin!);
+  assert.deepEqual(networksOf(1), before);
+}
+
+async function checkFilesOfGuide(): Promise<void> {
+  writeProject(
+    fileInGuide('compose.yaml'),
+    three.map((id) => [`node-${id}`, `${inKraft} --combined --node-id ${id} --port ${ports[id - 1]}`]),
+  );
+  checkIsolation();
+  assert.doesNotMatch(
+    await run({}, ['guarantees/empty-disk', 'guarantees/paused-leader'], 'pass'),
+    /could not check/,
+  );
+  const keepingVolume = { commands: { ...commands, wipe: commands.wipe!.split(' && ')[0] } };
+  assert.match(await run(keepingVolume, ['guarantees/empty-disk'], 'inconclusive'), /still has data/);
+}
+
+async function checkOtherIds(): Promise<void> {
+  writeChain([
+    ...three.map((n) => [`kafka-${n}`, `${inKraft} --node-id ${n + 3} --port ${ports[n - 1]}`] as const),
+    ...three.map((id) => [`controller-${id}`, `${inKraft} --node-id ${id}`] as const),
+  ]);
+  const named = {
+    ...subjectPart('the part for other'),
+    commands: { ...commands, addresses: undefined, isolate: undefined, rejoin: undefined },
+    claims: { profiles: ['protocol', 'isr'] },
+  };
+  await run(named, ['election/unclean-elections', 'guarantees/lost-controllers'], 'pass');
+  // The stand-in has no locks, so the first starts, which run at the same time, keep the flag.
+  const start = commands.start.replace('--no-deps', '$($KTCK_IS_NEW && echo --no-deps)');
+  const withDependencies = { ...named, commands: { ...named.commands, start } };
+  assert.match(await run(withDependencies, ['election/unclean-elections'], 'inconclusive'), /answers again/);
+}
+
+async function checkZooKeeper(): Promise<void> {
+  const inZkMode = `--mode zk --zookeeper 127.0.0.1:${zookeeperPort} --config zookeeper.session.timeout.ms=6000`;
+  writeChain([
+    // The runner has given the id 4 to ZooKeeper.
+    ...three.map((n) => [`node-${n}`, `${inZkMode} --node-id ${n + 1} --port ${ports[n - 1]}`] as const),
+    ['zookeeper', `--mode zk --brokers 0 --port ${zookeeperPort}`],
+  ]);
+  await run(
+    subjectPart('the part for ZooKeeper', [zookeeperPort!]),
+    ['committed-offsets/after-a-kill'],
+    'pass',
+  );
+}
+
+await conclude(async () => {
+  for (const name of ['bin', 'images', 'state']) mkdirSync(join(cwd, name));
+  writeScript(
+    join(cwd, 'bin/docker'),
+    `exec "${process.execPath}" "${join(import.meta.dirname, 'cluster-compose/docker.ts')}" "$@"`,
+  );
+  // No command may reach a Docker daemon of this machine, or send traces.
+  for (const name of Object.keys(process.env))
+    if (/^(DOCKER|COMPOSE|OTEL)_/.test(name)) delete process.env[name];
+  Object.assign(process.env, {
+    PATH: [join(cwd, 'bin'), fromCondaForge('docker-compose'), process.env.PATH].join(delimiter),
+    DOCKER_HOST: `unix://${cwd}/no-daemon`,
+    DOCKER_CONFIG: join(cwd, 'no-config'),
+  });
+  await checkFilesOfGuide();
+  await checkOtherIds();
+  await checkZooKeeper();
+  return 'the Compose files are valid, and the commands of the guide work on the stand-in';
+});
