@@ -11,8 +11,9 @@ export const directoriesMutants: readonly Mutant[] = [
     id: 'DIR-004-a',
     requirement: 'DIR-004',
     file: 'reference/node/broker/log-maintenance.ts',
-    from: 'logs.lastFault ?? logs.failureOf(metadataDirectory)',
-    to: 'logs.lastFault',
+    from: 'return logs.lastFault ?? logs.failureOf(metadataDirectory);',
+    // The failure is not reported either: the controller's write to the metadata log would end the node.
+    to: 'for (const one of logs.failedDirectories()) if (one.path === metadataDirectory) this.#announced.add(one); return logs.lastFault;',
     killedBy: 'directories/metadata-disk-lost',
   },
   {

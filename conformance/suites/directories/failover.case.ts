@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { describe, directoryNumber, move } from '../../testkit/admin/log-dirs.ts';
@@ -11,6 +12,8 @@ import {
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Entries of log.dirs. The first one has the metadata log. */
 const [working, failing] = [0, 1];
@@ -36,6 +39,17 @@ async function topicIn(
   };
   await client.waitFor(preparation(`${topic}-0 in log directory ${directory}`), moveUnlessThere, Boolean);
   return { topic, producer };
+}
+
+/** Writes until the broker notices the failure; writes to open files can still succeed. */
+async function untilOffline({ client }: CaseContext, broker: number, topic: string): Promise<void> {
+  const connection = await client.connect(broker);
+  const bytes = batch(records(1, await wallClock(client)));
+  await client.waitFor(
+    preparation('an error for a write to the failed directory'),
+    async () => await client.produce(topic, 0, bytes, { acks: 1, connection }),
+    ({ errorCode }) => errorCode !== NONE,
+  );
 }
 
 export default defineCase({
@@ -66,6 +80,7 @@ export default defineCase({
     await untilPartition(client, led.topic, ({ leader, isr }) => leader === broker && isr.length === 2);
 
     await cluster.failDirectory(broker, failing);
+    await untilOffline(context, broker, alone.topic);
     for (const { topic } of [led, followed]) {
       const { leader, isr } = await eventualPartition(client, topic, (state) => state.isr.length === 1);
       expect('DIR-027', { leader, isr }, `leader and ISR of ${topic}`)
