@@ -3,7 +3,7 @@
  * fenced, and its partitions get other leaders that way.
  *
  * Units   monotonic milliseconds.
- * Errors  `NodeUnavailable` after `log.dir.failure.timeout.ms`.
+ * Errors  `DiskFault` after `log.dir.failure.timeout.ms`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala#OfflineDirBrokerFailureEvent.
  *         OURS: the metadata confirm the report, and not the response to a heartbeat: before metadata.version
  *         3.7-IV2 a controller ignores it.
@@ -12,7 +12,7 @@ import type { BrokerImage } from '../../cluster/metadata/image.ts';
 import { isOnlineDirectory } from '../../cluster/metadata/replica-directories.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
-import { NodeUnavailable } from '../broker/node.ts';
+import { DiskFault } from '../../core/ports/disk.ts';
 
 export class DirectoryFailureTimeout implements Actor {
   readonly name = 'directory-failure-timeout';
@@ -43,8 +43,10 @@ export class DirectoryFailureTimeout implements Actor {
     if (first === undefined || now.monotonicMs < first.dueAt) return;
     this.#failed.shift();
     if (!isOnlineDirectory(this.#registration(), first.id)) return;
-    throw new NodeUnavailable(
-      `the log directory ${first.path} has failed, and no controller has taken it offline within log.dir.failure.timeout.ms (${this.#timeoutMs} ms). Repair the disk, and check the controllers`,
+    throw new DiskFault(
+      'EIO',
+      first.path,
+      `no controller has taken the failed log directory offline within log.dir.failure.timeout.ms=${this.#timeoutMs}`,
     );
   }
 }

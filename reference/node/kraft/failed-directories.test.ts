@@ -129,7 +129,7 @@ test('a broker that cannot report the failure exits after log.dir.failure.timeou
   fail(cluster);
   expect(cluster.alive(1).alive).toBe(true);
   cluster.advance(10_000);
-  expect(cluster.alive(1).exit).toMatch(/data-2 has failed.*log\.dir\.failure\.timeout\.ms/);
+  expect(cluster.alive(1).exit).toMatch(/^DiskFault: .*log\.dir\.failure\.timeout\.ms.*data-2/);
 });
 
 test('during a migration a broker in ZooKeeper mode exits, and the other replica leads', () => {
