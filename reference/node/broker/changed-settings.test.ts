@@ -96,3 +96,19 @@ test.each([
   cluster.advance(1_000);
   expect(send()).toMatchObject({ errorCode: 0, baseOffset: 0 });
 });
+
+test.each([
+  [{ topic: 't' }, 'max.message.bytes'],
+  [{ broker: '' }, 'message.max.bytes'],
+] as const)('a loaded log gets a setting of %o that changes while its broker registers', (resource, name) => {
+  const cluster = startSimulated({ brokers: 2, controllers: 1 }, { seed: 1 });
+  createTopicWith(cluster, 1, 't', [2], {});
+  cluster.advance(100);
+  cluster.stopNode(2, 'kill');
+  cluster.startNode(2, {});
+  cluster.advance(2_000); // The killed process still has its session.
+  expect(alterSettings(cluster, 1, resource, { [name]: '100' })).toBe(0);
+  cluster.awaitRunning(2);
+  cluster.advance(500);
+  expect(produce(cluster, 2, 't', 'x'.repeat(200))[0]).toBe(10);
+});

@@ -234,6 +234,8 @@ export class KRaftBroker implements Lifecycle {
       deleteReplica,
       now,
     );
+    // The logs still have the settings with which they were loaded.
+    replicas.reconfigure();
   }
 
   #applyStoredSettings(): void {
