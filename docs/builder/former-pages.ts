@@ -12,18 +12,33 @@ const movedTo: Readonly<Record<string, string>> = {
   'crash-points': 'architecture.html#tools-for-data-directories',
   'group-clients': 'clients.html',
   'kill-matrix': 'guides/write-a-mutant.html',
+  'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#what-is-wrong',
 };
 
 const movedModules: Readonly<Record<string, string>> = {
   'conformance/runner/chance': 'conformance/driver/chance',
+  'conformance/runner/crowded': 'conformance/runner/attempts',
+  'conformance/runner/deadline-failures': 'conformance/runner/repetitions',
   'reference/hosts/node/ports/accepted-socket': 'reference/hosts/node/ports/socket-io',
 };
 
 /** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
 const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/client': ['Answered', 'Reply', 'RequestOptions'],
+  'conformance/driver/expectations': ['show'],
+  'conformance/driver/operations': ['tooManyTopics'],
+  'conformance/driver/refusals': ['policyForbids'],
+  'conformance/driver/restrictions': ['throttled'],
+  'conformance/driver/session': ['stoppedServing'],
   'conformance/runner/chance': ['chanceOf', 'digest'],
+  'conformance/runner/crowded': ['isCrowded'],
+  'conformance/runner/deadline-failures': ['DeadlineFailures'],
+  'conformance/runner/evidence': ['traceFrame'],
+  'conformance/runner/exchanges': ['withExchanges'],
+  'conformance/runner/long-waits': ['hasWaitedInVain'],
+  'conformance/runner/result': ['notAlone'],
   'conformance/runner/suite': ['caseFiles'],
+  'conformance/runner/verdicts': ['specUrlOf', 'tooLittleEvidence'],
   'reference/cluster/controller/partition-changes': ['electedAgain'],
   'reference/cluster/election/change-partition': ['Wanted'],
   'reference/cluster/election/elect-leader': ['IsFit'],
@@ -33,6 +48,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'reference/cluster/zk-controller/reassignment': ['forgetOrders'],
   'reference/cluster/zk-controller/write-settings': ['notifyOfSettings', 'writeSettings'],
   'reference/core/base/ids': ['ControllerEpoch', 'ControllerEpochZkVersion'],
+  'reference/hosts/node/launch/temporary-directory': ['watcherPipes'],
   'reference/hosts/node/ports/accepted-socket': ['Reads', 'adoptSocket', 'canReadInPlace', 'openSocket'],
   'reference/hosts/node/ports/key-stores': ['OwnKey'],
   'reference/hosts/node/remote/remote-settings': ['withCredentials'],
