@@ -30,7 +30,7 @@ const closed = result('groups/leaving', 'GRP-016', {
   checkId: 'groups/leaving#unexpected',
   diag: 'closed',
   message: 'the connection was closed instead of answering JoinGroup v6',
-  exchange: { api: 'JoinGroup', version: 6 },
+  exchange: { api: 'JoinGroup', version: 6, request: '{}' },
 });
 const unserved = (version) =>
   result('metadata/served', 'META-002', { exchange: { api: 'JoinGroup', version } });

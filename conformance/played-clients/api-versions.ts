@@ -60,7 +60,7 @@ export async function connect(player: Player): Promise<Tree> {
   const connection = await client.connect();
   await connection.sendFrame(requestOf(newest));
   const reply = await connection.receiveFrame(patienceMs);
-  const rule = isTooNew ? 'META-001' : 'META-002';
+  const rule = isTooNew ? 'META-001.1' : 'META-002.2';
   if (reply.kind === 'timeout') throw new Broken(`${api} v${newest} is not answered`, rule);
   if (reply.kind === 'closed')
     throw new Broken(`the connection was closed instead of answering ${api} v${newest}`, rule);

@@ -141,7 +141,7 @@ export class Player {
     if (reply.kind === 'closed')
       throw unserved('closed', `the connection was closed instead of answering ${name}`);
     if (reply.trailingBytes > 0 && this.facts.rejectsTrailingBytes && api !== 'ApiVersions')
-      throw new Broken(`the response to ${name} has bytes after its last field`, 'WIRE-019');
+      throw new Broken(`the response to ${name} has bytes after its last field`, 'WIRE-019.1');
     return reply.body;
   }
 

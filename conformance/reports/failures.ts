@@ -94,7 +94,7 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
   if (!undecided.includes(verdict)) return [];
   const isRefused = ['refused', 'no-topic', 'inconclusive'].includes(cause);
   const refusal = isRefused ? causeTitle('refused', exchange) : undefined;
-  const isCommon = ['no-topic', 'not-started', 'time-limit', 'harness-fault'].includes(cause);
+  const isCommon = ['no-topic', 'not-started', 'time-limit', 'machine', 'harness-fault'].includes(cause);
   const own = { key: isCommon ? cause : `${cause} ${exchange?.api ?? caseId}`, title: caseId };
   return [{ ...ended, ...(refusal ? { key: refusal, exchange } : own), trigger: 'fault', clients: [] }];
 }
@@ -136,7 +136,8 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
 /** A refusal or a missing response is one cause, under whichever requirement a case has met it. */
 function keyOf(check: CheckResult, consequence: Consequence): string | undefined {
   const { req, diag, difference, exchange } = check;
-  if (isAboutData(consequence) || (req === 'PRD-001' && diag === 'wrong-correlation')) return undefined;
+  const isOwnRule = req === 'META-001' || (req === 'PRD-001' && diag === 'wrong-correlation');
+  if (isOwnRule || isAboutData(consequence)) return undefined;
   if (isCutShort(check)) return causeTitle(diag, exchange);
   if (req === servedVersions && difference?.actual === 'closed') return causeTitle('closed', exchange);
   const isRefused = consequence === 'error' && exchange?.error === difference?.actual;

@@ -82,7 +82,7 @@ function agreeingWith(cells: readonly ClientCell[], failure: Failure): Failure {
   if (trigger !== 'ordinary' || api === undefined) return failure;
   const served = servedClients(cells, api).filter((name) => clients.includes(name));
   if (api === 'ApiVersions') return { ...failure, clients: clients.filter((name) => !served.includes(name)) };
-  const isUnserved = consequence === 'error' || (endedBy !== undefined && endedBy !== 'timed-out');
+  const isUnserved = consequence === 'error' || endedBy === 'no-answer' || endedBy === 'closed';
   return isUnserved && served.length > 0 ? { ...failure, trigger: 'fault' } : failure;
 }
 

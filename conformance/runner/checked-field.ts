@@ -24,13 +24,16 @@ export function checkedFrames({ after = [], api, difference }: Observation): Fra
 function shows(response: TranscriptFrame | undefined, difference: Difference): boolean {
   const { kind, actual, path, records } = difference;
   if (kind === 'reply') return response?.what === (actual === 'answer' ? 'frame' : actual);
-  if (records && path !== undefined) return response?.api === 'Fetch';
+  if (records && path !== undefined)
+    return response?.api === 'Fetch' && (actual === 'undefined' || fieldsOf(response).some(hasRecords));
   // Other values are often computed, and could be in any response by chance.
   return (
     (kind === 'error' || kind === 'time' || isOffset(difference)) &&
     fieldsWith(response, difference).length > 0
   );
 }
+
+const hasRecords = (node: TraceNode): boolean => nameOf(node) === 'records' && node.children.length > 0;
 
 /** Where no single field fits there is none: a wrong mark is worse than no mark. */
 export function checkedField(

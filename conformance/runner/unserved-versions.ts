@@ -19,7 +19,8 @@ export function withUnservedVersions(results: readonly CaseResult[]): CaseResult
   const isUnserved = (check: CheckResult): boolean =>
     check.verdict === 'fail' &&
     isCutShort(check) &&
-    check.exchange !== undefined &&
+    // A case that encodes a request itself may use any version.
+    check.exchange?.request !== undefined &&
     (check.diag === 'undecodable' || unserved.has(versionOf(check)));
   return results.map((result) => {
     if (!result.checks.some(isUnserved)) return result;

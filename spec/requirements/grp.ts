@@ -39,7 +39,7 @@ export const grp = area('GRP', {
     why: 'Any other response would be wrong: the broker does not know the group yet.',
     profile: 'protocol',
     harm: 'client',
-    trigger: 'node-loss',
+    trigger: 'fault',
     applies: always,
     seenBy: ['wire', 'lifecycle'],
     source: [`${SERVICE}#handleOperationException`],

@@ -89,7 +89,7 @@ export default defineCase({
     }
     const { baseOffset } = await led.producer.write(2, 'after-');
     const read = valuesOf(await readUpTo(client, led.topic, baseOffset + 2n));
-    expect('DIR-027', read, 'records at the new leader').equals(led.producer.acknowledged);
+    expect('DIR-027', read, 'records at the new leader', 'log').equals(led.producer.acknowledged);
     const { isr } = await eventualPartition(client, spared.topic, (state) => state.isr.length === 2);
     expect('DIR-027', isr, 'ISR of a partition in the other directory').equals(sorted([other, broker]));
     const { leader, offline } = await eventualPartition(

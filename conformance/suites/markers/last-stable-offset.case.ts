@@ -17,7 +17,9 @@ async function expectStable(
   const version = versionAt(client, 'Fetch', axis.version);
   const ends = await endsOnceStable(context, topic, stable, version);
   expect(id, ends.lastStableOffset, `last stable offset, ${when}`).equals(stable);
-  expect('LOF-001.1', ends.latestCommitted, `latest offset at level 1, ${when}`).equals(stable);
+  expect('LOF-001.1', ends.latestCommitted, `latest offset at level 1, ${when}`, {
+    api: 'ListOffsets',
+  }).equals(stable);
   expect(
     'MARK-004.1',
     [ends.highWatermark, ends.latest],

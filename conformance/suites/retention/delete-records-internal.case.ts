@@ -19,12 +19,9 @@ export default defineCase({
     });
     expect('DRC-005', errorCode, 'error code for an internal topic').isError('INVALID_TOPIC_EXCEPTION');
     expect('DRC-005.1', lowWatermark, 'low watermark in the same result', 'detail').equals(-1n);
-    expect(
-      'DRC-005.1',
-      await earliest(context, internal),
-      'earliest offset of the internal topic',
-      'log-start',
-    ).equals(before);
+    expect('DRC-005.1', await earliest(context, internal), 'earliest offset of the internal topic').equals(
+      before,
+    );
     await client.expectAlive();
   },
 });

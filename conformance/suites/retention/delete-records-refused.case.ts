@@ -24,12 +24,7 @@ export default defineCase({
       return errorCode;
     };
     expect('DRC-005', await code(topic, 0), 'a compacted topic').isError('POLICY_VIOLATION');
-    expect(
-      'DRC-005.1',
-      await earliest(context, topic),
-      'earliest offset of the compacted topic',
-      'log-start',
-    ).equals(0n);
+    expect('DRC-005.1', await earliest(context, topic), 'earliest offset of the compacted topic').equals(0n);
     const missing = 'UNKNOWN_TOPIC_OR_PARTITION';
     expect('DRC-005.2', await code(topic, 7), 'a partition that does not exist').isError(missing);
     expect('DRC-005.2', await code(topicName('absent'), 0), 'a topic that does not exist').isError(missing);
