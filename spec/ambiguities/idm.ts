@@ -14,9 +14,7 @@ export const idmAmbiguities = [
     permitted: ['no', 'yes, until they expire'],
     rationale: `Without a restart Apache Kafka remembers them (DRC-006). A broker that still knows them recognises a
       retry that Apache Kafka appends again; a broker that has forgotten them accepts any sequence. A producer can
-      continue in either case. Apache Kafka 4.3.1 forgets an open transaction too. When it then appends a batch of that
-      producer outside a transaction and is killed, it may not start again: recovery reads the deleted batches of
-      the transaction first and refuses the later one (INVALID_TXN_STATE).`,
+      continue in either case. Apache Kafka 4.3.1 forgets an open transaction too.`,
     requirements: ['IDM-020', 'IDM-007', 'DRC-006'] satisfies readonly RequirementId[],
   },
 ];

@@ -316,7 +316,7 @@ export const quo = area('QUO', {
     title: 'An epoch keeps its leader',
     text: `When BeginQuorumEpoch or EndQuorumEpoch names a leader other than the one of this epoch, a controller MUST keep its
       leader, and MUST NOT exit.`,
-    why: 'An epoch has one leader. A single invalid request must not crash a controller.',
+    why: "An epoch has one leader. The request needs a voter's access to the controller listener, and must not crash a controller.",
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',

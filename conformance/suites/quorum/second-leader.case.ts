@@ -5,7 +5,7 @@ import { followersOf, patient } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/second-leader',
-  why: 'One invalid request from anywhere in the network must not terminate a controller.',
+  why: "One invalid request must not terminate a controller. It needs a voter's access to the controller listener.",
   checks: ['QUO-065'],
   controllers: 3,
   config: patient,
