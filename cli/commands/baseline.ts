@@ -55,7 +55,7 @@ export function baselineCommand(): Command {
 async function change(path: string, flags: BaselineFlags, reason?: string): Promise<void> {
   const isNew = reason !== undefined && !existsSync(flags.baseline);
   const before = isNew ? emptyBaseline : readBaseline(flags.baseline);
-  const { cases: results } = readReport(path);
+  const { cases: results, header } = readReport(path);
   const ids = new Set((await loadSuite()).map(({ id }) => id));
   const after = changed(before, {
     results,
@@ -63,7 +63,10 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
     exists: (id) => ids.has(id) || isOwnCase(id),
     ...(reason === undefined ? {} : { reason }),
   });
-  writeBaseline(flags.baseline, after);
+  // A list of an earlier release is taken for one of the default seed.
+  const { seeds: former = before.failures.length > 0 ? [1] : [] } = before;
+  const seeds = reason === undefined ? before.seeds : [...new Set([...former, header.invocation.seed])];
+  writeBaseline(flags.baseline, { schemaVersion: 1, ...(seeds && { seeds }), failures: after.failures });
   const [old, now] = [new Set(linesOf(before)), new Set(linesOf(after))];
   const removed = [...old].filter((line) => !now.has(line)).map((line) => `- ${line}`);
   const added = [...now].filter((line) => !old.has(line)).map((line) => `+ ${line}`);

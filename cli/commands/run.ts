@@ -1,5 +1,7 @@
 /** `ktck run <subject>`: tests a broker and writes the report. */
+
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { forSeed } from '../../conformance/reports/baseline/baseline.ts';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
@@ -254,7 +256,10 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
       });
   const described = choice.described?.file;
   const claims = described?.claims;
-  const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
+  const known =
+    baseline === undefined
+      ? undefined
+      : { path: baseline, baseline: forSeed(readBaseline(baseline), seedOf(flags)) };
   const chosen = isClient || named?.startsWith('dir:') ? { address: named! } : await chosenAdapter(choice);
   prepareTargets(format);
   const earlier = rerunFailed === undefined ? undefined : readReport(rerunFailed);
@@ -362,4 +367,10 @@ function playsClients(
   { shard, budget = Number.POSITIVE_INFINITY }: RunFlags,
 ): boolean {
   return select.length + reqs.length === 0 && (shard?.index ?? 1) === 1 && budget >= 2 * clientsMs;
+}
+
+/** A run that continues or repeats another one has its seed. */
+function seedOf({ seed, continue: continued, rerunFailed }: RunFlags): number {
+  const earlier = continued ?? (seed === undefined ? rerunFailed : undefined);
+  return earlier === undefined ? (seed ?? 1) : readReportSoFar(earlier).header.invocation.seed;
 }

@@ -44,6 +44,6 @@ export function readBaseline(path: string): Baseline {
 /** Writes a baseline with a comment that explains it. */
 export function writeBaseline(path: string, baseline: Baseline): void {
   const comment =
-    '# Known failures for `ktck run --baseline`. Edit "reason" and "issue"; `ktck baseline update` writes the rest.\n';
+    '# Known failures for `ktck run --baseline`. Edit "reason", "issue" and "intermittent"; `ktck baseline update` writes the rest.\n';
   writeOutputFile(path, `${comment}${stringify(baseline, { lineWidth: 0 })}`);
 }

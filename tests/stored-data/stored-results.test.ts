@@ -1,11 +1,17 @@
 /** Baselines, histories and scenarios that released versions have written have the same effect in today's `ktck`. */
+
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
+import { emptyBaseline } from '../../cli/io/baseline-file.ts';
+import { readReport } from '../../cli/io/read-report.ts';
 import { scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
+import { changed, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
+import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { start } from '../support/children.ts';
 
 const here = import.meta.dirname;
@@ -26,6 +32,24 @@ test.each(globSync('baseline-*.yaml', { cwd: here }))(
     expect(await start([...run, '--baseline', join(here, file)]).ended).toMatchObject({ status: 0 });
     const { cases } = JSON.parse(readFileSync(join(folder, 'report/report.json'), 'utf8'));
     expect(new Set(cases.map(({ verdict }) => verdict))).toEqual(new Set(['fail']));
+  },
+);
+
+test.each(globSync('report-*.json.gz', { cwd: here }))(
+  '%s is read and ranked, and its baseline covers it',
+  (file) => {
+    const path = join(folder, file.replace('.gz', ''));
+    writeFileSync(path, gunzipSync(readFileSync(join(here, file))));
+    const report = readReport(path);
+    const { cases: results } = report;
+    const baseline = changed(emptyBaseline, { results, exists: () => true, reason: 'known' });
+    expect(findingsOf(report).length > 0).toBe(report.summary.exitCode === 1);
+    expect(
+      exitCodeOf(
+        results.map((each) => marked(baseline, each)),
+        false,
+      ),
+    ).toBe(0);
   },
 );
 

@@ -72,7 +72,11 @@ const faults = [
   ['values are changed', restarted, eachRecord(() => ({ value: 'other' }))],
   ['keys are lost', restarted, eachRecord(() => ({ key: null }))],
   ['headers are lost', restarted, eachRecord(() => ({ headers: [] }))],
-  ['the latest offset goes back', restarted, listed(-1n, (offset) => offset - 1n)],
+  [
+    'the high watermark goes back',
+    restarted,
+    field('Fetch', 'highWatermark', (row) => row.highWatermark - 1n),
+  ],
   ['an offset is acknowledged again', restarted, field('Produce', 'baseOffset', () => 0n)],
   ['a retry is stored again', 'idempotence/restart[how=clean]', withoutSequences],
   ['deleted records come back', 'retention/start-persists', listed(-2n, () => 0n)],
@@ -121,7 +125,7 @@ async function run(name, victim, fault) {
   const others =
     victim === killedLeader
       ? ['guarantees/leader-epochs', 'guarantees/leader-hints']
-      : ['metadata/across-a-restart', 'config/deleted-topic'];
+      : ['metadata/across-a-restart[how=clean]', 'config/deleted-topic'];
   const { exitCode, folder: out } = await runSubject({
     address: 'reference-process',
     adapter: strikingOnce(fault),
@@ -141,7 +145,8 @@ async function run(name, victim, fault) {
 }
 
 test('without a fault the run passes', { timeout: 300_000 }, async () => {
-  expect(await run('none', restarted, {})).toMatchObject({ exitCode: 0, cases: { length: 2 } });
+  const { exitCode, cases } = await run('none', restarted, {});
+  expect([exitCode, cases.map(({ verdict }) => verdict)]).toEqual([0, ['pass', 'pass']]);
 });
 
 test.each(faults)('%s', { timeout: 300_000 }, async (name, victim, fault) => {

@@ -9,7 +9,7 @@ import { decide } from '../../runner/attempts.ts';
 import type { CaseResult, Verdict } from '../../runner/result.ts';
 import { exitCodeOf } from '../../runner/verdicts.ts';
 import { checked, ended } from '../../self/made-results.ts';
-import { type Baseline, changed, linesOf, marked } from './baseline.ts';
+import { type Baseline, changed, forSeed, linesOf, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 
 const check = (req: string, diag: string, actual?: string) => ({
@@ -170,6 +170,27 @@ describe('is stable', () => {
     ['a case that failed in one attempt passes', decide([loss(), { ...passes(), attempt: 2 }]), passes(), 0],
   ])('%s', (_, before, now, wanted) => {
     expect(exitCode(record(before), now)).toBe(wanted);
+  });
+
+  test('with another seed, a model that fails anyway counts only for wrong records and offsets', () => {
+    const baseline = { ...record(offset(drawn, 'GOF-004')), seeds: [1] };
+    const results = [
+      code(3, drawn),
+      offset(drawn),
+      loss(drawn),
+      code(3, { ...drawn, id: 'properties/y' }),
+      code(3),
+    ];
+    const exitCodes = (seed) => results.map((each) => exitCode(forSeed(baseline, seed), each));
+    expect(exitCodes(1)).toEqual([1, 1, 1, 1, 1]);
+    expect(exitCodes(2)).toEqual([0, 1, 1, 1, 1]);
+    expect(comparisonText(forSeed(baseline, 2), results, 'b')).toContain('also    properties/x: PRD-009');
+  });
+
+  test('versions that fail the same requirement may swap their errors', () => {
+    const at = (version, actual) => ({ ...code(actual), axes: { version } });
+    const baseline = record(at(1, 3), at(2, 6));
+    expect([at(1, 6), at(1, 7), at(3, 6)].map((each) => exitCode(baseline, each))).toEqual([0, 1, 1]);
   });
 
   test('an intermittent row covers a pass and its own failure, also after pruning, and nothing else', () => {

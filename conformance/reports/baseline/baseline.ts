@@ -5,7 +5,7 @@
  *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { isIntermittent } from '../../runner/attempts.ts';
+import { isIntermittent, showsWrongData } from '../../runner/attempts.ts';
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult } from '../../runner/result.ts';
 import {
@@ -31,12 +31,24 @@ export interface BaselineRow extends Failure {
 /** The content of a baseline file. */
 export interface Baseline {
   readonly schemaVersion: 1;
+  /** Of the runs that it records. */
+  readonly seeds?: readonly number[];
   readonly failures: readonly BaselineRow[];
+  /** Not in the file; see `forSeed`. */
+  readonly isOfOtherSeeds?: true;
 }
+
+/**
+ * The baseline for a run with this seed. Which faults of a broken mechanism a history meets depends on the seed.
+ * So with a new one, a model that is known to fail counts only if it finds wrong records or offsets, or a crash.
+ */
+export const forSeed = (baseline: Baseline, seed: number): Baseline =>
+  baseline.seeds?.includes(seed) === false ? { ...baseline, isOfOtherSeeds: true } : baseline;
 
 /** What a result is, compared with the baseline. */
 export type Comparison =
-  | { readonly kind: 'known'; readonly rows: readonly BaselineRow[] }
+  /** `failures` are those that no row has, in a model that fails anyway. */
+  | { readonly kind: 'known'; readonly rows: readonly BaselineRow[]; readonly failures?: readonly Failure[] }
   | { readonly kind: 'gone'; readonly rows: readonly BaselineRow[] }
   /** `rows` are the failures that were expected in place of these. */
   | {
@@ -56,13 +68,23 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
     const isGone = gone.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
     return isGone ? { kind: 'gone', rows: gone } : undefined;
   }
+  // Of the versions of a case that all violate a requirement, the first to run may get another error.
+  const coversAsSibling = (row: BaselineRow, failure: FoundFailure): boolean =>
+    isOfCase(row, result) &&
+    covers(row, failure) &&
+    rows.some((own) => isSameRule(own, failure)) &&
+    isMinor(failure, result);
   const covering = failures.map(
     (failure) =>
       rows.find((row) => covers(row, failure)) ??
-      baseline.failures.find((row) => coversByChance(row, failure, result)),
+      baseline.failures.find((row) => coversAsSibling(row, failure) || coversByChance(row, failure, result)),
   );
   const unknown = failures.filter((_, at) => covering[at] === undefined);
   if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
+  const ofModel =
+    result.isDrawn && baseline.isOfOtherSeeds ? baseline.failures.filter((row) => isOfCase(row, result)) : [];
+  if (ofModel.length > 0 && unknown.every((failure) => isMinor(failure, result)))
+    return { kind: 'known', rows: ofModel, failures: unknown };
   const replaced = result.isDrawn ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
 }
@@ -93,10 +115,17 @@ const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
 
 const idOf = (name: string): string => name.split('[', 1)[0]!;
 
+const isOfCase = ({ cases }: BaselineRow, { caseId }: CaseResult): boolean =>
+  cases.some((name) => idOf(name) === caseId);
+
+const isMinor = (failure: Failure, { checks }: CaseResult): boolean =>
+  !isOfVerdict(failure) &&
+  !checks.some((check) => check.req === failure.requirement && showsWrongData(check));
+
 /** Whether the row covers the failure of a case that it does not name. */
 function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseResult): boolean {
-  const { caseId, isDrawn, ending, checks } = result;
-  const isOwnCase = row.cases.some((name) => idOf(name) === caseId);
+  const { isDrawn, ending, checks } = result;
+  const isOwnCase = isOfCase(row, result);
   // A race in the creation of topics, or one that ends the broker, hits any case.
   const hitsAnyCase = isOfVerdict(failure) && (ending?.cause === 'no-topic' || ending?.isRace === true);
   if (row.intermittent && (isOwnCase || hitsAnyCase) && covers(row, failure)) return true;

@@ -6,7 +6,7 @@ import { type Baseline, compare } from './baseline.ts';
 import { keyOf } from './diagnoses.ts';
 
 const shownLines = 20;
-const words = { new: 'new', changed: 'changed', gone: 'gone' } as const;
+const words = { new: 'new', changed: 'changed', gone: 'gone', known: 'also' } as const;
 
 /** Counts, then one line for each difference. */
 export function comparisonText(baseline: Baseline, results: readonly CaseResult[], path: string): string {
@@ -14,12 +14,14 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
   const count = (kind: string): number =>
     compared.filter(({ comparison }) => comparison?.kind === kind).length;
   const lines = compared.flatMap(({ result, comparison }) => {
-    if (comparison === undefined || comparison.kind === 'known') return [];
+    if (comparison === undefined || (comparison.kind === 'known' && !comparison.failures)) return [];
     const was = comparison.rows.map(keyOf).join(', ');
     const name = caseName(result.caseId, result.axes);
     const head = `  ${words[comparison.kind].padEnd(8)}${name}: `;
     if (comparison.kind === 'gone') return [`${head}${was}`];
-    const now = comparison.failures.map(keyOf).join(', ');
+    const now = comparison.failures?.map(keyOf).join(', ');
+    if (comparison.kind === 'known')
+      return [`${head}${now}; not counted, because this model also fails with other seeds`];
     return [comparison.kind === 'new' ? `${head}${now}` : `${head}now ${now}, before ${was}`];
   });
   const more = lines.length > shownLines ? [`  … and ${lines.length - shownLines} more in the report`] : [];
