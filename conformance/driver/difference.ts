@@ -89,7 +89,7 @@ export function differenceOf(
 }
 
 const isNumeric = (value: unknown): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint';
+  Number.isFinite(value) || typeof value === 'bigint';
 
 const isRecord = (value: unknown): boolean => isObject(value) && 'offset' in value && 'value' in value;
 
@@ -150,6 +150,7 @@ const listOf = ({ keys: [position] }: Part, whole: Part, stated: Compared | unde
 function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
   if (isNumeric(actual) && isNumeric(expected)) {
     const more = Number(actual) - Number(expected);
+    if (!Number.isSafeInteger(more)) return undefined;
     return { missing: Math.max(0, -more), extra: Math.max(0, more), changed: 0 };
   }
   if (!Array.isArray(actual) || !Array.isArray(expected)) return undefined;

@@ -3,31 +3,33 @@
  *
  * Shape   the fourth argument of `expect`: a `Meaning`, or only what it compares.
  */
-import type { Trigger } from '../../spec/requirements/define.ts';
+import { type Trigger, triggers } from '../../spec/requirements/define.ts';
 import type { RecentExchanges } from './transcript.ts';
 
 /** What a compared value is. */
-export type Quantity =
-  /** Error codes. */
-  | 'error'
-  /** All records that a partition must have, as a list or as their number. Missing ones are lost. */
-  | 'log'
-  /** The same after compaction or retention. Additional ones have not been removed. */
-  | 'cleaned-log'
-  /** Any difference means that acknowledged records are lost. */
-  | 'lost-records'
-  /** The records of a response, or a value that decides which ones a consumer gets. */
-  | 'records'
-  | 'offset'
-  /** The log start offset. A higher one has lost records. */
-  | 'log-start'
-  /** A timestamp. */
-  | 'time'
-  /** Elapsed time, which a busy machine makes longer. */
-  | 'duration'
-  /** A value on which applications rarely depend. */
-  | 'detail'
-  | 'other';
+export const quantities = [
+  // Error codes.
+  'error',
+  // All records that a partition must have, as a list or as their number. Missing ones are lost.
+  'log',
+  // The same after compaction or retention. Additional ones have not been removed.
+  'cleaned-log',
+  // Any difference means that acknowledged records are lost.
+  'lost-records',
+  // The records of a response, or a value that decides which ones a consumer gets.
+  'records',
+  'offset',
+  // The log start offset. A higher one has lost records.
+  'log-start',
+  // A timestamp.
+  'time',
+  // Elapsed time, which a busy machine makes longer.
+  'duration',
+  // A value on which applications rarely depend.
+  'detail',
+  'other',
+] as const;
+export type Quantity = (typeof quantities)[number];
 
 /** A list has one quantity for each position of a compared list. */
 export type Compared = Quantity | readonly Quantity[];
@@ -66,5 +68,16 @@ export interface Meaning {
   readonly after?: RecentExchanges;
 }
 
-export const meaningOf = (stated: Meaning | Compared = {}): Meaning =>
-  typeof stated === 'string' || 'length' in stated ? { compares: stated } : stated;
+/** Throws for an unknown word, because the cases of users may have no types. */
+export function meaningOf(stated: Meaning | Compared = {}): Meaning {
+  const meaning: Meaning = typeof stated === 'string' || 'length' in stated ? { compares: stated } : stated;
+  for (const quantity of [meaning.compares].flat()) requireOneOf(quantities, quantity);
+  requireOneOf(consequences, meaning.consequence);
+  requireOneOf(triggers, meaning.trigger);
+  return meaning;
+}
+
+function requireOneOf(words: readonly string[], word: string | undefined): void {
+  if (word !== undefined && !words.includes(word))
+    throw new Error(`a check states "${word}", which is not one of ${words.join(', ')}`);
+}

@@ -14,6 +14,6 @@ export const clausesOf = ({ text, level }: Pick<Requirement, 'text' | 'level'>):
     .filter((sentence) => sentence.includes(level));
 
 export function splitClause<Id>(named: WithClause<Id>): { requirement: Id; clause: number | undefined } {
-  const [requirement, clause] = String(named).split('.');
+  const [, requirement = named, clause] = /^(.*)\.([1-9])$/.exec(String(named)) ?? [];
   return { requirement: requirement as Id, clause: clause === undefined ? undefined : Number(clause) };
 }
