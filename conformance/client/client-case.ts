@@ -34,6 +34,22 @@ export interface ClientContext extends CaseContext<CheckedId> {
   readonly testBed: TestBed;
   /** There is time to shrink a scenario that fails. */
   readonly shrinks: boolean;
+  /** In a repetition: the `failedParts` of the first attempt. */
+  readonly failedBefore: ReadonlySet<string>;
+}
+
+/** The context for a further client of a case, with a proxy, topics and groups of its own. */
+export async function withNewClient(context: ClientContext, number: number): Promise<ClientContext> {
+  const { testBed } = context;
+  const proxy = await testBed.newProxy();
+  const topicName = (name = 'topic'): string => context.topicName(`${name}-${number}`);
+  return {
+    ...context,
+    client: testBed.newRunnerClient(),
+    proxy,
+    subject: testBed.newClient(proxy),
+    topicName,
+  };
 }
 
 type Written = Omit<ClientCase, 'operations' | 'checks'> & { readonly checks: readonly CheckedId[] };

@@ -1,5 +1,7 @@
 /** All cases for client libraries, in the order of their ids. */
 import { batchCases } from './cases/batch-cases.ts';
+import { eachFaultCases } from './cases/each-fault-cases.ts';
+import { failoverCases } from './cases/failover-cases.ts';
 import { groupCases } from './cases/group-cases.ts';
 import { idempotenceCases } from './cases/idempotence-cases.ts';
 import { metadataCases } from './cases/metadata-cases.ts';
@@ -17,6 +19,8 @@ import { mixedCases } from './fuzz/mixed-faults.ts';
 
 const all: ClientCase[] = [
   ...batchCases,
+  ...eachFaultCases,
+  ...failoverCases,
   ...groupCases,
   ...idempotenceCases,
   ...metadataCases,

@@ -7,6 +7,9 @@
 const tickMs = 50;
 /** A timer or an answer may take this much longer on an idle machine. */
 const toleranceMs = 25;
+const noticeableMs = 500;
+/** Harmless delays add up in a long case. */
+const noticeableShare = 0.1;
 
 export class RunnerDelay {
   totalMs = 0;
@@ -14,7 +17,13 @@ export class RunnerDelay {
   longestMs = 0;
   readonly #pending = new Set<{ readonly dueMs: number }>();
   readonly #timer = setInterval(() => this.#tick(), tickMs).unref();
-  #tickedMs = performance.now();
+  readonly #beganMs = performance.now();
+  #tickedMs = this.#beganMs;
+
+  get isNoticeable(): boolean {
+    const harmlessMs = Math.max(noticeableMs, noticeableShare * (this.#tickedMs - this.#beganMs));
+    return this.longestMs > noticeableMs || this.totalMs > harmlessMs;
+  }
 
   /** Waits for the answer of a broker, which may take `allowedMs` by the rules of the protocol. */
   async during<Answer>(allowedMs: number, answer: Promise<Answer>): Promise<Answer> {

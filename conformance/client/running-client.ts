@@ -41,12 +41,18 @@ export class RunningClient {
   readonly features: ReadonlySet<string>;
   /** Set once a wait has ended by its deadline, or was cut short because the runner took most of the time itself. */
   deadline: 'passed' | 'cut short' | undefined;
+  /** How many of the first requests and events a report leaves out. */
+  unshown = { exchanges: 0, events: 0 };
+  /** A wait does not end sooner after an error, because the client may need several timeouts to recover. */
+  getsFullTime = false;
   readonly #errors: { readonly event: string; readonly message: string; readonly seenMs: number }[] = [];
   readonly #source: string;
   readonly proxy: BrokerProxy;
   readonly #timeoutScale: number;
   /** A producer may repeat its requests as often as it likes until the delivery timeout. */
   #isProducer = false;
+  #hasStarted = false;
+  #isKilled = false;
 
   constructor(subject: ClientSubject, proxy: BrokerProxy, timeoutScale: number) {
     this.process = subject.newProcess();
@@ -57,6 +63,8 @@ export class RunningClient {
   }
 
   async call<Name extends ClientOperation>(operation: Name, args: ClientArgs<Name>): Promise<object> {
+    if (this.#isKilled) throw new Error(`${operation} would start a killed client again`);
+    this.#hasStarted = true;
     this.#isProducer ||= operation === 'producer.open';
     const answer = (await this.process.call(operation, args)) as Answer;
     requireForm(operation, clientOperations[operation].ok, answer, this.#source);
@@ -68,6 +76,16 @@ export class RunningClient {
       kind: 'inapplicable',
       reason: `the library does not support ${feature}: ${reason}`,
     });
+  }
+
+  async kill(): Promise<void> {
+    this.#isKilled = true;
+    await this.process.kill();
+  }
+
+  /** A report shows only what follows, because the client has passed all that came before. */
+  beginEvidence(): void {
+    this.unshown = { exchanges: this.proxy.exchanges.length, events: this.events.length };
   }
 
   named<Name extends ClientEvent['event']>(name: Name): Named<Name>[] {
@@ -116,7 +134,8 @@ export class RunningClient {
     before: { readonly errors: number; readonly requests: number },
   ): string | undefined {
     if (waitedMs < shortPatienceMs) return undefined;
-    if (this.#errors.length > before.errors) return `it reported "${this.allErrors.at(-1)}"`;
+    if (this.#errors.length > before.errors && !this.getsFullTime)
+      return `it reported "${this.allErrors.at(-1)}"`;
     const repeated = this.#isProducer ? undefined : this.#repeatedSince(before.requests);
     if (repeated !== undefined) return `it sent the same ${repeated} ${manyEqualRequests} times or more`;
     return waitedMs > patienceMs
@@ -145,7 +164,7 @@ export class RunningClient {
     const { exchanges, situations } = this.proxy;
     const missed = situations.find(({ isReceived }) => !isReceived)?.facts;
     const instead = this.allErrors.length > 0 ? `; it reported "${this.allErrors[0]}"` : '';
-    if (missed !== undefined && exchanges.length === 0)
+    if (missed !== undefined && this.#hasStarted && exchanges.length === 0)
       return { kind: 'inconclusive', cause: 'not-reached', reason: `the client sent no request${instead}` };
     if (missed?.unless !== undefined) return { kind: 'inapplicable', reason: missed.unless };
     if (missed !== undefined)

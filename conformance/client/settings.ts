@@ -11,3 +11,7 @@ export const commonSettings = (
   retryBackoffMs: 100,
   metadataMaxAgeMs: 300_000,
 });
+
+/** A bootstrap list with every broker. */
+export const allBrokers = ({ proxy }: ClientContext): string =>
+  proxy.nodes.map(({ id }) => proxy.addressOf(id)).join();

@@ -1,6 +1,8 @@
 /** The proxies and the processes of the client that one execution of a case has started. */
 import type { ClientSubject } from '../driver/client-adapter.ts';
-import type { NodeAddress } from '../driver/operations.ts';
+import { KafkaClient } from '../driver/kafka-client.ts';
+import type { Session } from '../driver/session.ts';
+import { Transcript } from '../driver/transcript.ts';
 import { BrokerProxy } from './proxy/proxy.ts';
 import { RunnerDelay } from './runner-delay.ts';
 import { RunningClient } from './running-client.ts';
@@ -9,20 +11,29 @@ export class TestBed {
   readonly delay = new RunnerDelay();
   readonly clients: RunningClient[] = [];
   readonly library: ClientSubject;
-  /** The client whose requests and events a report shows, if it is not the first one. */
+  /** The client whose requests and events a report shows, if it is not the first one with a request. */
   blamed: RunningClient | undefined;
+  /** The parts of a long case that have failed, by name. */
+  readonly failedParts = new Set<string>();
   readonly #proxies: BrokerProxy[] = [];
-  readonly #nodes: readonly NodeAddress[];
+  readonly #runnerClients: KafkaClient[] = [];
+  readonly #session: Session;
   readonly #timeoutScale: number;
+  #isClosed = false;
 
-  constructor(library: ClientSubject, nodes: readonly NodeAddress[], timeoutScale: number) {
+  constructor(library: ClientSubject, session: Session, timeoutScale: number) {
     this.library = library;
-    this.#nodes = nodes;
+    this.#session = session;
     this.#timeoutScale = timeoutScale;
   }
 
+  get shownClient(): RunningClient {
+    return this.blamed ?? this.clients.find(({ proxy }) => proxy.exchanges.length > 0) ?? this.clients[0]!;
+  }
+
   async newProxy(): Promise<BrokerProxy> {
-    const proxy = await BrokerProxy.open(this.#nodes, this.delay);
+    if (this.#isClosed) throw new Error('the case has ended');
+    const proxy = await BrokerProxy.open(this.#session.nodes, this.delay);
     this.#proxies.push(proxy);
     return proxy;
   }
@@ -34,9 +45,24 @@ export class TestBed {
     return client;
   }
 
+  /** A client of the runner serves one caller at a time. */
+  newRunnerClient(): KafkaClient {
+    const client = new KafkaClient(this.#session, new Transcript());
+    this.#runnerClients.push(client);
+    return client;
+  }
+
   /** Ends all that has been started so far. What the proxies and clients have recorded stays. */
   async clear(): Promise<void> {
-    await Promise.all(this.clients.map(({ process }) => process.kill()));
+    await Promise.all(this.clients.map((client) => client.kill()));
     for (const proxy of this.#proxies.splice(0)) proxy.close();
+    await Promise.allSettled(this.#runnerClients.splice(0).map((client) => client.dispose()));
+  }
+
+  /** A case that has reached its time limit is still running, and must start nothing more. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.delay.stop();
+    await this.clear();
   }
 }

@@ -21,6 +21,8 @@ export class Topic {
   records: TopicRecord[] = [];
   partitions: number;
   readonly #context: ClientContext;
+  /** By partition: the leaders of those that have moved. */
+  readonly #leaders = new Map<number, number>();
   #values = 0;
 
   private constructor(context: ClientContext, partitions: number) {
@@ -47,6 +49,7 @@ export class Topic {
     await meanwhile();
     await client.createTopic(this.name, { partitions: this.partitions, replicas: [this.brokers[0]] });
     this.records = [];
+    this.#leaders.clear();
   }
 
   /** Values that this topic has not had yet. */
@@ -111,6 +114,11 @@ export class Topic {
     const topics = [{ name: this.name, partitions: [{ partitionIndex: partition, replicas: [broker] }] }];
     await client.call('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
     await this.#untilLed(broker, partition);
+    this.#leaders.set(partition, broker);
+  }
+
+  leaderOf(partition: number): number {
+    return this.#leaders.get(partition) ?? this.brokers[0];
   }
 
   /** Adds a partition on the first leader. */

@@ -9,19 +9,16 @@ import type { Evidence } from './result.ts';
 const shownExchanges = 3;
 const shownLines = 200;
 
-export function clientEvidence(
-  exchanges: readonly Exchange[],
-  client: RunningClient,
-  store: FrameStore,
-  everything: boolean,
-): Evidence[] {
+export function clientEvidence(client: RunningClient, store: FrameStore, everything: boolean): Evidence[] {
+  const exchanges = client.proxy.exchanges.slice(client.unshown.exchanges);
+  const events = client.events.slice(client.unshown.events);
   const changed = exchanges.filter(({ isChanged }) => isChanged).slice(0, shownExchanges);
   const last = exchanges.filter(({ api }) => api === 'Produce' || api === 'Fetch').slice(-shownExchanges);
   const shown = everything ? exchanges.slice(0, shownLines) : changed.length > 0 ? changed : last;
   const frames = shown.flatMap((exchange) => framesOf(exchange, 2 * exchanges.indexOf(exchange)));
   const texts = [
     ['log', 'requests of the client; * marks a changed answer', cut(linesOf(exchanges))],
-    ['log', 'events of the client', cut(client.events.map((event) => JSON.stringify(event)))],
+    ['log', 'events of the client', cut(events.map((event) => JSON.stringify(event)))],
     ['stderr', 'standard error', client.process.takeOutput().trim()],
   ] as const;
   const logs = texts

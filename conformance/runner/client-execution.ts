@@ -33,12 +33,20 @@ export async function executeOnClient(
   axis: AxisValues,
   attempt: number,
   { subject: library, session, seed, timeoutScale, shrinks }: ClientSetting,
+  failedBefore: ReadonlySet<string> = new Set(),
 ): Promise<ClientExecuted> {
-  const testBed = new TestBed(library, session.nodes, timeoutScale);
+  const testBed = new TestBed(library, session, timeoutScale);
   const proxy = await testBed.newProxy();
   const subject = testBed.newClient(proxy);
   const run = async (context: CaseContext): Promise<void> => {
-    await definition.run({ ...(context as CaseContext<CheckedId>), proxy, subject, testBed, shrinks });
+    await definition.run({
+      ...(context as CaseContext<CheckedId>),
+      proxy,
+      subject,
+      testBed,
+      shrinks,
+      failedBefore,
+    });
     if (definition.checks.length > 0 && proxy.situations.length === 0)
       throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
   };
@@ -51,8 +59,7 @@ export async function executeOnClient(
     tidy: false,
     limitMs: (definition.limitMs ?? caseLimitMs) * Math.max(1, timeoutScale),
   });
-  testBed.delay.stop();
-  await testBed.clear();
+  await testBed.close();
   return { trace: earned(trace, subject), testBed, scenarios };
 }
 

@@ -9,7 +9,7 @@ import type { ClientCase } from '../client/client-case.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
 import { plainUsesFor } from '../client/plain-use.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
-import { caseResult } from './case-result.ts';
+import { caseName, caseResult } from './case-result.ts';
 import { clientEvidence } from './client-evidence.ts';
 import {
   type ClientExecuted,
@@ -27,7 +27,6 @@ import { judge, type Trace } from './verdicts.ts';
 
 /** After so many repetitions with the same verdict, only a violation is repeated, and only if the runner has delayed its case. */
 const mostConfirmed = 5;
-const noticeableDelayMs = 500;
 /** One answer that is this late can make the client's own timeouts expire; the shortest is 3 s. */
 const harmfulDelayMs = 2_000;
 
@@ -88,28 +87,34 @@ class ClientRun {
   }
 
   async resultOf(planned: Planned): Promise<CaseResult | (() => Promise<CaseResult>)> {
-    const first = await this.#attempt(planned, 1);
+    const first = await this.#attempt(planned);
     const isFinal = !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
     if (isFinal) return await this.#result(planned, first);
     return async () => {
-      const { totalMs } = first.testBed.delay;
-      const mayBeUnfair =
-        totalMs > noticeableDelayMs && first.trace.observations.some(({ passed }) => !passed);
+      const { totalMs, isNoticeable } = first.testBed.delay;
+      const mayBeUnfair = isNoticeable && first.trace.observations.some(({ passed }) => !passed);
       if (this.#confirmed >= mostConfirmed && !mayBeUnfair) return await this.#result(planned, first);
       this.#options.note(
-        `Repeating ${planned.definition.id} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
+        `Repeating ${caseName(planned.definition.id, planned.axis)} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
       );
-      const again = await this.#attempt(planned, 2);
+      const again = await this.#attempt(planned, first);
       if (dependsOnTime(again)) this.#confirmed += 1;
       return await this.#result(planned, again);
     };
   }
 
-  async #attempt({ definition, axis, elapsedMs }: Planned, attempt: number): Promise<Attempt> {
+  async #attempt({ definition, axis, elapsedMs }: Planned, first?: Attempt): Promise<Attempt> {
+    const attempt = first === undefined ? 1 : 2;
     const startedAt = elapsedMs();
     const number = ++this.#begun;
     const wasFirst = this.#running++ === 0;
-    const executed = await executeOnClient(definition, axis, attempt, this.#options);
+    const executed = await executeOnClient(
+      definition,
+      axis,
+      attempt,
+      this.#options,
+      first?.testBed.failedParts,
+    );
     this.#running -= 1;
     const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt };
     return { ...executed, timing, wasAlone: wasFirst && number === this.#begun };
@@ -118,14 +123,21 @@ class ClientRun {
   async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
     const { claims, store, keepEveryFrame } = this.#options;
     const { testBed, scenarios, timing } = attempt;
-    const client = testBed.blamed ?? testBed.clients[0]!;
+    const client = testBed.shownClient;
     const judged = judge(definition, await this.#fairTrace(definition, attempt), claims);
     const judgement = { ...judged, checks: judged.checks.map(inPlainWords) };
     const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
     for (const scenario of isCalm ? [] : scenarios) this.#options.keepScenario(scenario);
-    const evidence =
-      isCalm && !keepEveryFrame ? [] : clientEvidence(client.proxy.exchanges, client, store, keepEveryFrame);
-    return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: this.#options });
+    const evidence = isCalm && !keepEveryFrame ? [] : clientEvidence(client, store, keepEveryFrame);
+    return caseResult({
+      definition,
+      axis,
+      judgement,
+      evidence,
+      timing,
+      counters: attempt.trace.counters,
+      run: this.#options,
+    });
   }
 
   /** Takes back a failure that the runner may have caused, and a pass of a client that does not work anyway. */
@@ -171,7 +183,7 @@ const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
 /** The case has not passed, and a deadline of the runner or a timeout of the client may be the reason. */
 function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
   const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
-  const wasDelayed = delay.totalMs > noticeableDelayMs;
+  const wasDelayed = delay.isNoticeable;
   return (
     !hasPassed &&
     ((wasDelayed && trace.fault?.of === 'harness') ||

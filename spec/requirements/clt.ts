@@ -907,4 +907,44 @@ export const clt = area('CLT', {
     trigger: 'fault',
     source: [sender, txn, consumer, group],
   }),
+  'CLT-093': must({
+    ...ofClients,
+    title: 'A consumer survives each fault of each request',
+    text: `After any of its requests has met a retriable error, an unusual or late response or a lost connection, briefly or
+      for longer than its timeouts, a consumer MUST continue, and MUST eventually commit again or report an error.`,
+    why: 'A library handles the errors of each API in another place, and the end of its retries in yet another.',
+    harm: 'client',
+    trigger: 'fault',
+    source: [network, collector, offsets, group, coordinator],
+  }),
+  'CLT-094': must({
+    ...ofClients,
+    title: 'A producer survives each fault of each request',
+    text: `When any of its requests meets a retriable error, an unusual or late response or a lost connection, briefly or for
+      longer than its timeouts, a producer MUST report results accurately, also for its transactions and for later records.`,
+    why: 'A batch that expires during its retries may be stored. If the next batch takes its sequence, the broker drops that one as a duplicate.',
+    harm: 'data',
+    trigger: 'fault',
+    source: [sender, txn, 'KIP-360'],
+  }),
+  'CLT-095': must({
+    ...ofClients,
+    title: 'A consumer follows a failover',
+    text: `When its leader or its coordinator stays down and another broker takes over, a consumer MUST continue, and MUST
+      eventually commit again or report an error.`,
+    why: 'A broker that is down sends no NOT_LEADER_OR_FOLLOWER or NOT_COORDINATOR. The client has to ask another broker by itself.',
+    harm: 'client',
+    trigger: 'node-loss',
+    source: [network, group],
+  }),
+  'CLT-096': must({
+    ...ofClients,
+    title: 'A producer follows a failover',
+    text: `When its leader or its coordinator stays down and another broker takes over, a producer MUST report results
+      accurately, also for its transactions and for later records.`,
+    why: 'A producer that only reconnects to the broker that it knows waits forever.',
+    harm: 'data',
+    trigger: 'node-loss',
+    source: [network, sender],
+  }),
 });

@@ -1,30 +1,12 @@
 /** Cases in which a leader or a coordinator moves, or is away for a moment. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
+import { type ClientCase, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { Producer } from '../producer.ts';
-import { type ErrorName, refusal, rowsOf, withRows } from '../proxy/answers.ts';
-import type { Fault } from '../proxy/fault.ts';
+import { type ErrorName, refusal, rowsOf } from '../proxy/answers.ts';
 import { answerTo, answerWith } from '../situations.ts';
 import { Topic } from '../topic.ts';
-
-const groupApis = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'OffsetFetch', 'OffsetCommit'];
-
-/** Until the faults are ended, another broker stands in for the coordinator. Then that broker gives its own answer, NOT_COORDINATOR. */
-async function coordinatorElsewhere({ client, proxy }: ClientContext, group: string): Promise<Fault[]> {
-  const real = await client.coordinatorOf('group', group);
-  const nodeId = proxy.nodes.find(({ id }) => id !== real)!.id;
-  const named = proxy.on('FindCoordinator', async ({ forward, version }) => {
-    const answer = await forward();
-    return version < 4
-      ? { ...answer, nodeId }
-      : withRows(answer, 'coordinators', (row) => ({ ...row, nodeId }));
-  });
-  return [
-    named,
-    ...groupApis.map((api) => proxy.on(api, ({ forward }) => forward(real), { isOptional: true })),
-  ];
-}
+import { coordinatorAt } from './coordinator-at.ts';
 
 export const moveCases: readonly ClientCase[] = [
   producerCase({
@@ -157,7 +139,11 @@ export const moveCases: readonly ClientCase[] = [
       const { proxy, subject } = context;
       const topic = await Topic.create(context);
       const consumer = new Consumer(context, topic);
-      const elsewhere = await coordinatorElsewhere(context, consumer.group);
+      const elsewhere = await coordinatorAt(
+        context,
+        'group',
+        (real) => topic.brokers.find((id) => id !== real)!,
+      );
       await topic.write(3);
       await consumer.open();
       await subject.prepares('commit', async () => (await consumer.committed()) >= 2);

@@ -20,7 +20,7 @@ const known: Readonly<Record<string, number>> = {
   JoinGroup: 5,
   SyncGroup: 3,
   Heartbeat: 3,
-  InitProducerId: 1,
+  InitProducerId: 3,
   AddPartitionsToTxn: 1,
   EndTxn: 1,
 };

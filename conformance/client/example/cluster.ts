@@ -44,10 +44,10 @@ export class Cluster {
       try {
         return await step();
       } catch (error) {
-        if (!(error instanceof Retriable)) throw error; // CLT-001, CLT-002
+        if (!(error instanceof Retriable)) throw error; // CLT-001, CLT-002, CLT-093
         if (performance.now() > deadlineMs) throw error; // CLT-029
-        this.#renewAtMs = 0; // CLT-016, CLT-013, CLT-086
-        this.#coordinator = undefined; // CLT-023
+        this.#renewAtMs = 0; // CLT-016, CLT-013, CLT-086, CLT-095
+        this.#coordinator = undefined; // CLT-023, CLT-096
         this.#attempts += 1; // CLT-006
         await sleep(this.#settings.retryBackoffMs); // CLT-025, CLT-026
       }

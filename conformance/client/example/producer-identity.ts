@@ -25,7 +25,11 @@ export class ProducerIdentity {
   /** A producer with a transactional id does this once: a second time would fence a successor. */
   async obtain(): Promise<void> {
     if (this.#id !== undefined || !this.#isIdempotent) return; // CLT-042
-    const answer = await this.#ask('InitProducerId', { transactionTimeoutMs: 60_000 });
+    await this.#initialise();
+  }
+
+  async #initialise(): Promise<void> {
+    const answer = await this.#ask('InitProducerId', { ...this.#id, transactionTimeoutMs: 60_000 });
     throwIfError(answer.errorCode);
     this.#id = { producerId: answer.producerId as bigint, producerEpoch: answer.producerEpoch as number };
     this.#sequences.clear();
@@ -47,11 +51,12 @@ export class ProducerIdentity {
   /** The batch may be stored or not, so its sequence must not be used for other records. */
   batchFailed(): void {
     if (this.#transactionalId === null)
-      this.#id = undefined; // CLT-034
+      this.#id = undefined; // CLT-034, CLT-094
     else this.#hasFailed = true;
   }
 
   async addPartitions(name: string, wanted: readonly number[]): Promise<void> {
+    if (this.#hasFailed) throw new Fatal('the transaction has to be aborted first');
     const partitions = wanted.filter((partition) => !this.#added.has(partition));
     if (this.#transactionalId === null || partitions.length === 0) return;
     const topics = [{ name, partitions }];
@@ -70,10 +75,18 @@ export class ProducerIdentity {
 
   async endTransaction(committed: boolean): Promise<void> {
     if (committed && this.#hasFailed) throw new Fatal('a record of the transaction has failed'); // CLT-040
+    if (this.#hasFailed) return await this.#abortWithNewEpoch();
     if (this.#added.size === 0) return; // CLT-039
     const { errorCode } = await this.#ask('EndTxn', { ...this.#id, committed }); // CLT-038
     throwIfError(errorCode); // CLT-037, CLT-041
     this.#added.clear();
+  }
+
+  /** With its id and epoch in the request, it cannot fence a successor. */
+  async #abortWithNewEpoch(): Promise<void> {
+    await this.#initialise();
+    this.#added.clear();
+    this.#hasFailed = false;
   }
 
   async #ask(api: string, body: Tree): Promise<Tree> {

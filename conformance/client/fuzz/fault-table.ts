@@ -72,9 +72,12 @@ const fetched = (change: (partition: Tree) => Tree): Fault['react'] =>
 const lostLeader = { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER };
 const noRecords = new Uint8Array(0);
 
+/** It needs a proxy that grants fetch sessions. */
+export const lostSession = 'session lost';
+
 const ofFetch: Faults = {
   ...errors(['REPLICA_NOT_AVAILABLE']),
-  'session lost': ({ request }) =>
+  [lostSession]: ({ request }) =>
     Number(request.sessionEpoch) > 0 ? { errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND } : undefined,
   'throttled without topics': () => ({ throttleTimeMs }),
   'no records': fetched((row) => ({ ...row, records: noRecords, abortedTransactions: [] })),
@@ -125,7 +128,7 @@ const ofMetadata: Faults = {
 };
 
 /** Changes each partition in the answer to an OffsetFetch. */
-const committed = (change: (partition: Tree) => Tree): Fault['react'] =>
+export const committed = (change: (partition: Tree) => Tree): Fault['react'] =>
   changed((answer) =>
     'groups' in answer
       ? withRows(answer, 'groups', (group) => withPartitions(group, change))
@@ -176,3 +179,39 @@ const byApi: Readonly<Record<string, Faults>> = {
 export const faultTable: Readonly<Record<string, Faults>> = Object.fromEntries(
   Object.entries(byApi).map(([api, faults]) => [api, { ...ofAnyApi, ...faults }]),
 );
+
+const successes: readonly string[] = [
+  'throttled',
+  'throttled without topics',
+  'no records',
+  'null records',
+  'one batch',
+  'cut batch',
+  'no controller',
+  'reversed',
+  'null metadata',
+];
+
+/** The other faults are unusual responses to a request that has succeeded. */
+export const isErrorOrOutage = (name: string): boolean => !successes.includes(name);
+
+const readOnlyApis: readonly string[] = [
+  'ApiVersions',
+  'Metadata',
+  'Fetch',
+  'ListOffsets',
+  'OffsetForLeaderEpoch',
+  'FindCoordinator',
+  'OffsetFetch',
+];
+
+/**
+ * The faults of an API that a client can tell apart. The lost session is last, because a Fetch in a session
+ * names no partitions that could be refused.
+ */
+export function distinctFaults(api: string): string[] {
+  const rank = (name: string): number => (name === lostSession ? 2 : Number(isErrorOrOutage(name)));
+  return Object.keys(faultTable[api]!)
+    .filter((name) => name !== 'closed afterwards' || !readOnlyApis.includes(api))
+    .sort((one, other) => rank(one) - rank(other));
+}

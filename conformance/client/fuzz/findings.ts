@@ -37,7 +37,7 @@ export async function historyFindings(
   return [...found, ...of(members[0]!, 'the group', faultsOfGroup(topic, members))];
 }
 
-function faultsOfWriter({ kind, client, producer }: Writer, stored: readonly TopicRecord[]): string[] {
+export function faultsOfWriter({ kind, client, producer }: Writer, stored: readonly TopicRecord[]): string[] {
   const own = stored.filter((record) => producer.sent.some(({ value }) => value === record.value));
   const misplaced = client
     .named('sent')
@@ -50,7 +50,10 @@ function faultsOfWriter({ kind, client, producer }: Writer, stored: readonly Top
   ];
 }
 
-function faultsOfTransaction({ values, result }: Transaction, committed: readonly TopicRecord[]): string[] {
+export function faultsOfTransaction(
+  { values, result }: Transaction,
+  committed: readonly TopicRecord[],
+): string[] {
   const visible = values.filter((value) => committed.some((record) => record.value === value));
   const isAll = visible.length === values.length;
   const isRight = { committed: isAll, aborted: visible.length === 0, unknown: isAll || visible.length === 0 }[

@@ -6,7 +6,7 @@
  */
 import { requirements } from '../../../spec/requirements/index.ts';
 import { shrink } from '../../properties/shrink.ts';
-import type { ClientCase, ClientContext } from '../client-case.ts';
+import { type ClientCase, type ClientContext, withNewClient } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import type { Finding } from './findings.ts';
 import { type Played, play } from './play.ts';
@@ -48,22 +48,15 @@ export const savedClientCase = (id: string, steps: readonly Step[]): ClientCase 
 });
 
 async function shrunk(context: ClientContext, first: Played): Promise<Played> {
-  const { testBed, topicName } = context;
   const endMs = performance.now() + shrinkingMs;
   let shortest = first;
   let attempt = 0;
   const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
     if (performance.now() > endMs) return false;
-    await testBed.clear();
-    const proxy = await testBed.newProxy();
-    const suffix = `${++attempt}`;
-    const fresh = {
-      proxy,
-      subject: testBed.newClient(proxy),
-      topicName: (name = 'topic') => topicName(`${name}-${suffix}`),
-    };
+    await context.testBed.clear();
+    const fresh = await withNewClient(context, ++attempt);
     // The first failure stands, whatever ends a later attempt.
-    const played = await play({ ...context, ...fresh }, steps).catch(() => undefined);
+    const played = await play(fresh, steps).catch(() => undefined);
     if (played === undefined || violationIn(played)?.requirement !== violationIn(first)!.requirement)
       return false;
     shortest = played;

@@ -41,6 +41,9 @@ export interface Exchange {
   isChanged?: boolean;
 }
 
+/** Connections are closed, or get no answer. */
+export type Outage = 'close' | 'silence';
+
 /** What all connections of a proxy share. */
 export interface ProxyState {
   readonly nodes: readonly NodeAddress[];
@@ -49,9 +52,9 @@ export interface ProxyState {
   readonly faults: readonly Fault[];
   readonly situations: readonly Situation[];
   readonly exchanges: Exchange[];
-  readonly outage: 'close' | 'silence' | undefined;
   readonly grantsSessions: boolean;
   failure: unknown;
+  outageOf(node: number): Outage | undefined;
 }
 
 /** The broker has closed the connection, so the proxy does too. */
@@ -84,7 +87,7 @@ export class ProxyConnection {
     this.#socket.on('data', (bytes: Buffer) => {
       const arrivedMs = performance.now();
       // A machine that is back knows nothing of the connection, and resets it.
-      if (this.#isSilent && this.#proxy.outage === undefined) this.#socket.destroy();
+      if (this.#isSilent && this.#proxy.outageOf(this.node) === undefined) this.#socket.destroy();
       for (const frame of frames.take(bytes))
         this.#turn = this.#turn
           .then(() => this.#handle(frame, arrivedMs))
@@ -94,7 +97,7 @@ export class ProxyConnection {
   }
 
   /** Closes the connection, or gives no answer on it any more. */
-  lose(kind: 'close' | 'silence'): void {
+  lose(kind: Outage): void {
     if (kind === 'close') this.#socket.destroy();
     else this.#isSilent = true;
   }

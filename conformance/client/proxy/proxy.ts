@@ -5,12 +5,12 @@
  * Errors  a frame that is no request closes its connection. An exception of a fault is kept in `failure`.
  */
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { NodeAddress } from '../../driver/operations.ts';
 import type { RunnerDelay } from '../runner-delay.ts';
 import { Fault, type FaultOptions } from './fault.ts';
 import { Gate } from './gate.ts';
-import { type Exchange, ProxyConnection, type ProxyState } from './proxy-connection.ts';
+import { type Exchange, type Outage, ProxyConnection, type ProxyState } from './proxy-connection.ts';
 import { Situation, type SituationFacts } from './situation.ts';
 
 const host = '127.0.0.1';
@@ -25,7 +25,10 @@ export class BrokerProxy implements ProxyState {
   /** Otherwise brokers answer as if their cache of fetch sessions were full, so that each Fetch stands alone. */
   grantsSessions = false;
   failure: unknown;
-  outage: ProxyState['outage'];
+  outage: Outage | undefined;
+  /** The brokers that stay down. */
+  readonly #down = new Map<number, Outage>();
+  readonly #portHolders: Socket[] = [];
   readonly #servers: Server[] = [];
   readonly #open = new Set<ProxyConnection>();
   #connections = 0;
@@ -83,7 +86,7 @@ export class BrokerProxy implements ProxyState {
   }
 
   /** No broker can be reached until the returned function is called: connections are closed, or get no answer ever again. */
-  beginOutage(kind: 'close' | 'silence'): () => void {
+  beginOutage(kind: Outage): () => void {
     this.outage = kind;
     this.#affect([...this.#open], kind);
     return () => {
@@ -91,7 +94,36 @@ export class BrokerProxy implements ProxyState {
     };
   }
 
-  #affect(connections: readonly ProxyConnection[], kind: 'close' | 'silence'): void {
+  /** The broker stays down: its port refuses connections, or they get no answer. */
+  async takeDown(node: number, kind: Outage): Promise<void> {
+    this.#down.set(node, kind);
+    this.situation({ what: 'a broker that is down' }).receive();
+    for (const connection of this.#open) if (connection.node === node) connection.lose(kind);
+    if (kind === 'close') await this.#stopListening(this.ports.get(node)!);
+  }
+
+  outageOf(node: number): Outage | undefined {
+    return this.#down.get(node) ?? this.outage;
+  }
+
+  /** A connection to itself keeps the port taken, or the proxy of another case could get it. */
+  async #stopListening(port: number): Promise<void> {
+    const server = this.#servers.find((each) => (each.address() as AddressInfo | null)?.port === port)!;
+    const holder = connect(port, host);
+    this.#portHolders.push(holder);
+    server.removeAllListeners('connection');
+    await new Promise<void>((resolve, reject) => {
+      holder.on('error', reject);
+      server.on('connection', (socket) => {
+        if (socket.remotePort !== holder.localPort) return void socket.destroy();
+        this.#portHolders.push(socket);
+        resolve();
+      });
+    });
+    server.close();
+  }
+
+  #affect(connections: readonly ProxyConnection[], kind: Outage): void {
     const lost = this.situation({ what: 'a lost connection' });
     if (connections.length > 0) lost.receive();
     for (const connection of connections) connection.lose(kind);
@@ -104,7 +136,8 @@ export class BrokerProxy implements ProxyState {
       this.#open.add(connection);
       socket.on('close', () => this.#open.delete(connection));
       connection.serve();
-      if (this.outage !== undefined) connection.lose(this.outage);
+      const outage = this.outageOf(node);
+      if (outage !== undefined) connection.lose(outage);
     });
     this.#servers.push(server);
     await once(server.listen(0, host), 'listening');
@@ -132,6 +165,7 @@ export class BrokerProxy implements ProxyState {
 
   close(): void {
     for (const server of this.#servers) server.close();
+    for (const socket of this.#portHolders) socket.destroy();
     this.closeConnections();
   }
 }

@@ -1,0 +1,76 @@
+/** Cases in which a leader or a coordinator stays down, and another broker takes over. */
+import type { ClientCase, ClientContext } from '../client-case.ts';
+import { rowsOf } from '../proxy/answers.ts';
+import { expectRecovery, longFaultMs } from '../recovery/application.ts';
+import { type Role, roles } from '../recovery/roles.ts';
+import { Topic } from '../topic.ts';
+import { coordinatorAt } from './coordinator-at.ts';
+
+/** The first two brokers go down in turn. Metadata names each until its successor has taken over. */
+const takeovers = [
+  { name: 'brief', afterMs: 500 },
+  { name: 'long', afterMs: longFaultMs },
+];
+
+/** Metadata leaves out the brokers that are added to the returned set. */
+function fencedBrokers({ proxy }: ClientContext, controllerId: number): Set<unknown> {
+  const fenced = new Set<unknown>();
+  proxy.on(
+    'Metadata',
+    async ({ forward }) => {
+      if (fenced.size === 0) return undefined;
+      const answer = await forward();
+      const brokers = rowsOf(answer.brokers).filter(({ nodeId }) => !fenced.has(nodeId));
+      return { ...answer, brokers, ...('controllerId' in answer && { controllerId }) };
+    },
+    { isOptional: true },
+  );
+  return fenced;
+}
+
+function failoverCase(role: Role): ClientCase {
+  const checks =
+    role.name === 'consumer' ? (['CLT-095', 'CLT-001'] as const) : (['CLT-096', 'CLT-002'] as const);
+  return role.define({
+    id: `clients/failover-under-${role.name}`,
+    why: 'A broker stays down, and another takes over soon. Then that one stays down, and the third takes over after the timeouts of the client.',
+    checks,
+    axes: {
+      down: role.coordinator ? ['leader', 'coordinator'] : ['leader'],
+      connections: ['refused', 'silent'],
+    },
+    async run(context) {
+      const { axis, client, proxy, subject } = context;
+      const topic = await Topic.create(context, 2);
+      const [first, , survivor] = topic.brokers;
+      const isSilent = axis.connections === 'silent';
+      subject.getsFullTime = isSilent;
+      await topic.moveTo(survivor, 1);
+      if (axis.down === 'coordinator') await topic.moveTo(survivor, 0);
+      let coordinator = axis.down === 'coordinator' ? first : survivor;
+      if (role.coordinator) await coordinatorAt(context, role.coordinator, () => coordinator);
+      const fenced = fencedBrokers(context, survivor);
+      const application = role.application(context, topic);
+      await application.open();
+      await application.warmUp();
+
+      for (const [at, { name, afterMs }] of takeovers.entries()) {
+        const [down, successor] = [topic.brokers[at]!, topic.brokers[at + 1]!];
+        const takeOver = async (): Promise<void> => {
+          await client.sleep(afterMs);
+          if (axis.down === 'leader') await topic.moveTo(successor);
+          else coordinator = successor;
+          fenced.add(down);
+        };
+        subject.beginEvidence();
+        await proxy.takeDown(down, isSilent ? 'silence' : 'close');
+        await Promise.all([takeOver(), application.work()]);
+        const outcome = await application.recover(isSilent || name === 'long');
+        if (!expectRecovery(context, checks, `no ${axis.down} (${name})`, outcome)) return;
+        if (role.coordinator === 'transaction' && subject.allErrors.length > 0) return;
+      }
+    },
+  });
+}
+
+export const failoverCases: readonly ClientCase[] = roles.map(failoverCase);

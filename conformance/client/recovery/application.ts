@@ -1,0 +1,48 @@
+/**
+ * A consumer or a producer with short timeouts that works through one fault after another.
+ *
+ * Units   real milliseconds.
+ */
+import type { CheckedId, ClientContext } from '../client-case.ts';
+import { expectNone } from '../expect-none.ts';
+
+export const timeouts = { sessionTimeoutMs: 3_000, requestTimeoutMs: 3_500, deliveryTimeoutMs: 4_000 };
+/** Longer than each of these timeouts. */
+export const longFaultMs = 4_500;
+
+export type Checks = readonly [must: CheckedId, should: CheckedId];
+
+export interface Outcome {
+  /** Records or offsets that are lost, repeated, changed or wrongly visible. */
+  readonly wrong: readonly string[];
+  /** The client has neither done its work nor reported an error. */
+  readonly stalled?: string | undefined;
+  /** It has left the fault to the application. */
+  readonly gaveUp?: string | undefined;
+}
+
+export interface Application {
+  open(): Promise<void>;
+  /** Works without a fault, so that the client has its metadata, its coordinator and its connections. */
+  warmUp(): Promise<void>;
+  /** Gives the client work while a fault lasts. */
+  work(): Promise<void>;
+  /** Gives it more work, and checks all results. With `mayExpire`, the earlier work may have timed out. */
+  recover(mayExpire: boolean): Promise<Outcome>;
+}
+
+/** Checks the outcome of one fault. Returns whether the client has recovered. */
+export function expectRecovery(
+  { expect, subject, testBed }: ClientContext,
+  [requirement, recovery]: Checks,
+  fault: string,
+  { wrong, stalled, gaveUp }: Outcome,
+): boolean {
+  const named = (message: string | undefined): string | undefined => message && `${fault}: ${message}`;
+  const isViolated = wrong.length > 0 || stalled !== undefined;
+  if (isViolated) testBed.blamed = subject;
+  else if (gaveUp !== undefined) testBed.blamed ??= subject;
+  expectNone(expect, requirement, [...wrong, stalled].map(named));
+  expectNone(expect, recovery, [named(gaveUp)]);
+  return !isViolated && gaveUp === undefined;
+}

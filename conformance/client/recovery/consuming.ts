@@ -1,0 +1,63 @@
+/** A consumer that has to deliver the records of two partitions, and to commit them. */
+import type { ClientContext } from '../client-case.ts';
+import { Consumer } from '../consumer.ts';
+import { allBrokers } from '../settings.ts';
+import type { Topic } from '../topic.ts';
+import { type Application, type Outcome, timeouts } from './application.ts';
+
+const writeIntervalMs = 1_000;
+
+export class Consuming implements Application {
+  readonly #context: ClientContext;
+  readonly #topic: Topic;
+  readonly #consumer: Consumer;
+
+  constructor(context: ClientContext, topic: Topic) {
+    this.#context = context;
+    this.#topic = topic;
+    this.#consumer = new Consumer(context, topic);
+  }
+
+  /** Partition 0 has a committed offset, so that a wrong reset shows. Partition 1 has none. */
+  async open(): Promise<void> {
+    const { sessionTimeoutMs, requestTimeoutMs } = timeouts;
+    await this.#topic.write(2);
+    await this.#consumer.startsAt(2);
+    await this.#consumer.open({ bootstrap: allBrokers(this.#context), sessionTimeoutMs, requestTimeoutMs });
+  }
+
+  async warmUp(): Promise<void> {
+    await this.work();
+    await this.#consumer.catchUp();
+  }
+
+  async work(): Promise<void> {
+    for (const partition of [1, 0]) await this.#topic.write(1, partition);
+  }
+
+  async recover(): Promise<Outcome> {
+    await this.work();
+    const read = await this.#consumer.outcome();
+    const isRead = read.wrong.length === 0 && read.instead === undefined;
+    const uncommitted = isRead ? await this.#commits() : undefined;
+    const { wrong, instead = uncommitted } = isRead && !uncommitted ? await this.#consumer.outcome() : read;
+    const error = this.#context.subject.errors.at(-1);
+    if (instead === undefined) return { wrong };
+    if (error === undefined) return { wrong, stalled: `${instead}, and reported no error` };
+    return { wrong, gaveUp: instead.includes(error) ? instead : `${instead}, after it reported "${error}"` };
+  }
+
+  /** A library may commit only after new records, so more follow. */
+  async #commits(): Promise<string | undefined> {
+    const { offset } = this.#topic.records.at(-1)!;
+    let nextMs = performance.now() + writeIntervalMs;
+    const instead = await this.#context.subject.until(async () => {
+      if ((await this.#consumer.committed()) > offset) return true;
+      if (performance.now() < nextMs) return false;
+      nextMs = performance.now() + writeIntervalMs;
+      await this.#topic.write(1);
+      return false;
+    });
+    return instead && `it had to commit again, but ${instead}`;
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * A fault of the table that lasts for two requests, or for longer than the timeouts of the client.
+ *
+ * Units   real milliseconds.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { faultTable } from '../fuzz/fault-table.ts';
+import type { Call, Reaction } from '../proxy/fault.ts';
+import { longFaultMs } from './application.ts';
+
+export type Duration = 'brief' | 'long';
+
+const briefRequests = 2;
+/** Many clients repeat some requests without a pause, which would keep a core busy during a long fault. */
+const responseTimeMs = 200;
+
+export class TimedFault {
+  /** The client has sent a request of the API. The fault need not apply to it. */
+  isAsked = false;
+  readonly #name: string;
+  readonly #duration: Duration;
+  #count = 0;
+  #endMs = Number.POSITIVE_INFINITY;
+
+  constructor(name: string, duration: Duration) {
+    this.#name = name;
+    this.#duration = duration;
+  }
+
+  get isMet(): boolean {
+    return this.#count > 0;
+  }
+
+  /** Of a long fault that has begun. */
+  get remainingMs(): number {
+    return this.isMet && this.#duration === 'long' ? Math.max(0, this.#endMs - performance.now()) : 0;
+  }
+
+  async react(call: Call): Promise<Reaction> {
+    this.isAsked = true;
+    if (this.#duration === 'brief' ? this.#count >= briefRequests : performance.now() > this.#endMs)
+      return undefined;
+    const reaction = await faultTable[call.api]![this.#name]!(call);
+    if (reaction === undefined) return undefined;
+    if (this.#count++ === 0) this.#endMs = performance.now() + longFaultMs;
+    if (this.#duration === 'long') await sleep(this.#name === 'late' ? this.remainingMs : responseTimeMs);
+    return reaction;
+  }
+}
