@@ -2,7 +2,7 @@
 import type { ClientArgs } from '../driver/client-adapter.ts';
 import { untilCommitted } from '../testkit/groups/classic-member.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
-import { expectNone } from './expect-none.ts';
+import { expectNone, type Violation, violation } from './expect-none.ts';
 import { faultsOfReads, isSame } from './histories.ts';
 import { rowsOf } from './proxy/answers.ts';
 import { whyForeign } from './record-texts.ts';
@@ -84,19 +84,27 @@ export class Consumer {
   }
 
   /** Waits for the records of the topic. Returns what was wrong about those that came, and why others did not come. */
-  async outcome(): Promise<{ readonly wrong: string[]; readonly instead: string | undefined }> {
+  async outcome(): Promise<{
+    readonly wrong: string[];
+    readonly violations: Violation[];
+    readonly instead: string | undefined;
+  }> {
     const { subject, proxy } = this.#context;
     // After a rebalance or an error a consumer may begin again at its committed offset.
     const mayRepeat = (): boolean => proxy.sent('SyncGroup').length > 1 || subject.allErrors.length > 0;
     const foreign = (): TopicRecord | undefined =>
       this.delivered.find((record) => !this.#topic.records.some((one) => isSame(one, record)));
-    const wrong = (): string[] => faultsOfReads(this.#topic.records, this.delivered, mayRepeat());
+    const wrong = (): Violation[] => faultsOfReads(this.#topic.records, this.delivered, mayRepeat());
     const instead = await subject.until(
       () => this.missing.length === 0 || foreign() !== undefined || wrong().length > 0,
     );
     subject.requireSituations();
+    const violations: Violation[] = foreign()
+      ? [{ consequence: 'records', message: await whyForeign(this.#topic, foreign()!) }]
+      : wrong();
     return {
-      wrong: foreign() ? [await whyForeign(this.#topic, foreign()!)] : wrong(),
+      violations,
+      wrong: violations.map(({ message }) => message),
       instead:
         instead &&
         `it had to deliver offset ${this.missing[0]!.offset} of partition ${this.missing[0]!.partition}, but ${instead}`,
@@ -106,11 +114,11 @@ export class Consumer {
   /** The requirement holds if the consumer delivers the right records or reports an error. CLT-001 asks for the records. */
   async continues(requirement: CheckedId): Promise<void> {
     const { expect, subject } = this.#context;
-    const { wrong, instead } = await this.outcome();
+    const { violations, instead } = await this.outcome();
     const hasError = subject.errors.length > 0;
-    const silent = instead === undefined || hasError ? [] : [`${instead}, and reported no error`];
-    expectNone(expect, requirement, [...wrong, ...silent]);
-    expectNone(expect, 'CLT-001', hasError ? [instead] : []);
+    const silent = !hasError && instead && `${instead}, and reported no error`;
+    expectNone(expect, requirement, [...violations, violation('stall', silent)]);
+    expectNone(expect, 'CLT-001', [violation('error', hasError && instead)]);
   }
 
   /** The requirement holds if the consumer comes to do this, or reports an error. CLT-001 asks that it does. */
@@ -122,15 +130,15 @@ export class Consumer {
     const { expect, subject } = this.#context;
     const instead = await subject.until(isDone);
     const fault = instead && `it had to ${what}, but ${instead}`;
-    expectNone(expect, requirement, [subject.errors.length === 0 && fault]);
-    expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
+    expectNone(expect, requirement, [violation('stall', subject.errors.length === 0 && fault)]);
+    expectNone(expect, 'CLT-001', [violation('error', subject.errors.length > 0 && fault)]);
     return instead === undefined;
   }
 
   /** The requirement asks for the right records, whatever the consumer reports. */
   async delivers(requirement: CheckedId): Promise<void> {
-    const { wrong, instead } = await this.outcome();
-    expectNone(this.#context.expect, requirement, [...wrong, instead]);
+    const { violations, instead } = await this.outcome();
+    expectNone(this.#context.expect, requirement, [...violations, violation('stall', instead)]);
   }
 
   /** The requirement asks for an error, and for no record. */
@@ -140,8 +148,8 @@ export class Consumer {
     subject.requireSituations();
     const [first] = this.delivered;
     expectNone(expect, requirement, [
-      first && `it delivered offset ${first.offset}`,
-      instead && `it had to report an error, but ${instead}`,
+      violation('records', first && `it delivered offset ${first.offset}`),
+      violation('stall', instead && `it had to report an error, but ${instead}`),
     ]);
   }
 }

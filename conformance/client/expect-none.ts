@@ -1,17 +1,39 @@
 import type { Expect } from '../driver/expect.ts';
+import { type Consequence, consequences, type Meaning } from '../driver/meaning.ts';
 import type { CheckedId } from './client-case.ts';
 
 /** The path of such a check. Its message is the sentence alone. */
 export const faultOfTheClient = 'the fault of the client';
 
-/** Checks a requirement by the sentences that say what the client has done wrong. Other values among them mean that nothing was. */
+/** What a client has done wrong, and what that means for its application. */
+export interface Violation {
+  readonly message: string;
+  readonly consequence: Consequence;
+}
+
+/** A sentence, or another value if nothing was wrong. */
+type Sentence = string | false | undefined;
+
+export const violation = (consequence: Consequence, message: Sentence): Violation | undefined =>
+  typeof message === 'string' ? { message, consequence } : undefined;
+
+export const worstFirst = (one: Violation, other: Violation): number =>
+  consequences.indexOf(one.consequence) - consequences.indexOf(other.consequence);
+
+/** Checks a requirement, which fails with the first violation of each consequence, and with the first sentence. */
 export function expectNone(
   expect: Expect<CheckedId>,
   requirement: CheckedId,
-  faults: readonly (string | false | undefined)[],
+  faults: readonly (Violation | Sentence)[],
+  meaning: Meaning = {},
 ): void {
-  const [first = 'none'] = faults.filter((fault) => typeof fault === 'string');
-  expect(requirement, first, faultOfTheClient).equals('none');
+  const violations = faults.filter((fault) => typeof fault === 'object' && fault !== null).sort(worstFirst);
+  const firsts = violations.filter((each, at) => each.consequence !== violations[at - 1]?.consequence);
+  for (const { message, consequence } of firsts)
+    expect(requirement, message, faultOfTheClient, { ...meaning, consequence }).equals('none');
+  const sentence = faults.find((fault) => typeof fault === 'string');
+  if (sentence !== undefined || violations.length === 0)
+    expect(requirement, sentence ?? 'none', faultOfTheClient, meaning).equals('none');
 }
 
 /** The sentence in the `actual` of such a check, which has it in quotes, and may have cut it. */

@@ -1,23 +1,24 @@
-/** Gives what a client has told the application to the history checker, and returns its findings as sentences. */
+/** Gives what a client has told the application to the history checker, and returns its findings. */
+
 import type { ClientEvent, NewRecord } from '../driver/client-adapter.ts';
 import { HistoryChecker } from '../history/check-history.ts';
 import type { Operation } from '../history/operations.ts';
+import type { Violation } from './expect-none.ts';
 import { shown } from './record-texts.ts';
 import type { TopicRecord } from './topic.ts';
 
 const topic = 'partition';
 const process = 'the client';
 
-function findings(operations: readonly Operation[]): string[] {
+function findings(operations: readonly Operation[]): Violation[] {
   const checker = new HistoryChecker();
   for (const operation of operations) checker.take(operation);
-  return checker
-    .end()
-    .anomalies.map(({ message }) =>
-      message
-        .replace('partition-', 'partition ')
-        .replace(/: it was acknowledged, and nobody has read it$/, ''),
-    );
+  return checker.end().anomalies.map(({ kind, message }) => ({
+    consequence: kind === 'lost-record' || kind === 'skipped-record' ? 'lost' : 'records',
+    message: message
+      .replace('partition-', 'partition ')
+      .replace(/: it was acknowledged, and nobody has read it$/, ''),
+  }));
 }
 
 /** The checker needs values that differ. */
@@ -32,7 +33,7 @@ export function faultsOfReads(
   expected: readonly TopicRecord[],
   delivered: readonly TopicRecord[],
   mayRepeat: boolean,
-): string[] {
+): Violation[] {
   const operations = expected.map((record): Operation => {
     const { partition, offset } = record;
     return {
@@ -63,16 +64,22 @@ export function faultsOfWrites(
   events: readonly ClientEvent[],
   stored: readonly TopicRecord[],
   idempotent: boolean,
-): string[] {
-  const faults: string[] = [];
+): Violation[] {
+  const faults: Violation[] = [];
   const operations: Operation[] = [];
   for (const { partition, value } of sent) {
     const reported = events.find((event) => event.event === 'sent' && event.value === value);
     const copies = stored.filter((record) => record.value === value);
     if (copies.some((copy) => copy.partition !== partition))
-      faults.push(`${shown(value)} is in another partition than ${partition}`);
+      faults.push({
+        consequence: 'records',
+        message: `${shown(value)} is in another partition than ${partition}`,
+      });
     else if (reported && copies.length === 0)
-      faults.push(`it reported ${shown(value)} as sent, and the log does not have it`);
+      faults.push({
+        consequence: 'lost',
+        message: `it reported ${shown(value)} as sent, and the log does not have it`,
+      });
     const result =
       reported && copies[0]
         ? ({ result: 'ok', offset: copies[0].offset } as const)

@@ -7,7 +7,7 @@ export {
   transactionCase,
 } from './client-case.ts';
 export { Consumer } from './consumer.ts';
-export { expectNone } from './expect-none.ts';
+export { expectNone, type Violation, violation } from './expect-none.ts';
 export { faultTable as faults } from './fuzz/fault-table.ts';
 export { Producer } from './producer.ts';
 export { refusal, rowsOf, withPartitions, withRecords, withRows } from './proxy/answers.ts';

@@ -2,7 +2,7 @@
 import type { ClientArgs, NewRecord } from '../driver/client-adapter.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
-import { expectNone } from './expect-none.ts';
+import { expectNone, violation } from './expect-none.ts';
 import { faultsOfWrites } from './histories.ts';
 import { shown } from './record-texts.ts';
 import { commonSettings } from './settings.ts';
@@ -109,7 +109,7 @@ export class Producer {
     const stored = await this.#topic.stored('read_uncommitted');
     expectNone(expect, requirement, [
       ...faultsOfWrites(this.sent, subject.events, stored, this.#idempotent),
-      instead,
+      violation('stall', instead),
     ]);
   }
 
@@ -124,7 +124,9 @@ export class Producer {
         .map((event) => event.message),
       ...(this.#open.length > 0 ? subject.errors : []),
     ];
-    expectNone(expect, 'CLT-002', [message !== undefined && `it gave up a record with "${message}"`]);
+    expectNone(expect, 'CLT-002', [message !== undefined && `it gave up a record with "${message}"`], {
+      consequence: 'error',
+    });
   }
 
   /** Begins or ends a transaction. Returns `done`, `error`, or a sentence if the client reports neither. */

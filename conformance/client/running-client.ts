@@ -41,6 +41,7 @@ export class RunningClient {
   readonly features: ReadonlySet<string>;
   /** Set once a wait has ended by its deadline, or was cut short because the runner took most of the time itself. */
   deadline: 'passed' | 'cut short' | undefined;
+  adapterFailure: 'silent' | 'crashed' | undefined;
   /** How many of the first requests and events a report leaves out. */
   unshown = { exchanges: 0, events: 0 };
   /** A wait does not end sooner after an error, because the client may need several timeouts to recover. */
@@ -66,7 +67,7 @@ export class RunningClient {
     if (this.#isKilled) throw new Error(`${operation} would start a killed client again`);
     this.#hasStarted = true;
     this.#isProducer ||= operation === 'producer.open';
-    const answer = (await this.process.call(operation, args)) as Answer;
+    const answer = await this.#ask(operation, args);
     requireForm(operation, clientOperations[operation].ok, answer, this.#source);
     if ('ok' in answer) return answer.ok;
     if ('error' in answer)
@@ -76,6 +77,17 @@ export class RunningClient {
       kind: 'inapplicable',
       reason: `the library does not support ${feature}: ${reason}`,
     });
+  }
+
+  /** An adapter that fails at once has not just been slow. */
+  async #ask(operation: string, args: object): Promise<Answer> {
+    const lateMs = performance.now() + shortPatienceMs * this.#timeoutScale;
+    try {
+      return (await this.process.call(operation, args)) as Answer;
+    } catch (error) {
+      if (!this.#isKilled) this.adapterFailure = performance.now() > lateMs ? 'silent' : 'crashed';
+      throw error;
+    }
   }
 
   async kill(): Promise<void> {

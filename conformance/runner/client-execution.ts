@@ -8,8 +8,10 @@ import type { CheckedId, ClientCase } from '../client/client-case.ts';
 import type { RunningClient } from '../client/running-client.ts';
 import { TestBed } from '../client/test-bed.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
-import type { Ending } from '../driver/endings.ts';
+import { isAboutData } from '../driver/consequences.ts';
+import type { Observation } from '../driver/expectations.ts';
 import type { Session } from '../driver/session.ts';
+import { consequenceOfObservation } from './checks.ts';
 import { type Executed, execute } from './execute.ts';
 import type { AxisValues } from './plan.ts';
 import type { RunOptions } from './run-options.ts';
@@ -63,23 +65,23 @@ export async function executeOnClient(
   return { trace: earned(trace, subject), testBed, scenarios };
 }
 
-/** A case that ends so says nothing about any requirement. */
-export const withoutVerdict = (trace: Trace, ending: Ending): Trace => ({
-  ...trace,
-  observations: [],
-  ending,
+export const wrongDataIn = ({ observations }: Trace): Observation[] =>
+  observations.filter((each) => !each.passed && isAboutData(consequenceOfObservation(each)));
+
+/** Of a case that was disturbed, only wrong records and offsets count. */
+export const disturbed = (trace: Trace, reason: string): Trace => ({
+  counters: trace.counters,
+  observations: wrongDataIn(trace),
+  ending: { kind: 'inconclusive', cause: 'not-reached', reason },
 });
 
 /** Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. */
 function earned(trace: Trace, { unreached }: RunningClient): Trace {
   const { ending, fault, observations } = trace;
   if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
-    return withoutVerdict(trace, {
-      kind: 'inconclusive',
-      cause: 'not-reached',
-      reason: `a broker behind the proxy failed: ${ending.message}`,
-    });
+    return disturbed(trace, `a broker behind the proxy failed: ${ending.message}`);
+  if (fault?.of === 'harness' && wrongDataIn(trace).length > 0) return disturbed(trace, fault.message);
   const isComplete = fault === undefined && (ending === undefined || ending.kind === 'stopped');
-  if (isComplete) return unreached ? withoutVerdict(trace, unreached) : trace;
+  if (isComplete) return unreached ? { ...trace, observations: [], ending: unreached } : trace;
   return { ...trace, observations: observations.filter(({ passed }) => !passed) };
 }

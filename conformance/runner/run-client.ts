@@ -2,20 +2,23 @@
  * Runs the selected cases on a client library, several at a time on one cluster.
  *
  * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a busy machine may have caused is
- *         repeated alone. A pass needs a client that works without faults.
+ *         repeated alone, and `decide` chooses between the attempts. A pass needs
+ *         a client that works without faults.
  * Units   real milliseconds.
  */
 import type { ClientCase } from '../client/client-case.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
 import { plainUsesFor } from '../client/plain-use.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
+import { decide } from './attempts.ts';
 import { caseName, caseResult } from './case-result.ts';
 import { clientEvidence } from './client-evidence.ts';
 import {
   type ClientExecuted,
   type ClientSetting,
+  disturbed,
   executeOnClient,
-  withoutVerdict,
+  wrongDataIn,
 } from './client-execution.ts';
 import type { FrameStore } from './evidence.ts';
 import type { AxisValues } from './plan.ts';
@@ -88,7 +91,8 @@ class ClientRun {
 
   async resultOf(planned: Planned): Promise<CaseResult | (() => Promise<CaseResult>)> {
     const first = await this.#attempt(planned);
-    const isFinal = !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
+    const isFinal =
+      wrongDataIn(first.trace).length > 0 || !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
     if (isFinal) return await this.#result(planned, first);
     return async () => {
       const { totalMs, isNoticeable } = first.testBed.delay;
@@ -99,7 +103,7 @@ class ClientRun {
       );
       const again = await this.#attempt(planned, first);
       if (dependsOnTime(again)) this.#confirmed += 1;
-      return await this.#result(planned, again);
+      return decide([await this.#result(planned, withoutSilence(first)), await this.#result(planned, again)]);
     };
   }
 
@@ -145,7 +149,7 @@ class ClientRun {
     const { trace, testBed } = attempt;
     if (dependsOnTime(attempt) && wasTooSlow(attempt)) {
       const reason = `the runner itself kept the client waiting for ${seconds(testBed.delay.totalMs)}: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
-      return withoutVerdict(trace, { kind: 'inconclusive', cause: 'not-reached', reason });
+      return disturbed(trace, reason);
     }
     if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
     const whys = await Promise.all(plainUsesFor(definition).map((use) => this.#whyNoPlainUse(use)));
@@ -175,6 +179,12 @@ class ClientRun {
   }
 }
 
+/** An adapter that has not responded on a busy machine has only missed a deadline. */
+function withoutSilence(attempt: Attempt): Attempt {
+  const { trace } = attempt;
+  return trace.fault ? { ...attempt, trace: disturbed(trace, trace.fault.message) } : attempt;
+}
+
 /** The client has delivered or stored a record, and has reported no error. */
 const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
   clients.some(({ events }) => events.some(({ event }) => event === 'record' || event === 'sent')) &&
@@ -183,18 +193,24 @@ const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
 /** The case has not passed, and a deadline of the runner or a timeout of the client may be the reason. */
 function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
   const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
-  const wasDelayed = delay.isNoticeable;
-  return (
-    !hasPassed &&
-    ((wasDelayed && trace.fault?.of === 'harness') ||
-      clients.some(({ deadline, hasComplained }) => deadline !== undefined || (wasDelayed && hasComplained)))
+  if (hasPassed || clients.some(({ adapterFailure }) => adapterFailure === 'crashed')) return false;
+  if (trace.fault)
+    return delay.isNoticeable && clients.some(({ adapterFailure }) => adapterFailure === 'silent');
+  return clients.some(
+    ({ deadline, hasComplained }) => deadline !== undefined || (delay.isNoticeable && hasComplained),
   );
 }
 
 const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
   delay.longestMs > harmfulDelayMs || clients.some(({ deadline }) => deadline === 'cut short');
 
-const inPlainWords = (check: CheckResult): CheckResult =>
-  check.path === faultOfTheClient ? { ...check, message: sentenceIn(check.actual) } : check;
+/** A stall is a missed deadline of the runner, and an error may be one of the client. */
+const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;
+
+function inPlainWords(check: CheckResult): CheckResult {
+  if (check.path !== faultOfTheClient) return check;
+  const isLate = check.consequence === 'stall' || check.consequence === 'error';
+  return { ...check, message: sentenceIn(check.actual), ...(isLate && { difference: missedDeadline }) };
+}
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

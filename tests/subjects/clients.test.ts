@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
+import { distinctFaults, faultTable, isErrorOrOutage } from '../../conformance/client/fuzz/fault-table.ts';
 import { clientFeatures } from '../../conformance/driver/client-adapter.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
@@ -63,10 +64,25 @@ test('kafkajs stalls on an empty batch, and passes the cases beside it', { timeo
   expect(outcome.exitCode).toBe(1);
 });
 
-test('the example client passes every case', { timeout: 600_000 }, async () => {
+test('the example client passes every case, and meets every fault of its requests', {
+  timeout: 600_000,
+}, async () => {
   const { report } = await run(join(root, 'conformance/client/example/adapter.ts'), [], { timeoutScale: 2 });
   const others = report.cases.filter(({ verdict }) => verdict !== 'pass');
-  expect(others.map(({ repro, reason, checks }) => [repro.command, reason, checks])).toEqual([]);
+  expect(others).toMatchObject([{ verdict: 'inapplicable', axes: { request: 'OffsetForLeaderEpoch' } }]);
+
+  const met = report.cases.flatMap(({ vacuity }) => Object.keys(vacuity.got));
+  const unmet = Object.keys(faultTable)
+    .filter((api) => api !== 'OffsetForLeaderEpoch' && api !== 'LeaveGroup')
+    .flatMap((api) =>
+      distinctFaults(api).map((name) => `${api}: ${name} (${isErrorOrOutage(name) ? 'long' : 'brief'})`),
+    )
+    .filter((fault) => !met.includes(fault));
+  // Its ListOffsets has no leader epoch.
+  expect(unmet).toEqual([
+    'ListOffsets: FENCED_LEADER_EPOCH (long)',
+    'ListOffsets: UNKNOWN_LEADER_EPOCH (long)',
+  ]);
 });
 
 test.each([
@@ -194,8 +210,34 @@ test('a case that a deadline has decided counts only after it has run alone', {
     return globalThis.isMute ? [] : event;
   }`);
   const { report } = await run(adapter, ['committed-offset', 'null-and-empty-values'], { timeoutScale: 0.5 });
-  expect(report.cases).toMatchObject([{ verdict: 'pass' }, { verdict: 'pass', attempt: 2 }]);
+  expect(report.cases).toMatchObject([
+    { verdict: 'pass' },
+    { verdict: 'pass', attempt: 2, otherAttempts: [{ attempt: 1 }] },
+  ]);
 });
+
+test.each([
+  ['skips a record', '[]', { verdict: 'fail', checks: [{ consequence: 'lost' }] }],
+  ['repeats a record', '[event, event]', { verdict: 'fail', checks: [{ consequence: 'records' }] }],
+  ['changes a record', "{ ...event, value: 'x' }", { verdict: 'fail', checks: [{ consequence: 'records' }] }],
+  ['crashes', 'process.exit(3)', { verdict: 'harness-fault' }],
+])(
+  'a client that %s only once is not excused by a blocked runner',
+  { timeout: 180_000 },
+  async (name, does, result) => {
+    // The failed send looks like a timeout of the client, for which a delayed case is repeated.
+    const adapter = exampleWith(`(event) => {
+    if (event.value !== 'before') return event;
+    try { writeFileSync(${JSON.stringify(join(folder, name))}, '', { flag: 'wx' }); } catch { return event; }
+    return [{ event: 'failed', value: 'other', message: 'timed out' }, ${does}].flat();
+  }`);
+    const progress = new Progress({ columns: 80, isTTY: false, colour: false, write() {} });
+    progress.started = () =>
+      setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200));
+    const { report } = await run(adapter, ['null-and-empty-values'], { progress });
+    expect(report.cases).toMatchObject([result]);
+  },
+);
 
 test('a deadline does not count while the runner itself is blocked', { timeout: 180_000 }, async () => {
   const block = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_200), 4_000);

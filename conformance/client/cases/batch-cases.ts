@@ -6,7 +6,7 @@ import { buildBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
-import { expectNone } from '../expect-none.ts';
+import { expectNone, violation } from '../expect-none.ts';
 import { withRecords } from '../proxy/answers.ts';
 import { batchAt } from '../situations.ts';
 import { Topic } from '../topic.ts';
@@ -184,8 +184,11 @@ export const batchCases: readonly ClientCase[] = [
       await topic.write(2);
       context.proxy.situation(batchAt(2));
       const consumer = await Consumer.open(context, topic);
-      const { wrong, instead } = await consumer.outcome();
-      expectNone(expect, 'CLT-051', [...wrong, subject.errors.length === 0 && instead]);
+      const { violations, instead } = await consumer.outcome();
+      expectNone(expect, 'CLT-051', [
+        ...violations,
+        violation('stall', subject.errors.length === 0 && instead),
+      ]);
     },
   }),
 
@@ -222,6 +225,7 @@ export const batchCases: readonly ClientCase[] = [
         expect,
         'CLT-053',
         consumer.delivered.map(({ value }) => `it delivered "${value}", and "a" was written`),
+        { consequence: 'records' },
       );
     },
   }),

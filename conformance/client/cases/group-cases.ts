@@ -126,10 +126,15 @@ export const groupCases: readonly ClientCase[] = [
         committed = await consumer.committed();
         return committed >= 3;
       });
-      expectNone(expect, 'CLT-063', [
-        committed !== 3 &&
-          `the committed offset is ${committed} after offsets 0 to 2${instead ? `; ${instead}` : ''}`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-063',
+        [
+          committed !== 3 &&
+            `the committed offset is ${committed} after offsets 0 to 2${instead ? `; ${instead}` : ''}`,
+        ],
+        { consequence: committed < 0 ? 'stall' : 'offset' },
+      );
     },
   }),
 

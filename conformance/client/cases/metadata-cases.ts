@@ -68,9 +68,12 @@ export const metadataCases: readonly ClientCase[] = [
       const lost = withoutLeader(context, 1);
       const consumer = await Consumer.open(context, topic, soon);
       const instead = await subject.until(() => consumer.missing.every(({ partition }) => partition === 1));
-      expectNone(expect, 'CLT-009', [
-        instead && `it had to read the partition with a leader, but ${instead}`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-009',
+        [instead && `it had to read the partition with a leader, but ${instead}`],
+        { consequence: 'stall' },
+      );
       lost.end();
       await consumer.continues('CLT-008');
     },
@@ -179,7 +182,9 @@ export const metadataCases: readonly ClientCase[] = [
       await Consumer.reading(context, topic, soon);
       const before = proxy.sent('Metadata').length;
       const instead = await subject.until(() => proxy.sent('Metadata').length >= before + 2);
-      expectNone(expect, 'CLT-014', [instead && `it had to ask for Metadata twice more, but ${instead}`]);
+      expectNone(expect, 'CLT-014', [instead && `it had to ask for Metadata twice more, but ${instead}`], {
+        consequence: 'stall',
+      });
     },
   }),
 

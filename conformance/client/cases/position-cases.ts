@@ -151,10 +151,15 @@ export const positionCases: readonly ClientCase[] = [
       const hasReadOn = (): boolean => consumer.delivered.some(({ offset }) => offset === 8);
       const instead = await subject.until(() => hasReadOn() || subject.errors.length > 0);
       const [skipped] = subject.errors.length > 0 ? [] : consumer.missing;
-      expectNone(expect, 'CLT-056', [
-        skipped &&
-          `it did not deliver the new record at offset ${skipped.offset}${instead ? `: ${instead}` : ''}`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-056',
+        [
+          skipped &&
+            `it did not deliver the new record at offset ${skipped.offset}${instead ? `: ${instead}` : ''}`,
+        ],
+        { consequence: hasReadOn() ? 'lost' : 'stall' },
+      );
     },
   }),
 ];

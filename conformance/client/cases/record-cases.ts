@@ -5,7 +5,7 @@ import type { ClientArgs, ClientFeature } from '../../driver/client-adapter.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
-import { expectNone } from '../expect-none.ts';
+import { expectNone, violation } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { described, type Field, shown } from '../record-texts.ts';
 import { answerTo, batchAt } from '../situations.ts';
@@ -112,6 +112,7 @@ async function reads(
       fields,
       (record, part, instead) => `the record ${record} has ${part}; it delivered ${instead}`,
     ),
+    { consequence: 'records' },
   );
 }
 
@@ -135,16 +136,18 @@ async function writes(
   await producer.reportsTruly(requirement);
   const stored = await topic.stored('read_uncommitted');
   expectNone(context.expect, requirement, [
-    ...records.map(
-      ({ value }) =>
+    ...records.map(({ value }) =>
+      violation(
+        'error',
         producer.failureOf(value) && `it gave up ${shown(value)} with "${producer.failureOf(value)}"`,
+      ),
     ),
     ...differences(
       records,
       stored,
       fields,
       (record, part, instead) => `the record ${record} was sent with ${part}; the log has ${instead}`,
-    ),
+    ).map((message) => violation('records', message)),
   ]);
 }
 
@@ -314,6 +317,7 @@ export const recordCases: readonly ClientCase[] = [
           ['timestamp'],
           (record, part, instead) => `the record ${record} has ${part}; it reported ${instead}`,
         ),
+        { consequence: 'records' },
       );
     },
   }),

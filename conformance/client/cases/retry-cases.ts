@@ -24,10 +24,15 @@ export const retryCases: readonly ClientCase[] = [
       await producer.continues('CLT-024');
       const attempts = proxy.sent('Produce').slice(1);
       const pauseMs = (attempts.at(-1)!.arrivedMs - attempts[0]!.arrivedMs) / (attempts.length - 1);
-      expectNone(expect, 'CLT-025', [
-        pauseMs < retryBackoffMs / 2 &&
-          `it paused for ${pauseMs.toFixed(0)} ms, with a backoff of ${retryBackoffMs} ms`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-025',
+        [
+          pauseMs < retryBackoffMs / 2 &&
+            `it paused for ${pauseMs.toFixed(0)} ms, with a backoff of ${retryBackoffMs} ms`,
+        ],
+        { consequence: 'timing' },
+      );
     },
   }),
 
@@ -49,9 +54,12 @@ export const retryCases: readonly ClientCase[] = [
       const asked =
         proxy.sent('Metadata').filter(({ isChanged, arrivedMs }) => isChanged && arrivedMs <= endMs).length -
         before;
-      expectNone(expect, 'CLT-026', [
-        asked > 5 * backoffs && `it asked ${asked} times within ${backoffs} backoffs`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-026',
+        [asked > 5 * backoffs && `it asked ${asked} times within ${backoffs} backoffs`],
+        { consequence: 'timing' },
+      );
     },
   }),
 
@@ -156,6 +164,7 @@ export const retryCases: readonly ClientCase[] = [
             !stored.some((record) => record.value === value && record.offset === offset) &&
             `"${value}" is not at the reported offset ${offset}`,
         ),
+        { consequence: 'offset' },
       );
     },
   }),

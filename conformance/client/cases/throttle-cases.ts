@@ -40,9 +40,12 @@ export const throttleCases: readonly ClientCase[] = [
       const [throttled, next] = proxy.sent('Produce').slice(-2);
       const waitedMs = next!.arrivedMs - throttled!.answeredMs!;
       const isEarly = next!.connection === throttled!.connection && waitedMs < throttleTimeMs / 2;
-      expectNone(expect, 'CLT-069', [
-        isEarly && `it sent again long before the throttle time of ${throttleTimeMs} ms was over`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-069',
+        [isEarly && `it sent again long before the throttle time of ${throttleTimeMs} ms was over`],
+        { consequence: 'timing' },
+      );
     },
   }),
 ];

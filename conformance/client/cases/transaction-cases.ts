@@ -2,7 +2,7 @@
 
 import { openProducer } from '../../testkit/producers/transactions.ts';
 import { type ClientCase, type ClientContext, transactionCase } from '../client-case.ts';
-import { expectNone } from '../expect-none.ts';
+import { expectNone, type Violation, violation } from '../expect-none.ts';
 import { Producer } from '../producer.ts';
 import { refusal } from '../proxy/answers.ts';
 import { answerTo } from '../situations.ts';
@@ -27,7 +27,8 @@ async function committed(context: ClientContext, topic: Topic): Promise<(string 
 }
 
 /** The result of a step as a fault, if the client has reported nothing. */
-const silence = (result: string): string | false => result !== 'done' && result !== 'error' && result;
+const silence = (result: string): Violation | undefined =>
+  violation('stall', result !== 'done' && result !== 'error' && result);
 
 export const transactionCases: readonly ClientCase[] = [
   transactionCase({
@@ -44,11 +45,14 @@ export const transactionCases: readonly ClientCase[] = [
       const isLost = result === 'done' && !(await committed(context, topic)).includes(value!);
       expectNone(expect, 'CLT-037', [
         silence(result),
-        isLost && 'it reported a commit, and the record is not committed',
+        violation('lost', isLost && 'it reported a commit, and the record is not committed'),
       ]);
-      expectNone(expect, 'CLT-002', [
-        result === 'error' && `it gave up the commit with "${subject.errors.at(-1)}"`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-002',
+        [result === 'error' && `it gave up the commit with "${subject.errors.at(-1)}"`],
+        { consequence: 'error' },
+      );
     },
   }),
 
@@ -67,9 +71,12 @@ export const transactionCases: readonly ClientCase[] = [
       const values = await producer.store();
       await producer.performs('commit');
       const found = await committed(context, topic);
-      expectNone(expect, 'CLT-038', [
-        found.join() !== values.join() && `the committed values are [${found}], not [${values}]`,
-      ]);
+      expectNone(
+        expect,
+        'CLT-038',
+        [found.join() !== values.join() && `the committed values are [${found}], not [${values}]`],
+        { consequence: 'records' },
+      );
     },
   }),
 
@@ -85,7 +92,7 @@ export const transactionCases: readonly ClientCase[] = [
       const result = await producer.transaction('commit');
       expectNone(expect, 'CLT-039', [
         silence(result),
-        result === 'error' && `it reported "${subject.errors.at(-1)}"`,
+        violation('error', result === 'error' && `it reported "${subject.errors.at(-1)}"`),
       ]);
     },
   }),
@@ -103,9 +110,12 @@ export const transactionCases: readonly ClientCase[] = [
       await producer.send();
       await producer.results();
       await producer.transaction('commit');
-      expectNone(expect, 'CLT-040', [
-        (await committed(context, topic)).length > 0 && 'it committed the other record',
-      ]);
+      expectNone(
+        expect,
+        'CLT-040',
+        [(await committed(context, topic)).length > 0 && 'it committed the other record'],
+        { consequence: 'records' },
+      );
     },
   }),
 
@@ -121,16 +131,22 @@ export const transactionCases: readonly ClientCase[] = [
       await openProducer(context, { name });
       context.proxy.situation(answerTo('EndTxn'));
       const result = await producer.transaction('commit');
-      expectNone(expect, 'CLT-041', [silence(result), result === 'done' && 'it reported a commit']);
+      expectNone(expect, 'CLT-041', [
+        silence(result),
+        violation('lost', result === 'done' && 'it reported a commit'),
+      ]);
       await producer.transaction('abort');
       if ((await producer.transaction('begin')) === 'done') {
         await producer.send();
         await producer.results();
         await producer.transaction('commit');
       }
-      expectNone(expect, 'CLT-042', [
-        (await committed(context, topic)).length > 0 && 'it committed another transaction',
-      ]);
+      expectNone(
+        expect,
+        'CLT-042',
+        [(await committed(context, topic)).length > 0 && 'it committed another transaction'],
+        { consequence: 'records' },
+      );
     },
   }),
 

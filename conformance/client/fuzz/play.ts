@@ -6,7 +6,7 @@ import { isSame } from '../histories.ts';
 import type { RunningClient } from '../running-client.ts';
 import { answerTo } from '../situations.ts';
 import { Topic } from '../topic.ts';
-import { type Finding, historyFindings } from './findings.ts';
+import { type Finding, historyFindings, writerFindings } from './findings.ts';
 import { PlannedFaults } from './planned-faults.ts';
 import { partitionCount, type Step } from './steps.ts';
 import { Stalled, Workload } from './workload.ts';
@@ -46,10 +46,13 @@ export async function play(context: ClientContext, steps: readonly Step[]): Prom
     }
     return await finish(scene);
   };
-  const findings = await playAll().catch((error: unknown): Finding[] => {
-    if (error instanceof Stalled)
-      return [{ requirement: 'CLT-092', client: error.client, message: error.message }];
-    throw error;
+  const findings = await playAll().catch(async (error: unknown): Promise<Finding[]> => {
+    if (!(error instanceof Stalled)) throw error;
+    const { client, message } = error;
+    return [
+      ...(await writerFindings(topic, scene.workload)),
+      { requirement: 'CLT-092', consequence: 'stall', client, message },
+    ];
   });
   return { findings, effective: begun.filter((step) => step.do !== 'fault' || faults.met.has(step)) };
 }
@@ -110,6 +113,7 @@ async function recoveryOfProducers({ faults, workload }: Scene): Promise<Finding
     if (error !== undefined)
       findings.push({
         requirement: 'CLT-002',
+        consequence: 'error',
         client: writer.client,
         message: `after the faults, the ${writer.kind} producer gave up a record with "${error}"`,
       });
@@ -145,6 +149,7 @@ async function groupReads({ faults, workload }: Scene, last: Topic['records']): 
     return [
       {
         requirement: hasError ? 'CLT-001' : 'CLT-092',
+        consequence: hasError ? 'error' : 'stall',
         client: error.client,
         message: `a consumer: ${error.message}`,
       },
@@ -153,6 +158,7 @@ async function groupReads({ faults, workload }: Scene, last: Topic['records']): 
   await isRead();
   return members.filter(endOf).map((client) => ({
     requirement: 'CLT-001',
+    consequence: 'error',
     client,
     message: `a consumer ended with "${endOf(client)}"`,
   }));

@@ -4,7 +4,7 @@
  * Units   real milliseconds.
  */
 import type { CheckedId, ClientContext } from '../client-case.ts';
-import { expectNone } from '../expect-none.ts';
+import { expectNone, type Violation, violation } from '../expect-none.ts';
 
 export const timeouts = { sessionTimeoutMs: 3_000, requestTimeoutMs: 3_500, deliveryTimeoutMs: 4_000 };
 /** Longer than each of these timeouts. */
@@ -14,7 +14,7 @@ export type Checks = readonly [must: CheckedId, should: CheckedId];
 
 export interface Outcome {
   /** Records or offsets that are lost, repeated, changed or wrongly visible. */
-  readonly wrong: readonly string[];
+  readonly wrong: readonly Violation[];
   /** The client has neither done its work nor reported an error. */
   readonly stalled?: string | undefined;
   /** It has left the fault to the application. */
@@ -38,11 +38,12 @@ export function expectRecovery(
   fault: string,
   { wrong, stalled, gaveUp }: Outcome,
 ): boolean {
-  const named = (message: string | undefined): string | undefined => message && `${fault}: ${message}`;
+  const named = (found: Violation | undefined): Violation | undefined =>
+    found && { ...found, message: `${fault}: ${found.message}` };
   const isViolated = wrong.length > 0 || stalled !== undefined;
   if (isViolated) testBed.blamed = subject;
   else if (gaveUp !== undefined) testBed.blamed ??= subject;
-  expectNone(expect, requirement, [...wrong, stalled].map(named));
-  expectNone(expect, recovery, [named(gaveUp)]);
+  expectNone(expect, requirement, [...wrong, violation('stall', stalled)].map(named), { key: fault });
+  expectNone(expect, recovery, [named(violation('error', gaveUp))], { key: fault });
   return !isViolated && gaveUp === undefined;
 }

@@ -40,7 +40,8 @@ export class Consuming implements Application {
     const read = await this.#consumer.outcome();
     const isRead = read.wrong.length === 0 && read.instead === undefined;
     const uncommitted = isRead ? await this.#commits() : undefined;
-    const { wrong, instead = uncommitted } = isRead && !uncommitted ? await this.#consumer.outcome() : read;
+    const { violations: wrong, instead = uncommitted } =
+      isRead && !uncommitted ? await this.#consumer.outcome() : read;
     const error = this.#context.subject.errors.at(-1);
     if (instead === undefined) return { wrong };
     if (error === undefined) return { wrong, stalled: `${instead}, and reported no error` };

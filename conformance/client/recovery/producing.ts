@@ -1,6 +1,8 @@
 /** A producer that writes to two partitions in rounds. With a transactional id, each round is a transaction. */
+
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientContext } from '../client-case.ts';
+import type { Violation } from '../expect-none.ts';
 import { faultsOfTransaction, faultsOfWriter } from '../fuzz/findings.ts';
 import type { Transaction, Writer } from '../fuzz/workload.ts';
 import { Producer } from '../producer.ts';
@@ -121,7 +123,7 @@ export class Producing implements Application {
       : { stalled: result };
   }
 
-  async #wrong(): Promise<string[]> {
+  async #wrong(): Promise<Violation[]> {
     const { client, subject } = this.#context;
     const writer = { kind: this.#kind, client: subject, producer: this.#producer };
     const wrong = faultsOfWriter(writer, await this.#topic.stored('read_uncommitted'));
