@@ -23,7 +23,7 @@ import type { RunRequest } from './run-request.ts';
 import { stopSignal } from './stop-signal.ts';
 
 /** A client mostly waits, once its process has started. */
-const casesPerCore = 4;
+const casesPerCore = 6;
 
 export async function runOnClient(
   request: RunRequest,

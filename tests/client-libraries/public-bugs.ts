@@ -27,6 +27,8 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A producer ignores Metadata whose only topic has an error, and waits until its timeout.',
     cases: ['each-fault-under-plain-producer[request=Metadata]', 'not-authorized'],
     sign: /Metadata: (unknown topic|LEADER_NOT_AVAILABLE)|Failed to update metadata|had to report an error/,
+    whyMissed:
+      'The release recovers from the retriable topic errors of the table. No case gives a producer a permanent one in Metadata.',
   },
   {
     report: '2612',
@@ -40,6 +42,7 @@ export const publicBugs: readonly PublicBug[] = [
       'mixed-faults',
     ],
     sign: /KeyError/,
+    whyMissed: 'The library only logs the exception of a callback, and no case shows a stall from it.',
   },
   {
     report: '1385',
@@ -49,6 +52,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'After TOPIC_AUTHORIZATION_FAILED for one topic, a producer fails for all topics.',
     cases: ['refused-record', 'not-authorized'],
     sign: /Not authorized/,
+    whyMissed: 'Each client of the cases uses one topic.',
   },
   {
     report: '1351',
@@ -70,6 +74,8 @@ export const publicBugs: readonly PublicBug[] = [
       'each-fault-under-plain-producer[request=Metadata]',
     ],
     sign: crashes,
+    whyMissed:
+      'The crash needs a topic with both an error and partitions. In the table, a topic with an error has none.',
   },
   {
     report: '4964',
@@ -89,6 +95,8 @@ export const publicBugs: readonly PublicBug[] = [
       'A consumer sends no more heartbeats after one has failed with an error that is not about its group.',
     cases: ['each-fault-under-consumer[request=Heartbeat]', 'failover-under-consumer[down=coordinator]'],
     sign: /(Heartbeat: (closed|late|NOT_COORDINATOR|COORDINATOR_NOT)|no coordinator).*had to/,
+    whyMissed:
+      'The cases ask for records and commits, not for heartbeats. The release fails only with a silent coordinator, as the fixed one does.',
   },
   {
     report: '318',
@@ -100,7 +108,9 @@ export const publicBugs: readonly PublicBug[] = [
       'each-fault-under-idempotent-producer[request=InitProducerId]',
       'failover-under-idempotent-producer[connections=silent]',
     ],
-    sign: /InitProducerId: late|initProducerId failed/,
+    sign: /InitProducerId: late.*had to|initProducerId failed/,
+    whyMissed:
+      'A broker hangs only after the producer has got its id, and a late InitProducerId is late on all brokers.',
   },
   {
     report: '3574',
@@ -119,5 +129,6 @@ export const publicBugs: readonly PublicBug[] = [
     symptom: 'A consumer rejects a Fetch response that exceeds the requested size by one batch.',
     cases: ['cut-batch', 'each-fault-under-consumer[request=Fetch]'],
     sign: /too large or too small/,
+    whyMissed: 'No response of the cases comes near the size limit of the library.',
   },
 ];

@@ -66,7 +66,12 @@ function sightingsIn(
   const failures = checks
     .filter(isViolation)
     .map(({ req, key, message }) => ({ check: key ? `${req}, ${key}` : req, message }));
-  return [...failures, ...(verdict === 'harness-fault' ? [{ check: 'a crash', message: reason }] : [])]
+  return [
+    ...failures,
+    ...(verdict === 'harness-fault'
+      ? [{ check: 'a crash', message: reason.replace(/^`.*?`/, 'the adapter') }]
+      : []),
+  ]
     .filter(({ message }) => sign.test(message))
     .map((each) => ({ caseId: caseName(caseId, axes), ...each }));
 }

@@ -2,13 +2,13 @@
  * The cases for clients on nine libraries: each has its committed verdicts, and the Java client passes all.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as committed, 1 different, 69 a tool is
- *         missing. A case that does not pass runs again, and the second result counts. `--write` renews docs/generated/client-verdicts,
+ *         missing. A case without a verdict runs again. `--write` renews docs/generated/client-verdicts,
  *         `--only kafkajs` takes one library, and with `--select CASE` one case, whose report shows the bytes. `--jobs` is that of
- *         `ktck run`. `--continue` keeps the cases that have passed in the last run.
+ *         `ktck run`. `--continue` keeps the cases that have a verdict from the last run.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { continuedRun } from '../../cli/run/continued-run.ts';
+import { continuedRun, settledVerdicts } from '../../cli/run/continued-run.ts';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
 import { clientVerdictsPath } from '../../conformance/ledger/collect.ts';
@@ -57,10 +57,11 @@ function requestFor(name: string): RunRequest {
 async function verdictsOf(name: string): Promise<CommittedVerdicts> {
   const request = requestFor(name);
   const first = values.continue ? request.out! : (await runSubject(request)).folder;
-  const { report, frames } = await continuedRun({ ...request, progress: new Progress(screen) }, first, [
-    'pass',
-    'inapplicable',
-  ]);
+  const { report, frames } = await continuedRun(
+    { ...request, progress: new Progress(screen) },
+    first,
+    settledVerdicts.ofReleased,
+  );
   const undecided = report!.cases.find(
     ({ verdict }) => !['pass', 'inapplicable', 'warn', 'fail'].includes(verdict),
   );

@@ -67,7 +67,10 @@ test('kafkajs stalls on an empty batch, and passes the cases beside it', { timeo
 test('the example client passes every case, and meets every fault of its requests', {
   timeout: 600_000,
 }, async () => {
-  const { report } = await run(join(root, 'conformance/client/example/adapter.ts'), [], { timeoutScale: 2 });
+  const { report } = await run(join(root, 'conformance/client/example/adapter.ts'), [], {
+    jobs: 16,
+    timeoutScale: 2,
+  });
   const others = report.cases.filter(({ verdict }) => verdict !== 'pass');
   expect(others).toMatchObject([{ verdict: 'inapplicable', axes: { request: 'OffsetForLeaderEpoch' } }]);
 

@@ -24,12 +24,13 @@ export function clientsPage(ledger: Ledger): string {
   return `# Client libraries
 
 Each library ran the cases of the [chapter on clients](../../spec/text/41-clients.md) through its [adapter](../../examples/clients), with the library's defaults
-where the cases set nothing. A violation is listed only if it occurred in two runs. The numbers are requirements.
+where the cases set nothing. The numbers are requirements.
 
 ${stateTable('library', states)}
 
 ## Matrix
 ✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature, or did not meet the changed answer.
+An empty cell: the requirement is newer than the measurement.
 
 | requirement | ${clients.map(({ verdicts }) => verdicts.subject.name).join(' | ')} |
 |---|${clients.map(() => ':-:|').join('')}

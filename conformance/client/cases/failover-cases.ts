@@ -64,7 +64,10 @@ function failoverCase(role: Role): ClientCase {
         };
         subject.beginEvidence();
         await proxy.takeDown(down, isSilent ? 'silence' : 'close');
-        await Promise.all([takeOver(), application.work()]);
+        const working = application.work();
+        // The records for a consumer are written by the same client of the runner that moves the partition.
+        if (role.name === 'consumer') await working;
+        await Promise.all([takeOver(), working]);
         const outcome = await application.recover(isSilent || name === 'long');
         if (!expectRecovery(context, checks, `no ${axis.down} (${name})`, outcome)) return;
         if (role.coordinator === 'transaction' && subject.allErrors.length > 0) return;
