@@ -83,7 +83,7 @@ export const roles: readonly Role[] = [
     name: 'idempotent-producer',
     define: producerCase,
     application: (context, topic) => new Producing(context, topic, 'idempotent'),
-    requests: { Metadata: loseLeader('Produce'), InitProducerId: null, Produce: byItsWork },
+    requests: { InitProducerId: null, Produce: byItsWork },
   },
   {
     name: 'transactional-producer',
