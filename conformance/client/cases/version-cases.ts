@@ -67,9 +67,11 @@ const tooOld = 'the client does not work with brokers of this release';
 async function readAndCommit(context: ClientContext, topic: Topic): Promise<void> {
   const { subject, proxy } = context;
   await topic.write(3);
-  proxy.situation({ ...answerTo('Fetch'), unless: tooOld });
+  const fetched = proxy.situation({ ...answerTo('Fetch'), unless: tooOld });
   await Consumer.open(context, topic);
-  await subject.until(() => proxy.sent('OffsetCommit').length > 0 && proxy.sent('Heartbeat').length > 0);
+  await subject.until(
+    () => fetched.isReceived && proxy.sent('OffsetCommit').length > 0 && proxy.sent('Heartbeat').length > 0,
+  );
 }
 
 export const versionCases: readonly ClientCase[] = [
