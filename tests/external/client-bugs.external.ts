@@ -3,8 +3,7 @@
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all are found again, 1 one is not, 69 a
  *         tool is missing. `--write` also tries the missed ones, and renews the page. `--only kafkajs` (repeatable) takes the bugs of
- *         a library, `--only 1351` one. `--page` only writes the page again.
- *         The reports are in .ktck/client-bugs.
+ *         a library, `--only 1351` one. The reports are in .ktck/client-bugs.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +30,6 @@ const results = join(import.meta.dirname, '../../docs/generated/client-bugs');
 const screen = standardScreen();
 const { values } = parseArgs({
   options: {
-    page: { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true },
   },
@@ -105,10 +103,6 @@ function write(sightings: Sightings): void {
 }
 
 await conclude(async () => {
-  if (values.page) {
-    write(committed());
-    return 'the page is written';
-  }
   const bugs = publicBugs
     .filter((bug) => values.only?.some((word) => word === bug.library || word === bug.report) ?? true)
     .filter((bug) => values.write || isFound(committed()[nameOf(bug)]));
