@@ -15,6 +15,7 @@ import { fenced } from '../../core/fencing/epoch-rules.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { PartitionImage } from '../metadata/image.ts';
 import { type MetadataRecord, type PartitionChange, SAME_LEADER } from '../metadata/records.ts';
+import { isInOnlineDirectory } from '../metadata/replica-directories.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { partitionChange } from './partition-changes.ts';
@@ -77,6 +78,7 @@ function decideOne(
   const fault =
     epochFault(wanted, partition, sender) ??
     isrFault(isr, wanted, partition) ??
+    directoryFault(isr, partition, view) ??
     eligibilityFault(wanted, isr, view);
   if (fault !== undefined) return refused(fault);
   const isRecovered = wanted.leaderRecoveryState !== RECOVERING;
@@ -134,4 +136,18 @@ function eligibilityFault(
     return fenced('AlterPartition.isr.brokerEpoch', Number(brokerEpoch), registered) === 'NONE'; // FEN-004
   });
   return isCurrent && isr.every(view.isActive) ? undefined : errorCodes.INELIGIBLE_REPLICA; // ELE-010
+}
+
+/**
+ * OURS: a replica whose directory has failed since the proposal cannot join either. It could become the last
+ * member of the ISR without being the leader, and the partition would then have no last known leader.
+ */
+function directoryFault(
+  isr: readonly number[],
+  partition: PartitionImage,
+  { image }: ClusterView,
+): number | undefined {
+  const mayBeMember = (id: number): boolean =>
+    partition.isr.includes(id) || isInOnlineDirectory(image, partition, id);
+  return isr.every(mayBeMember) ? undefined : errorCodes.INELIGIBLE_REPLICA;
 }

@@ -3,12 +3,15 @@
  * Method: two brokers in the simulator. The first log of broker 1 is in `data-2`; its metadata log is in `data`.
  */
 import { expect, test, vi } from 'vitest';
+import { partitionEpoch } from '../../core/base/ids.ts';
 import type { ClusterSize } from '../../hosts/cluster-layout.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { MIGRATES, startSimulated } from '../../hosts/sim/start-simulated.ts';
+import { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { LogManager } from '../../storage/directories/log-manager.ts';
 import { deleteTopic, reassign } from '../../testing/sim-admin.ts';
 import { ask, createTopic, produce, readAll, shown } from '../../testing/sim-client.ts';
+import { IsrChanges } from '../broker/isr-changes.ts';
 
 const CONTROLLER = 3;
 const CONFIG = {
@@ -61,7 +64,9 @@ test.each([
 
 test('an offline follower of an idle partition does not return to the ISR', () => {
   const cluster = start([2, 1]);
+  const propose = vi.spyOn(IsrChanges.prototype, 'propose');
   fail(cluster);
+  expect(propose).not.toHaveBeenCalled();
   expect(shown(cluster, 2, 't')).toMatchObject(FAILED_OVER);
 });
 
@@ -75,6 +80,19 @@ test.each([KRAFT, { brokers: 1, controllers: 0 }])(
     expect(readAll(cluster, 1, 't')).toEqual(['a']);
   },
 );
+
+test('an AlterPartition that arrives after the failure does not add the offline replica to the ISR', () => {
+  const cluster = start([2, 1]);
+  const propose = vi.spyOn(IsrChanges.prototype, 'propose');
+  restart(cluster);
+  const [[proposal], sender] = [propose.mock.lastCall!, propose.mock.contexts.at(-1) as IsrChanges];
+  produce(cluster, 2, 't', 'b');
+  fail(cluster);
+  const answered = vi.spyOn(ReplicaManager.prototype, 'isrAnswered');
+  sender.propose({ ...proposal, partitionEpoch: partitionEpoch(proposal.partitionEpoch + 2) }); // It has joined and left.
+  cluster.advance(1_000);
+  expect(answered.mock.lastCall?.[1].errorCode).toBe(107);
+});
 
 test('a replica on a replaced disk is copied again, and can lead', () => {
   const cluster = start([1, 2]);

@@ -103,7 +103,7 @@ export class Fetchers implements Actor {
       return;
     }
     if (partition.log.offline) {
-      this.#forget(key); // DIR-027: further fetches would bring the replica back into the ISR.
+      this.#forget(key); // DIR-027: further fetches would make the leader propose it for the ISR again.
       return;
     }
     const { leader, leaderEpoch } = partition;
