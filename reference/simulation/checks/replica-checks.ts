@@ -139,6 +139,8 @@ export class ReplicaChecks {
       seen.readEnd = start;
       seen.uncommitted = seen.uncommitted.filter(({ endOffset }) => endOffset > start);
     }
+    // A follower cannot find a divergence below its leader's log start. It deletes such batches uncommitted.
+    seen.uncommitted = seen.uncommitted.filter(({ endOffset }) => endOffset > log.logStartOffset);
     for (const { bytes, position } of batchesIn(log, seen.readEnd)) {
       const batch = history.written(bytes, position, where);
       const before = seen.uncommitted.at(-1);
