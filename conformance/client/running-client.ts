@@ -18,7 +18,8 @@ import { requireForm } from '../driver/library/check-answer.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 
-const lookMs = 50;
+/** Asking for events costs CPU time on both sides, so a long wait asks less often. */
+const pauseMsAfter = (looks: number): number => (looks < 10 ? 50 : 200);
 /** A client that has not done what is awaited after this time has stalled. The longest pause of a tested library is 10 s. */
 const patienceMs = 20_000;
 /** After an error, which already decides a MUST, or after very many equal requests of a consumer, the client gets this long. */
@@ -127,7 +128,7 @@ export class RunningClient {
       errors: this.#errors.length,
       requests: exchanges.length,
     };
-    for (; ; await sleep(lookMs)) {
+    for (let looks = 0; ; await sleep(pauseMsAfter(++looks))) {
       await this.collect();
       if (await isDone()) return undefined;
       const [ended] = this.named('ended');

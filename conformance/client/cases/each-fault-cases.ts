@@ -6,7 +6,7 @@ import { FaultSeries, type SeriesSetting } from '../recovery/fault-series.ts';
 import { type Role, roles } from '../recovery/roles.ts';
 
 /** A client mostly waits during a long fault, so several share the faults of a request. */
-const longFaultsPerClient = 6;
+const longFaultsPerClient = 8;
 const mostClients = 6;
 
 async function giveFaults(
