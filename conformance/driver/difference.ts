@@ -93,6 +93,10 @@ const isNumeric = (value: unknown): value is number | bigint =>
 
 const isRecord = (value: unknown): boolean => isObject(value) && 'offset' in value && 'value' in value;
 
+/** −1 says that there is none. */
+const hasOffset = (value: unknown): boolean =>
+  isObject(value) ? hasOffset(value.offset) : typeof value === 'bigint' && value >= 0n;
+
 const isNameOfError = (value: unknown): value is string => typeof value === 'string' && isErrorName(value);
 
 function nameOfError(value: unknown): string | undefined {
@@ -140,7 +144,8 @@ function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined):
   if (isCode || isNameOfError(actual) || (actual !== undefined && isNameOfError(expected))) return 'error';
   if (own !== undefined && own !== 'error') return own;
   if (/[tT]imestamp$|TimeMs$/.test(field)) return 'time';
-  return typeof actual === 'bigint' && !/(Id|Epoch|Ms|Bytes)$/.test(field) ? 'offset' : 'other';
+  const isOffset = typeof actual === 'bigint' || (actual === undefined && hasOffset(expected));
+  return isOffset && !/(Id|Epoch|Ms|Bytes)$/.test(field) ? 'offset' : 'other';
 }
 
 /** The records of which this part is one: the whole value, or the position that the check names. */

@@ -70,6 +70,7 @@ test.each([
   ['error', differs('LOF-001', { errorCode: 3, offset: -1n }, { errorCode: 0, offset: 2n })],
   ['offset', differs('FET-009', [1, 0n], [1, -1n], 'error')],
   ['offset', differs('LOF-002', [5n, 5n], [-1n, 0n], ['detail'])],
+  ['offset', differs('GOF-001', undefined, { offset: 5n })],
   ['code', otherCode],
 ])('the consequence is %s (%#)', (consequence, result) => {
   expect(findings(result)[0].consequence).toBe(consequence);
