@@ -9,6 +9,7 @@
 import { once } from 'node:events';
 import { splitClause } from '../../spec/requirements/clauses.ts';
 import { digest } from '../driver/chance.ts';
+import { isAboutData } from '../driver/consequences.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { KafkaClient } from '../driver/kafka-client.ts';
@@ -33,6 +34,7 @@ export interface PlayOptions {
   readonly timeoutScale: number;
   readonly limitMs: number;
   readonly signal?: AbortSignal;
+  readonly listener?: { note(line: string): void };
 }
 
 type Outcome = Omit<ClientCell, 'client' | 'feature'>;
@@ -94,8 +96,9 @@ class Table {
     const hasEnded = await this.#hasEnded();
     if (hasEnded && (await this.#host.replace()) !== undefined) return outcomes;
     for (const [at, place] of places.entries()) {
-      const { state, lacks } = outcomes[at]!;
-      const isDoubtful = state === 'not tested' || (hasEnded && state === 'breaks' && !lacks);
+      const { state, lacks, consequence } = outcomes[at]!;
+      const isDoubtful =
+        state === 'not tested' || (hasEnded && state === 'breaks' && !lacks && !isAboutData(consequence));
       if (!isDoubtful || this.#time.aborted) continue;
       outcomes[at] = await this.#play(place);
       if ((await this.#hasEnded()) && (await this.#host.replace()) !== undefined) break;
@@ -116,7 +119,12 @@ class Table {
   }
 
   async #hasEnded(): Promise<boolean> {
-    return !this.#time.aborted && (await absence(this.#host.session)) !== undefined;
+    const gone = this.#time.aborted ? undefined : await absence(this.#host.session);
+    if (gone)
+      this.#options.listener?.note(
+        `The broker ended while the clients were played: ${withoutSecrets(gone.message)}`,
+      );
+    return gone !== undefined;
   }
 
   async #play({ client: facts, feature }: Place): Promise<Outcome> {
