@@ -49,8 +49,21 @@ async function shrunk(context: ClientContext, first: Played): Promise<Played[]> 
   return await shortestFailures(first, async (steps) => {
     if (performance.now() > endMs) return undefined;
     await context.testBed.clear();
-    // The first failure stands, whatever ends a later attempt.
-    return await play(await withNewClient(context, ++attempt), steps).catch(() => undefined);
+    const earlier = context.testBed.clients.length;
+    // The first failure stands, whatever else ends a later attempt.
+    return await play(await withNewClient(context, ++attempt), steps).catch(
+      (error: Error): Played | undefined => {
+        const client = context.testBed.clients
+          .slice(earlier)
+          .find(({ adapterFailure }) => adapterFailure === 'crashed');
+        return (
+          client && {
+            effective: steps,
+            findings: [{ requirement: 'CLT-092', consequence: 'crash', client, message: error.message }],
+          }
+        );
+      },
+    );
   });
 }
 

@@ -1,4 +1,4 @@
-/** Shrinks a scenario that has failed, and keeps the wrong records and offsets that any attempt has shown. */
+/** Shrinks a scenario that has failed, and keeps the wrong records, offsets and crashes that any attempt has shown. */
 import { requirements } from '../../../spec/requirements/index.ts';
 import { isAboutData } from '../../driver/consequences.ts';
 import { shrink } from '../../properties/shrink.ts';
@@ -13,7 +13,7 @@ const mostAttempts = 60;
 export const violationIn = ({ findings }: Played): Finding | undefined =>
   findings.filter(({ requirement }) => requirements[requirement].level === 'MUST').sort(worstFirst)[0];
 
-/** The shortest attempt with the worst violation, then one attempt for each other consequence for data. */
+/** The shortest attempt with the worst violation, then one attempt for each other consequence that counts at once. */
 export async function shortestFailures(
   first: Played,
   replay: (steps: readonly Step[]) => Promise<Played | undefined>,
@@ -32,7 +32,7 @@ export async function shortestFailures(
 
   const kept = [shortest];
   const isNew = ({ consequence }: Finding): boolean =>
-    isAboutData(consequence) &&
+    (isAboutData(consequence) || consequence === 'crash') &&
     !kept.some(({ findings }) => findings.some((each) => each.consequence === consequence));
   for (const attempt of attempts) if (attempt.findings.some(isNew)) kept.push(attempt);
   return kept;
