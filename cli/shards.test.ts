@@ -94,8 +94,8 @@ test('completes a report with the cases that it lacks', () => {
 });
 
 test('names a failure that it replaces, and keeps it in the report', () => {
-  const flags = ['builtin:reference', '--select', 'produce/invalid-acks[version=9]', '--out', 'replaced'];
-  ktck('run', ...flags);
+  const flags = ['builtin:reference', '--out', 'replaced'];
+  ktck('run', ...flags, '--select', 'produce/invalid-acks[version=9]');
   const file = join(folder, 'replaced/report.json');
   const report = readReport(file);
   writeFileSync(
