@@ -36,6 +36,6 @@ export const gofAmbiguities = [
     rationale: `The coordinator of Apache Kafka 4.x reads at its high watermark, which can lag on a new leader. With
       RequireStable it waits until the high watermark reaches the log end offset. The Java consumer always sets
       RequireStable.`,
-    requirements: ['GUA-030'] satisfies readonly RequirementId[],
+    requirements: ['GOF-001', 'GUA-030'] satisfies readonly RequirementId[],
   },
 ];

@@ -19,7 +19,9 @@ export const gof = area('GOF', {
   'GOF-001': must({
     title: 'A committed offset survives a crash',
     text: `After the coordinator was killed and started again, OffsetFetch MUST return the offset, leader epoch and metadata
-      of the last OffsetCommit that was answered without an error.`,
+      of the last OffsetCommit that was answered without an error. From version 7 on this holds once the coordinator has
+      answered a request with RequireStable, and for that request.`,
+    ambiguity: 'AMB-GOF-2',
     why: 'A consumer that gets an older offset processes records twice; without an offset it may skip records.',
     profile: 'protocol',
     harm: 'data',

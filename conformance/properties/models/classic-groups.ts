@@ -5,7 +5,7 @@
 
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
-import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -151,7 +151,7 @@ const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (stat
       'error',
     );
   if (errorCode === 0) state.committed = offset;
-  const { committedOffset } = await fetchOffset(stage.client, group.id, topic);
+  const { committedOffset } = await fetchStableOffset(stage.client, group.id, topic);
   stage.check(
     errorCode === 0 ? 'GOF-004' : 'GOF-005',
     'the committed offset',
@@ -244,7 +244,7 @@ const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, f
   stage.check(
     'GOF-001',
     'the committed offset',
-    (await fetchOffset(stage.client, group.id, topic)).committedOffset,
+    (await fetchStableOffset(stage.client, group.id, topic)).committedOffset,
     state.committed,
   );
   for (const one of group.all) {

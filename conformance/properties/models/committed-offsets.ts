@@ -8,6 +8,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { existing } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, untilCommitted } from '../../testkit/groups/classic-member.ts';
+import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
@@ -276,6 +277,8 @@ const duringCommit = interruptions('commit', { group, ...offset }, async (state:
   const [answer] = await interrupt(stage, fault, node, [commitRequest(state, step.group, [step], version)]);
   // A coordinator refuses the offsets of topics that it has not heard of yet.
   for (const { name } of topics) await stage.client.leaderOf(name);
+  // Once a new coordinator has answered with RequireStable, its high watermark has caught up (AMB-GOF-2).
+  for (const each of groups) await fetchStableOffset(stage.client, each.id, topics[0]!.name);
   if (partitionsIn(state, answer).get(keyOf(step))?.errorCode === 0)
     offsets.set(keyOf(step), storedBy(step, version));
   await acceptOneOf(state, step.group, keyOf(step), [storedBy(step, version)]);

@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
 
@@ -60,7 +60,7 @@ export default defineCase({
     const read = async () =>
       codes.add(await groupError(client, await client.coordinatorOf('group', simple.id), simple.id, topic));
     await client.within(30_000, read, () => codes.has(NONE), { intervalMs: 50 });
-    const found = await fetchOffset(client, simple.id, topic);
+    const found = await fetchStableOffset(client, simple.id, topic);
     const others = [...codes].filter((code) => code !== 0 && !coordinatorErrors.has(code));
     expect(
       'GRP-002',
@@ -77,7 +77,7 @@ export default defineCase({
     expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').isError('NONE');
     const { errorCode, assignment } = await back.sync();
     expect('GRP-017', [errorCode, text(assignment)], 'its assignment', ['error']).equals([0, 'm0']);
-    const { committedOffset } = await fetchOffset(client, group.id, topic);
+    const { committedOffset } = await fetchStableOffset(client, group.id, topic);
     expect('GOF-001', committedOffset, 'last offset of the member').equals(39n);
     evidence('restarts');
   },

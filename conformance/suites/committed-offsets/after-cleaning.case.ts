@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const internal = '__consumer_offsets';
 /** Together larger than the smallest segment that every release allows. */
@@ -47,11 +47,11 @@ export default defineCase({
     const topics = [{ name: other, partitions: [{ partitionIndex: 0 }] }];
     await client.call('OffsetDelete', 0, { groupId: kept.id, topics });
     await cluster.restart(await client.coordinatorOf('group', kept.id), 'kill');
-    const last = await fetchOffset(client, kept.id, topic);
+    const last = await fetchStableOffset(client, kept.id, topic);
     expect('GOF-013', last.committedOffset, 'last committed offset').equals(BigInt(commits));
-    const none = await fetchOffset(client, kept.id, other);
+    const none = await fetchStableOffset(client, kept.id, other);
     expect('GOF-013', none.committedOffset, 'deleted offset').equals(-1n);
-    const gone = await fetchOffset(client, deleted.id, topic);
+    const gone = await fetchStableOffset(client, deleted.id, topic);
     expect('GOF-013', gone.committedOffset, 'offset of the deleted group').equals(-1n);
     const { groupState } = await deleted.describe();
     expect('GOF-013', groupState, 'state of the deleted group').equals('Dead');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { fetchStableOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
@@ -50,7 +50,7 @@ export default defineCase({
     expect('CGP-014', after, 'epochs and partitions after the restart').equals(before);
     expect(
       'CGP-017',
-      (await fetchOffset(client, groupId, topic)).committedOffset,
+      (await fetchStableOffset(client, groupId, topic)).committedOffset,
       'offset from before the first member',
     ).equals(7n);
 

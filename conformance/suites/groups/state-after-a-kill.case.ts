@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 /** Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew. */
@@ -61,8 +61,7 @@ export default defineCase({
     for (const { id } of Object.values(groups)) coordinators.add(await client.coordinatorOf('group', id));
     for (const node of coordinators) await cluster.restart(node, 'kill');
 
-    expect('GRP-034.1', await describe(), 'DescribeGroups after the kill').equals(described);
-    const { committedOffset, metadata, committedLeaderEpoch } = await fetchOffset(
+    const { committedOffset, metadata, committedLeaderEpoch } = await fetchStableOffset(
       client,
       groups.empty.id,
       topic,
@@ -72,6 +71,7 @@ export default defineCase({
       [committedOffset, metadata, committedLeaderEpoch],
       'offset, metadata and leader epoch',
     ).equals([5n, 'five', 3]);
+    expect('GRP-034.1', await describe(), 'DescribeGroups after the kill').equals(described);
     const leader = replacement.followCoordinator();
     expect('GRP-034.1', await leader.heartbeat(), 'Heartbeat of a static member')
       .isError('NONE')

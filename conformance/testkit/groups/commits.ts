@@ -12,12 +12,11 @@ import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from '../cluster/brokers.ts';
 import type { Coordinator } from '../cluster/coordinator.ts';
 import { topicApis } from '../cluster/durable-topics.ts';
+import { requireStableIn } from './committed-offsets.ts';
 
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 
 const noOffset = -1n;
-/** The first version of OffsetFetch with RequireStable. */
-const stableSince = 7;
 
 interface Commit {
   readonly partition: number;
@@ -83,10 +82,10 @@ export class Commits {
     }
   }
 
-  /** With RequireStable, as consumers send it. Without it a new coordinator of Apache Kafka 4.x answers from its high watermark, which may lag. */
+  /** With RequireStable, as consumers send it. */
   get fetchRequest(): Request<'OffsetFetch'> {
     const [api, version, body] = this.unstableFetchRequest;
-    return [api, version, version < stableSince ? body : { ...body, requireStable: true }];
+    return [api, version, { ...body, ...requireStableIn(version) }];
   }
 
   /** Also gets an answer while a transaction has offsets pending. */

@@ -4,7 +4,7 @@
  * Units   offsets are bigint.
  */
 
-import { UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
+import { UNKNOWN_MEMBER_ID, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { Group, untilCommitted } from './classic-member.ts';
@@ -13,6 +13,11 @@ export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 
 
 /** Up to this version OffsetFetch asks for one group. */
 const lastWithOneGroup = 7;
+const firstWithRequireStable = 7;
+
+/** RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that lags (AMB-GOF-2). */
+export const requireStableIn = (version: number): { requireStable?: true } =>
+  version < firstWithRequireStable ? {} : { requireStable: true };
 
 export interface Offset {
   readonly topic: string;
@@ -75,15 +80,31 @@ function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offse
 
 type FetchedOffset = NonNullable<ResponseOf<'OffsetFetch'>['topics']>[number]['partitions'][number];
 
-/** The answer for partition 0 of a topic. */
+/** The answer for partition 0 of a topic. After a restart or a failover, use `fetchStableOffset`. */
 export async function fetchOffset(
   client: Client,
   groupId: string,
   topic: string,
+  { isStable = false } = {},
 ): Promise<Partial<FetchedOffset>> {
   const version = client.version('OffsetFetch', lastWithOneGroup);
   const topics = [{ name: topic, partitionIndexes: [0] }];
-  const answer = await client.call('OffsetFetch', version, { groupId, topics });
+  const answer = await client.call('OffsetFetch', version, {
+    groupId,
+    topics,
+    ...(isStable && requireStableIn(version)),
+  });
   const [found] = answer.topics!;
   return (found?.partitions ?? [])[0] ?? {};
 }
+
+/** As a consumer asks: with RequireStable, and again while a commit is pending. */
+export const fetchStableOffset = async (
+  client: Client,
+  groupId: string,
+  topic: string,
+): Promise<Partial<FetchedOffset>> =>
+  await client.eventually(
+    async () => await fetchOffset(client, groupId, topic, { isStable: true }),
+    ({ errorCode }) => errorCode !== UNSTABLE_OFFSET_COMMIT,
+  );
