@@ -13,6 +13,7 @@ test.each([
   ['stall', 'lost', 'stall', ['lost after 4']],
   ['stall', 'offset', 'stall', ['stall after 1', 'offset after 4']],
   ['records', 'lost', 'lost', ['lost after 1', 'records after 8']],
+  ['lost', 'crash', 'lost', ['lost after 1', 'crash after 4']],
 ])('shrinking %s, then %s once, then %s keeps %j', async (first, second, later, wanted) => {
   let replays = 0;
   const kept = await shortestFailures(played(steps, first), async (shorter) =>
