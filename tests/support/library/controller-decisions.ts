@@ -8,7 +8,7 @@ import { ClusterView } from '../../../reference/cluster/controller/cluster-view.
 import type { Controller } from '../../../reference/cluster/controller/controller.ts';
 import type { Decide, Decision } from '../../../reference/cluster/controller/decision.ts';
 import { decideElectLeaders } from '../../../reference/cluster/controller/elect-leaders.ts';
-import type { HeartbeatAnswer, HeartbeatRequest } from '../../../reference/cluster/membership/heartbeat.ts';
+import type { HeartbeatAnswer } from '../../../reference/cluster/membership/heartbeat.ts';
 import { Membership } from '../../../reference/cluster/membership/membership.ts';
 import { decideRegistration } from '../../../reference/cluster/membership/register-broker.ts';
 import { registerRecord } from '../../../reference/cluster/membership/registration.ts';
@@ -208,8 +208,10 @@ export const controllerDecisions: Handlers = {
         ...wishes,
         brokerEpoch: Number(brokerEpoch),
         currentMetadataOffset: Number(currentMetadataOffset),
+        offlineLogDirs: [],
+        cordonedLogDirs: [],
       };
-      membership.heartbeat(request as HeartbeatRequest, (answer) => response.push(answer));
+      membership.heartbeat(request, (answer) => response.push(answer));
     }
     return { state: controller.state, response };
   },
