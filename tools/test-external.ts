@@ -24,6 +24,7 @@ import {
   differences,
 } from '../conformance/ledger/verdict-file.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { showsWrongData } from '../conformance/runner/attempts.ts';
 import { caseName } from '../conformance/runner/case-result.ts';
 import type { Verdict } from '../conformance/runner/result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
@@ -42,7 +43,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every axis (about an hour)
   npm run test:external -- --brief               everything, the first value of each axis
-  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, without restarts; a case that fails runs once more
+  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, without restarts; a minor failure runs once more
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
@@ -134,11 +135,15 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
 /**
  * Repeats the cases of a short run that did not pass. One that passes then depends on chance or on a busy machine: it does not fail the
  * change that is being checked, but it is named, because the case has a fault. `npm run flakiness` looks for such cases.
+ * Wrong data and a crash count when they were seen once.
  */
 async function onceMore(request: RunRequest, first: SubjectRun): Promise<SubjectRun> {
   const settled: readonly Verdict[] = settledVerdicts.sound;
   const failed = first.report!.cases.filter(({ verdict }) => !settled.includes(verdict));
-  if (failed.length === 0) return first;
+  const isSerious = failed.some(
+    ({ verdict, checks, knownFault }) => !knownFault && (verdict === 'crash' || checks.some(showsWrongData)),
+  );
+  if (failed.length === 0 || isSerious) return first;
   const select = failed.map(({ caseId, axes }) => caseName(caseId, axes));
   screen.write(`\nRetrying the cases that did not pass: ${select.join(', ')}\n`);
   return await runSubject({
