@@ -12,11 +12,15 @@ import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from '../cluster/brokers.ts';
 import type { Coordinator } from '../cluster/coordinator.ts';
 import { topicApis } from '../cluster/durable-topics.ts';
-import { requireStableIn } from './committed-offsets.ts';
 
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 
 const noOffset = -1n;
+const firstWithRequireStable = 7;
+
+/** RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that lags (AMB-GOF-2). */
+export const requireStableIn = (version: number): { requireStable?: true } =>
+  version < firstWithRequireStable ? {} : { requireStable: true };
 
 interface Commit {
   readonly partition: number;

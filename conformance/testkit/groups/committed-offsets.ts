@@ -8,16 +8,12 @@ import { UNKNOWN_MEMBER_ID, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protoco
 import type { Client } from '../../driver/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { Group, untilCommitted } from './classic-member.ts';
+import { requireStableIn } from './commits.ts';
 
 export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };
 
 /** Up to this version OffsetFetch asks for one group. */
 const lastWithOneGroup = 7;
-const firstWithRequireStable = 7;
-
-/** RequireStable, where the version has it. Without it a new coordinator may answer from a high watermark that lags (AMB-GOF-2). */
-export const requireStableIn = (version: number): { requireStable?: true } =>
-  version < firstWithRequireStable ? {} : { requireStable: true };
 
 export interface Offset {
   readonly topic: string;
