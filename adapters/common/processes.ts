@@ -100,7 +100,7 @@ export class ManagedProcess {
     });
   }
 
-  /** Freezes the process; returns when it stands still. */
+  /** Freezes the process; returns once it is paused. */
   async pause(): Promise<void> {
     this.child.kill('SIGSTOP');
     await untilStopped('pid', this.child.pid!);

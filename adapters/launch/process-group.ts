@@ -132,7 +132,7 @@ export class ProcessGroup {
     }
   }
 
-  /** Freezes the whole group; returns when it stands still. */
+  /** Freezes the whole group; returns once it is paused. */
   async pause(): Promise<void> {
     this.signal('SIGSTOP');
     if (this.running) await untilStopped('pgid', this.#child.pid!);

@@ -1,6 +1,6 @@
 /**
  * Notices when the temporary directory, where started subjects keep their data, becomes full, and when the
- * runner itself stands still, as after Ctrl-Z or on an overloaded machine.
+ * runner itself stalls, as after Ctrl-Z or on an overloaded machine.
  *
  * Units   times are those of `performance.now()`.
  * Errors  `CommandError` 64 if the directory is full from the start.
