@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
@@ -24,12 +24,16 @@ export default defineCase({
     expect('TXN-010.1', values, 'committed records after the timeout', 'records').equals(['in time 0']);
     const fenced = (api: string): string =>
       client.version(api) < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
-    const ended = await slow.tryEnd(true); // Up to version 4, so TXN-021 does not apply.
+    // The coordinator completes the abort only after its markers.
+    // EndTxn has at most version 4, so TXN-021 does not apply.
+    const ended = await settled(client, async () => await slow.tryEnd(true));
     expect('TXN-010.2', ended.errorCode, 'error code of a late EndTxn').isError(fenced('EndTxn'));
-    if (client.versions('AddOffsetsToTxn'))
-      expect('TXN-010.2', await slow.tryAddOffsets(topic), 'error code of a late AddOffsetsToTxn').isError(
+    if (client.versions('AddOffsetsToTxn')) {
+      const added = await settled(client, async () => ({ errorCode: await slow.tryAddOffsets(topic) }));
+      expect('TXN-010.2', added.errorCode, 'error code of a late AddOffsetsToTxn').isError(
         fenced('AddOffsetsToTxn'),
       );
+    }
     const written = await slow.tryWrite(topic, 'later still ');
     expect('TXN-010.2', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');
   },
