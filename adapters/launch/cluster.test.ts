@@ -232,6 +232,23 @@ test('a node that returns with another broker id is known by its address', async
   expect(await subject.call('node.start', { node: 0 })).toMatchObject({ error: { code: 'OTHER_BROKER_ID' } });
 });
 
+test('of nodes that start together, only the one that ends has a refused start', async () => {
+  const script = 'if [ -e "$KTCK_DATA_DIR/broken" ]; then read line < release; exit 1; fi; exec "$@"';
+  execSync('mkfifo release', { cwd });
+  const subject = await open({
+    launch: { argv: ['sh', '-c', script, 'sh', ...argv], cwd, env: {} },
+    control: ['restart', 'kill'],
+    sizes: [2],
+  });
+  await perform(subject, 'cluster.start', { config: {}, nodes: 2 });
+  for (const node of [0, 1]) await perform(subject, 'node.stop', { node, how: 'kill' });
+  writeFileSync(`${envOf(2).KTCK_DATA_DIR}/broken`, '');
+  const [sound, broken] = [0, 1].map((node) => subject.call('node.start', { node }));
+  expect(await sound).toHaveProperty('ok');
+  writeFileSync(join(cwd, 'release'), '\n');
+  expect(await broken).toMatchObject({ error: { code: 'START_REFUSED' } });
+});
+
 test('a broker may have the id that the runner gave to a controller, unless that is one of KRaft', async () => {
   const options = {
     launch: { argv, cwd, env: { FIRST_ID: '2' } },

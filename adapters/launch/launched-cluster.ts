@@ -39,6 +39,8 @@ export class LaunchedCluster {
   #brokers: readonly NodeAddress[] = [];
   /** How long the nodes took until they were ready. */
   #startMs = 0;
+  /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
+  readonly #awaited = new Set<ClusterMember>();
   /** Whether a case has changed what no healing restores: the configuration of a node, or the metadata as a played node. */
   isSpent = false;
 
@@ -96,6 +98,12 @@ export class LaunchedCluster {
    */
   async startNode(id: number, config: Config = {}): Promise<NodeAddress> {
     const member = this.member(id);
+    this.#awaited.add(member);
+    await this.#startMember(member, config).finally(() => this.#awaited.delete(member));
+    return this.#brokers.find((broker) => broker.id === id) ?? member.address;
+  }
+
+  async #startMember(member: ClusterMember, config: Config): Promise<void> {
     this.isSpent ||= Object.keys(config).length > 0;
     const isBroker = this.members.includes(member);
     if (isBroker) await this.#restart(member, config);
@@ -104,7 +112,8 @@ export class LaunchedCluster {
       isBroker && (await this.#untilBack(member, Math.min(2 * this.#startMs, member.readyMs))) === undefined;
     if (isBack || this.backing.keepsMetadata(this.members)) {
       const starting = this.members.filter(
-        (each) => each.state === 'starting' && (each === member || each.node.isRunning),
+        (each) =>
+          each.state === 'starting' && (each === member || (each.node.isRunning && !this.#awaited.has(each))),
       );
       const faults = await Promise.all(
         starting.map(async (each) => await this.#untilBack(each, each.readyMs)),
@@ -112,7 +121,6 @@ export class LaunchedCluster {
       const fault = faults.find((each) => each !== undefined);
       if (fault !== undefined) throw new SubjectUnavailable(fault);
     }
-    return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
 
   /**
