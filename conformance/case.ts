@@ -35,6 +35,8 @@ export interface CaseFacts<Id = RequirementId> {
   readonly until?: string;
   /** A request of this case may end the process. It runs only with `--allow-crash`, on brokers that ktck started. */
   readonly mayCrash?: boolean;
+  /** A broker that wrongly accepts its requests may stay damaged. Such cases share a cluster only with each other. */
+  readonly mayDamage?: boolean;
   /** For checks that may not come about: the least values of evidence counters. Below them the case is untestable. */
   readonly minEvidence?: Readonly<Record<string, number>>;
   /** Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no verdict. */

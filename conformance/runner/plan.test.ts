@@ -79,6 +79,12 @@ test('runs cases with the default configuration first and destructive cases late
   expect(groupCases(cases).map(({ nodes }) => nodes)).toEqual([1, 1, 1, 3, 1]);
 });
 
+test('cases that may damage a cluster come last, and share it only with each other', () => {
+  const damaging = ['a/a', 'a/b'].map((id) => make(id, { mayDamage: true }));
+  const groups = groupCases([...damaging, make('a/one'), make('a/three', { nodes: 3 })]);
+  expect(groups.map((group) => ids(group.cases))).toEqual([['a/one'], ['a/three'], ['a/a', 'a/b']]);
+});
+
 test('a case with its own number of controllers needs a subject that can start them', () => {
   const reasonOn = (...capabilities: string[]): string | undefined => {
     const subject = { capabilities: new Set(capabilities) } as unknown as Subject;

@@ -241,7 +241,7 @@ export function clusterKeyOf(definition: CaseDefinition, subject = takesAnyConfi
 
 /**
  * Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster
- * unless they share faults. Cases with several nodes come after all others.
+ * unless they share faults. Cases with several nodes come after all others, except for those that may damage the cluster.
  */
 export function groupCases(
   cases: readonly CaseDefinition[],
@@ -258,14 +258,18 @@ export function groupCases(
   const alone = cases
     .filter((each) => !isHarmless(each) && !meets(each))
     .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false));
+  const sharing = (damaging: boolean): Group[] =>
+    byCluster(cases.filter((each) => isHarmless(each) && (each.mayDamage ?? false) === damaging)).map(
+      (group) => ({ ...group, shared: true }),
+    );
   const groups: Group[] = [
-    ...byCluster(cases.filter(isHarmless)).map((group) => ({ ...group, shared: true })),
+    ...sharing(false),
     ...byCluster(cases.filter(meets)).map(
       (group): Group => ({ ...group, shared: false, sharesFaults: true }),
     ),
     ...alone.map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false })),
   ];
-  return groups.sort((a, b) => sizeOf(a) - sizeOf(b));
+  return [...groups.sort((a, b) => sizeOf(a) - sizeOf(b)), ...sharing(true)];
 }
 
 /** The first of these APIs that the subject lacks in this version and all later ones, such as `Fetch v7`. */

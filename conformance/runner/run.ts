@@ -135,7 +135,12 @@ export class Run {
     await this.#orInterrupted(this.#pool.runAll(tasks, () => this.#record.mayGoOn()));
   }
 
-  #taskOf(group: PlannedGroup, run: Task['run']): Task {
+  #taskOf(group: PlannedGroup, work: Task['run']): Task {
+    const run: Task['run'] = async (host) => {
+      const isDone = await work(host);
+      if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
+      return isDone;
+    };
     return { nodes: Math.max(this.#leastNodes, sizeOf(group)), expectedMs: group.expectedMs, run };
   }
 

@@ -42,6 +42,7 @@ export default defineCase({
   why: 'Only one error can be returned, and all brokers should return the same one.',
   checks: ['TOP-015'],
   axes: { pair: Object.keys(pairs) },
+  mayDamage: true,
 
   async run({ client, expect, axis, topicName }) {
     const there = topicName();

@@ -10,6 +10,7 @@ export default defineCase({
   checks: ['TOP-001'],
   axes: { version: { api: 'CreateTopics' } },
   minEvidence: { names: refused.length + 2 },
+  mayDamage: true,
 
   async run({ client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);

@@ -9,6 +9,7 @@ export default defineCase({
   checks: ['META-012'],
   axes: { version: { api: 'Metadata' } },
   minEvidence: { names: impossible.length },
+  mayDamage: true,
 
   async run({ client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);

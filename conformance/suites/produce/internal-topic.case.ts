@@ -7,6 +7,7 @@ export default defineCase({
   id: 'produce/internal-topic',
   why: `An unexpected record in __consumer_offsets can make the coordinator fail when it loads the partition.`,
   checks: ['PRD-015'],
+  mayDamage: true,
 
   async run(context) {
     const { client, expect } = context;

@@ -8,6 +8,7 @@ export default defineCase({
   why: 'Deleting records of __consumer_offsets would lose the positions of consumers.',
   checks: ['DRC-005'],
   axes: { version: { api: 'DeleteRecords' } },
+  mayDamage: true,
 
   async run(context) {
     const { client, expect, axis } = context;
