@@ -121,7 +121,7 @@ function mechanismTable(report: Report): VNode {
     .map(({ slug, title }) => [slug, title] as const);
   const others = Object.keys(byMechanism)
     .filter((slug) => !mechanisms.some((mechanism) => mechanism.slug === slug))
-    .map((slug) => [slug, slug] as const);
+    .map((slug) => [slug, slug.replace(/^./, (first) => first.toUpperCase())] as const);
   const rows = [...known, ...others].map(([slug, title]) => {
     const counts = byMechanism[slug]!;
     const cells = groups.map(([, wanted]) => {
