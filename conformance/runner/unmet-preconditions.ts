@@ -13,6 +13,7 @@ import { auxiliarySettings } from '../driver/topic-settings.ts';
 import type { Overdue } from '../driver/waits.ts';
 import { requireWork } from '../testkit/records/control-topics.ts';
 import { consequenceOfObservation } from './checks.ts';
+import { mechanismOfRequirement } from './mechanisms.ts';
 import type { Trace } from './verdicts.ts';
 
 /** The requirements about configurations apply to every setting. */
@@ -64,10 +65,15 @@ export async function withoutWork(
   for (const work of waitsFor.filter((each) => each !== 'tiering')) {
     const ending = await endingOf(requireWork(context, work));
     const isCause = ending?.kind === 'unexpected' ? ending.requirement : context.client.preconditions.again;
-    if (ending && isCause) return { observations: [], counters: {}, ending };
+    if (ending && isCause)
+      return { observations: trace.observations.filter(isFailedValidation), counters: {}, ending };
   }
   return trace;
 }
+
+/** Whether a batch is accepted does not depend on background work. */
+const isFailedValidation = ({ passed, requirement }: Observation): boolean =>
+  !passed && mechanismOfRequirement(requirement) === 'validation';
 
 function mayLackWork({ observations, ending }: Trace): boolean {
   const failed = observations.filter(({ passed }) => !passed);

@@ -33,6 +33,13 @@ test.each([
   ['fault:admits-at-once', 'groups/static-members', 'pass'],
   ['fault:no-log-start', 'offsets/both-ends', 'pass'],
   ['fault:no-log-start', 'retention/delete-records', 'pass'],
+  ['fault:no-log-start', 'isr/waiting-deletion', 'pass'],
+  ['fault:no-log-start', 'replication/alternating-leaders', 'pass'],
+  ['fault:refused-at-zero', 'isr/not-the-leader', 'pass'],
+  ['fault:admits-at-once', 'committed-offsets/unreplicated', 'pass'],
+  ['forces-factor', 'isr/below-minimum', 'pass'],
+  ['refuses-assignments', 'isr/below-minimum', 'pass'],
+  ['forces-factor', 'produce/leader-hint', 'pass'],
   ['ignores:segment.bytes', 'retention/by-size', 'untestable'],
   ['fault:no-cleaner', 'compaction/tombstones', 'CMP-019'],
   ['fault:no-retention', 'retention/by-size', 'RET-001'],
@@ -43,6 +50,20 @@ test.each([
   const [result] = await runLimited({ names, brokers: 1 }, briefly(definition!, names));
   const violated = new Set(result!.checks.filter(isViolation).map(({ req }) => req));
   expect([...violated].join() || result!.verdict, lineOf(result!)).toBe(expected);
+});
+
+test.each([
+  ['clamps:segment.bytes:1048576', 'MARK-007-b'],
+  ['hides-replicas', 'GUA-019-a'],
+  ['forces-factor', 'ISR-008-a'],
+  ['refuses-assignments', 'ISR-008-a'],
+  ['fault:no-retention', 'VAL-001-b'],
+])('with %s, the mutant %s is still found', limits, async (name, mutantId) => {
+  const mutant = (await loadMutants()).find(({ id }) => id === mutantId);
+  const [definition] = await loadCases([mutant.killedBy]);
+  const results = await runLimited({ names: [name], brokers: 1 }, definition, { mutant });
+  const violated = results.flatMap(({ checks }) => checks.filter(isViolation));
+  expect(violated.map(({ req }) => req)).toContain(mutant.requirement);
 });
 
 test('error 53 for a transactional id that was just accepted is a failure', limits, async () => {

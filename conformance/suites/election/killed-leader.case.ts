@@ -4,12 +4,16 @@ import {
   eventualIsr,
   eventualPartition,
   type PartitionState,
+  partitionState,
   readUpTo,
   sorted,
   untilInSync,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+
+/** Where the cluster places the replicas, each broker follows one of so many partitions. */
+const idlePartitions = 3;
 
 export default defineCase({
   id: 'election/killed-leader',
@@ -21,8 +25,9 @@ export default defineCase({
   destructive: true,
   minEvidence: { killedLeaders: 2 },
 
-  async run({ client, cluster, expect, evidence, topicName, canCheck }) {
+  async run({ client, cluster, expect, evidence, topicName, canCheck, enforces }) {
     const hasOffline = canCheck({ Metadata: 5 }, 'REG-043');
+    const mustUnlist = enforces('REG-005') || (hasOffline && enforces('REG-043'));
     canCheck({ Metadata: 7 }, 'ELE-005');
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
@@ -32,7 +37,11 @@ export default defineCase({
     await producer.write(3, 'a');
     // Nothing is written to this topic, and the first killed broker follows it.
     const idle = topicName('idle');
-    await client.createTopic(idle, { replicas: [second, first], mayBeElsewhere: true });
+    await client.createTopic(idle, {
+      partitions: idlePartitions,
+      replicas: [second, first],
+      mayBeElsewhere: true,
+    });
     const { isr } = await eventualIsr(client, topic, cluster.nodes);
     expect('GUA-064', isr, 'ISR of a new topic').equals(sorted(cluster.nodes)).orStop();
 
@@ -55,7 +64,7 @@ export default defineCase({
       if (after.isr.includes(next)) expect('ELE-003', after.leader, 'leader after a kill').equals(next);
       expect('ELE-005', after.leaderEpoch, 'leader epoch after a kill').atLeast(before.leaderEpoch + 1);
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
-      const listed = await eventualBrokers(client, (ids) => ids.join() === others.join());
+      const listed = await eventualBrokers(client, (ids) => !mustUnlist || ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
       const { offline } = await eventualPartition(
         client,
@@ -66,10 +75,14 @@ export default defineCase({
         others,
         [killed],
       ]);
-      const left = await eventualPartition(client, idle, (state) => !state.isr.includes(killed));
+      const isInIdleIsr = async (): Promise<boolean> => {
+        for (let partition = 0; partition < idlePartitions; partition++)
+          if ((await partitionState(client, idle, { partition })).isr.includes(killed)) return true;
+        return false;
+      };
       expect(
         'ISR-008',
-        left.isr.includes(killed),
+        await client.eventually(isInIdleIsr, (isIn) => !isIn),
         'the killed broker is in the ISR of an idle partition',
       ).equals(false);
       const { baseOffset } = await producer.write(2, `b${killed}-`);

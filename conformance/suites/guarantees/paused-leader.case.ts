@@ -5,6 +5,8 @@ import { Partition, partitionApis } from '../../testkit/cluster/partition-reques
 import { recordsOf, Traffic } from '../../testkit/records/traffic.ts';
 
 const waiting = 4;
+/** Where Metadata lists no followers, it does not tell when the former leader has caught up. */
+const catchUpMs = 3_000;
 
 export default defineCase({
   id: 'guarantees/paused-leader',
@@ -37,8 +39,12 @@ export default defineCase({
     const served = recordsOf(await partition.fetch(former, 0n));
 
     await untilInSync(brokers, partition.topic);
-    await traffic.write();
-    served.push(...recordsOf(await partition.fetch(former, 0n)));
+    const last = await traffic.write();
+    const hasCaughtUp = async (): Promise<true | undefined> => {
+      served.push(...recordsOf(await partition.fetch(former, 0n)));
+      return served.some(({ offset }) => offset >= last.offset) || undefined;
+    };
+    await brokers.within(catchUpMs, hasCaughtUp);
     const log = await traffic.finalLog();
     expect('GUA-017', log, 'acknowledged records').containsRecords(traffic.acknowledged);
     expect('GUA-019', log, `records that only broker ${former} returns`).containsRecords(served);

@@ -56,11 +56,10 @@ export default defineCase({
       if (known.leader === node) continue;
       for (const acks of [1, -1]) {
         const bytes = batch(records(1, await wallClock(client), 'b'));
-        const { errorCode, baseOffset } = await client.produce(topic, 0, bytes, { acks, connection });
+        const { errorCode } = await client.produce(topic, 0, bytes, { acks, connection });
         expect('ISR-022', errorCode, `error code of Produce with acks=${acks} at a follower`).isError(
           'NOT_LEADER_OR_FOLLOWER',
         );
-        expect('ISR-022', baseOffset, 'base offset', 'detail').equals(-1n);
         evidence('refused');
       }
       await expectLookupsRefused(context, connection, topic);

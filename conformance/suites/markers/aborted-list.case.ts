@@ -1,4 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { regularSegmentBytes } from '../../driver/topic-settings.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -43,6 +44,25 @@ async function write(context: CaseContext, topic: string): Promise<Written[]> {
 }
 
 const named = ({ producerId, first }: Written): string => `${producerId}@${first}`;
+
+const largeValueBytes = 100_000;
+
+/** Its marker is in another segment than its first record, even if the broker has raised the size of segments. */
+async function expectLongTransactionListed(
+  context: CaseContext,
+  topic: string,
+  version: number,
+): Promise<void> {
+  const long = await TxnWriter.open(context, topic, 'long');
+  const first = await long.add(1);
+  for (let bytes = 0; bytes < regularSegmentBytes; bytes += largeValueBytes)
+    await long.add(1, largeValueBytes);
+  const marker = (await long.end(false)).baseOffset;
+  await endsOnceStable(context, topic, marker + 1n, version);
+  const { aborted } = await readCommitted(context, topic, first, { version, partitionMaxBytes: 1 });
+  const what = 'whether an aborted transaction of 1 MiB is listed at its first record';
+  context.expect('MARK-007', aborted.includes(`${long.id}@${first}`), what, 'records').equals(true);
+}
 
 export default defineCase({
   id: 'markers/aborted-list',
@@ -109,6 +129,8 @@ export default defineCase({
       null,
       [],
     ]);
+
+    if (axis.maxBytes === 1) await expectLongTransactionListed(context, topic, version);
 
     const open = await TxnWriter.open(context, topic, 'open');
     await open.add(1);

@@ -5,7 +5,7 @@ import {
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
-import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -23,8 +23,9 @@ export default defineCase({
     const { client, cluster, axis, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();
-    const replicas = cluster.nodes.slice(0, 2);
-    const { topicId } = await client.createTopic(topic, { replicas });
+    const wanted = { replicas: cluster.nodes.slice(0, 2), mayBeElsewhere: true };
+    const { topicId } = await client.createTopic(topic, wanted);
+    const { replicas } = await partitionState(client, topic);
     const state = await untilInSync(client, topic, replicas);
     const bytes = batch(records(1, await wallClock(client)));
     const body = produceBody(version, { topic, id: topicId, partition: 0, records: bytes });

@@ -126,7 +126,8 @@ export async function tryCuts(
     await cutAndProve(context, leader, followers);
     return true;
   } catch (error) {
-    if (hasCause(error, 'capability')) return false;
+    const isMisplaced = hasCause(error, 'declined') && !context.client.preconditions.again;
+    if (isMisplaced || hasCause(error, 'capability')) return false;
     throw error;
   }
 }

@@ -16,6 +16,7 @@ import type { Awaited } from '../../driver/waits.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { contents } from '../records/batches.ts';
+import { logStartOf } from '../records/fetches.ts';
 import { byName, topicNamed } from './metadata.ts';
 import { patienceFor } from './patience.ts';
 
@@ -181,12 +182,15 @@ export async function readUpTo(
     const last = answer.batches.at(-1);
     if (last) next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
   };
-  // The Fetch itself waits, so no further pause is needed.
-  await client.eventually(
-    async () => next,
-    (offset) => offset >= endOffset,
-    { pause: fetchMore },
-  );
+  const fetchAvailable = async (): Promise<bigint> => {
+    while (next < endOffset) {
+      const before = next;
+      await fetchMore();
+      if (next <= before) break;
+    }
+    return next;
+  };
+  await client.eventually(fetchAvailable, (offset) => offset >= endOffset);
   return batches;
 }
 
@@ -215,8 +219,8 @@ export async function deleteAtLeader(
 export const untilLogStart = async (client: Client, topic: string, offset: bigint): Promise<unknown> =>
   await client.waitFor(
     preparation('the new log start offset at the leader'),
-    async () => await client.fetch(topic, 0, offset, { maxWaitMs: 0 }),
-    ({ logStartOffset }) => logStartOffset === offset,
+    async () => await logStartOf(client, topic, offset),
+    (logStartOffset) => logStartOffset === offset,
   );
 
 /** The values of records, in order. */

@@ -4,6 +4,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { readCommitted } from '../producers/markers.ts';
+import { logStartOf } from './fetches.ts';
 import { endOfEpoch } from './list-offsets.ts';
 import { endOf, type Log, replayed } from './log-scripts.ts';
 
@@ -32,9 +33,13 @@ export async function expectReplica(
   const firstUndecided = open.reduce((first, one) => (one < first ? one : first), endOf(log));
   const stable = firstUndecided < logStartOffset ? logStartOffset : firstUndecided;
   const ends = await client.fetch(topic, 0, endOf(log), { connection, maxWaitMs: 0 });
+  const start =
+    ends.logStartOffset === -1n
+      ? await logStartOf(client, topic, endOf(log), { connection })
+      : ends.logStartOffset;
   expect(
     id,
-    [ends.logStartOffset, ends.lastStableOffset, ends.highWatermark],
+    [start, ends.lastStableOffset, ends.highWatermark],
     `log start offset, last stable offset and high watermark ${what}`,
   ).equals([logStartOffset, stable, endOf(log)]);
 

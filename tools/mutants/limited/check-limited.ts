@@ -1,11 +1,12 @@
 /**
  * Checks the verdicts on one limited broker:
- *   no false failure      only a requirement fails that a limitation violates, and no case is inconclusive;
+ *   no false failure      only a requirement fails that a limitation violates, as one entry, and no case is inconclusive;
  *   no needless silence   a requirement keeps a verdict, from any case, unless it needs what is missing;
  *   no lost power         a case that still passes a requirement fails on its mutant.
  */
 import type { Mutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
+import { findingsOf } from '../../../conformance/reports/findings.ts';
 import { isViolation } from '../../../conformance/runner/checks.ts';
 import { missingApi } from '../../../conformance/runner/plan.ts';
 import type { CaseResult } from '../../../conformance/runner/result.ts';
@@ -14,7 +15,7 @@ import { isEnforced } from '../../../conformance/runner/verdicts.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';
 import { touches, type UsingCase } from './case-uses.ts';
-import { needsMissing, violates } from './expected-verdicts.ts';
+import { disables, needsMissing, violates } from './expected-verdicts.ts';
 import { isKnownSilence } from './known-silences.ts';
 import { briefly, claimsOf, type LimitedBroker, runLimited, versionsOf } from './limited-run.ts';
 
@@ -65,7 +66,7 @@ export async function checkLimited(
     if (broker.names.some((name) => isKnownSilence(name, id))) exceptions++;
     else problems.push(...(await silenceOf(broker, id, cases, results)));
   }
-  problems.push(...results.flatMap((result) => falseFailures(broker, result)));
+  problems.push(...results.flatMap((result) => falseFailures(broker, result)), ...splitEntries(results));
 
   const mutants = allMutants
     .filter(({ requirement, killedBy, release, mode }) => {
@@ -74,6 +75,7 @@ export async function checkLimited(
         !release && !mode && hasVerdict(requirement, own) && isOwed(broker, requirement as RequirementId)
       );
     })
+    .filter(({ id }) => !broker.names.some((name) => disables(name, id)))
     .sort((a, b) => (lot(a.id) < lot(b.id) ? -1 : 1))
     .slice(0, sample.mutants);
   for (const mutant of mutants) problems.push(...(await lostPower(broker, mutant, all)));
@@ -105,6 +107,16 @@ function falseFailures({ names }: LimitedBroker, result: CaseResult): string[] {
     )
     .slice(0, 1)
     .map(({ req, message }) => `false failure: ${req} in ${caseId}: ${message}`);
+}
+
+/** The report must list the failures that follow from a violated requirement under its entry. */
+function splitEntries(cases: readonly CaseResult[]): string[] {
+  const entries = findingsOf({ cases }).map(({ requirement }) => requirement);
+  const entriesOf = (...ids: string[]): number => entries.filter((id) => id && ids.includes(id)).length;
+  return cases
+    .flatMap(({ checks }) => checks.filter(isViolation))
+    .filter(({ req, followsFrom = req }) => entriesOf(req, followsFrom) > 1)
+    .map(({ req, followsFrom = req }) => `false failure: ${followsFrom} has a second entry, for ${req}`);
 }
 
 /** Runs further cases of the requirement, with all their axis values, until one gives a verdict. Adds their results. */

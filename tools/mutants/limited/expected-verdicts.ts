@@ -72,6 +72,15 @@ const laterFeatures: Table = [
   [/^max:ElectLeaders:0$/, /unclean/],
 ];
 
+/** By names of limitations: the mutants that their cases cannot reach on such a broker. */
+const disabledMutants: Table = [
+  [/:compression\.type$/, /^BAT-001-b$/], // Only a broker that changes the codec encodes records.
+  [/-assignments$|^forces-factor$/, /^META-013-b$/], // The stopped leader must have the lowest id.
+];
+
+export const disables = (name: string, mutantId: string): boolean =>
+  disabledMutants.some(([names, ids]) => names.test(name) && ids.test(mutantId));
+
 const wordsOf = (id: string): string => {
   const { title, text } = requirements[id as RequirementId];
   return `${id} ${title}. ${text}`.replace(/\s+/g, ' ');

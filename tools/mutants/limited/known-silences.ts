@@ -21,7 +21,7 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [/^max:OffsetFetch:[1-6]$/, /GOF-015|TXN-0(12|27|29|40|41|42)/],
     [/^max:Fetch:(\d|10)$/, /DIR-022|ELE-032|ISR-0(09|24)|DRC-010|REP-027/],
     [/^max:Metadata:/, /TOP-0(23|59)|RSP-0(04|05|19)|GUA-026/],
-    [/^hides-replicas$/, /ELE-0(20|21|27)|RSP-009|FET-03[68]|RET-003|PRD-03[34]|TXN-0(11|20|4[1-3])/],
+    [/^hides-replicas$/, /ELE-0(20|21|27)|RSP-009|FET-03[68]|RET-003|REG-041|TXN-0(11|20|4[1-3])/],
   ],
   'The case needs this API or setting to bring about its situation.': [
     [
@@ -43,13 +43,16 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [/:delete\.retention\.ms$/, /CMP-0(06|07|33)/],
     [/^hides:CreateTopics$/, /./],
   ],
+  'The larger segments show only after the fault, when the case cannot start again. limits.minSegmentBytes avoids this.':
+    [[/^clamps:segment\.bytes/, /RET-003/]],
   'The case needs fewer replicas than brokers, or several partitions with one leader.': [
     [/-assignments$|^forces-factor$/, /FET-0(0[5-8]|21|42)|PRD-008|PURG-006|FSN-|RAS-013|ELE-027|TOP-054/],
     [
       /^forces-factor$/,
       /DIR-|ELE-0(17|23|32)|ISR-0(01|02|09|25)|FET-03[6-8]|REG-04[01]|REP-027|GOF-018|TXN-0(11|20|34|4[1-3])/,
     ],
-    [/^forces-factor$/, /PRD-001|PIPE-001|OLE-002|RET-003|DRC-008|LOF-004|PURG-00[47]/],
+    [/-assignments$|^forces-factor$/, /ISR-00[12]|TXN-0(11|43)/],
+    [/^forces-factor$/, /ISR-003|FET-035|PRD-001|PIPE-001|OLE-002|RET-003|DRC-008|LOF-004|PURG-00[47]/],
   ],
   'The only case checks several requirements in one history, and another of them needs what is missing.': [
     [
