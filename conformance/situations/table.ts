@@ -31,7 +31,7 @@ const checksOfQuestions = (needsReplicas: boolean): RequirementId[] =>
 export const brokerChecks: readonly RequirementId[] = [
   ...new Set<RequirementId>([
     ...idsOf(undisturbed),
-    ...(['PRD-007', 'MARK-007', 'TXN-002', 'TXN-042', 'DRC-001', 'DRC-004'] as const),
+    ...(['PRD-007', 'MARK-007', 'TXN-002', 'TXN-042', 'DRC-001', 'DRC-004', 'LOF-002'] as const),
     ...(['RET-002', 'RET-005', 'CMP-001', 'CMP-002'] as const),
     ...checksOfQuestions(false),
   ]),

@@ -2,8 +2,11 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { isViolation } from '../../conformance/runner/checks.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { withRows } from '../../conformance/self/limited/limitation.ts';
+import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { situationNames, situations } from '../../conformance/situations/situations.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { allProfiles, isThorough, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
@@ -45,6 +48,17 @@ test('a cluster on shared storage fails no cell of the profile protocol', limits
     command,
   ).toEqual([]);
   expect(results.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(some.length);
+});
+
+test('a wrong earliest offset is not reported as a loss', limits, async () => {
+  const raised = (row) => ({ ...row, offset: 1n });
+  const response = (body, sent) =>
+    sent.body.topics[0].partitions[0].timestamp === -2n ? withRows(body, 'topics.partitions', raised) : body;
+  const subject = withLimitations(await openSimulated(allProfiles), [{ apis: ['ListOffsets'], response }]);
+  const select = ['situations/kill[situation=restarted,state=plain,question=times]'];
+  const kill = cases.filter(({ id }) => id === 'situations/kill');
+  const { results } = await simRun(subject, kill, {}, { claims: isrClaims, select });
+  expect(results[0].checks.filter(isViolation).map(({ req }) => req)).toEqual(['LOF-002']);
 });
 
 test('a cell runs alone', limits, async () => {

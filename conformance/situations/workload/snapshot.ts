@@ -88,6 +88,17 @@ export async function readFrom(
   }
 }
 
+/** An earliest offset that is too high shows no loss, if the leader still serves the records below it. */
+async function startOf(log: KnownLog, leader: number): Promise<bigint | undefined> {
+  const listed = succeeded(await listOffset(log, leader, earliest))?.offset;
+  const { startAtMost } = log;
+  if (listed === undefined || listed <= startAtMost || log.state.cleanup === 'retention') return listed;
+  const [first] = batchesOf(await fetchAt(log, leader, startAtMost));
+  if (first === undefined || first.baseOffset >= listed) return listed;
+  log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost);
+  return startAtMost;
+}
+
 /** Returns why there is none, if the partition has no leader that serves all of it. */
 export async function snapshotOf(log: KnownLog): Promise<Snapshot | string> {
   const { partition } = log;
@@ -96,7 +107,7 @@ export async function snapshotOf(log: KnownLog): Promise<Snapshot | string> {
   const view = named === undefined || named.leader === last ? named : await partition.led(named.leader);
   if (view === undefined) return 'Metadata names no leader';
   const { leader, leaderEpoch, replicas } = view;
-  const start = succeeded(await listOffset(log, leader, earliest))?.offset;
+  const start = await startOf(log, leader);
   if (start === undefined) return `broker ${leader} returns no earliest offset`;
   const { first, batches, records, stoppedAt, stoppedBy } = await readFrom(log, leader, start, 0);
   if (stoppedAt !== undefined)
