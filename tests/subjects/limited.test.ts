@@ -54,6 +54,7 @@ test.each([
 
 test.each([
   ['clamps:segment.bytes:1048576', 'MARK-007-b'],
+  ['clamps:segment.bytes:1048576', 'LOF-003-b'],
   ['hides-replicas', 'GUA-019-a'],
   ['forces-factor', 'ISR-008-a'],
   ['refuses-assignments', 'ISR-008-a'],
@@ -64,6 +65,18 @@ test.each([
   const results = await runLimited({ names: [name], brokers: 1 }, definition, { mutant });
   const violated = results.flatMap(({ checks }) => checks.filter(isViolation));
   expect(violated.map(({ req }) => req)).toContain(mutant.requirement);
+});
+
+test.each([
+  'directories/describe',
+  'fetch/progress',
+  'markers/describe-producers',
+  'offsets/names-by-version',
+])('%s passes on three brokers that spread the partitions', limits, async (id) => {
+  const broker = { names: ['refuses-assignments'], brokers: 3 };
+  const [definition] = await loadCases([id]);
+  const [result] = await runLimited(broker, briefly(definition, broker.names));
+  expect(result.verdict, lineOf(result)).toBe('pass');
 });
 
 test('error 53 for a transactional id that was just accepted is a failure', limits, async () => {

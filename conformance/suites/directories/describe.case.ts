@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
@@ -9,7 +10,7 @@ export default defineCase({
   apis: { DescribeLogDirs: 0 },
   axes: { version: { api: 'DescribeLogDirs' } },
   optionalConfig: threeDirectories,
-  minEvidence: { partitions: 3 },
+  minEvidence: { partitions: 1 },
 
   async run(context) {
     const { client, config, expect, axis, evidence, topicName } = context;
@@ -20,15 +21,20 @@ export default defineCase({
     const bytes = sent.reduce((sum, { length }) => sum + length, 0);
 
     const broker = await atLeaderOf(client, topic);
+    const leader = await client.leaderOf(topic);
+    const hosted: number[] = [];
+    for (const partition of [0, 1, 2, 3])
+      if ((await partitionState(client, topic, { partition })).replicas.includes(leader))
+        hosted.push(partition);
     const isConfigured = config['log.dirs'] !== undefined;
     const all = await describe(broker, null, version);
     const count = isConfigured ? 3 : Math.max(1, all.length);
     expect('DIR-011.1', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);
     expect('DIR-011.1', all.length, 'listed directories').equals(count);
     const mine = all.flatMap(({ replicas }) => replicas.filter((one) => one.topic === topic));
-    expect('DIR-011.1', mine.map(({ partition }) => partition).sort(), 'partitions of the topic').equals([
-      0, 1, 2, 3,
-    ]);
+    expect('DIR-011.1', mine.map(({ partition }) => partition).sort(), 'partitions of the topic').equals(
+      hosted,
+    );
     const first = mine.find(({ partition }) => partition === 0);
     // A product with other files than Kafka's needs another number of bytes for the same batches.
     const size = expect('DIR-011.1', first?.sizeBytes, 'bytes of partition 0', 'other');
@@ -47,7 +53,7 @@ export default defineCase({
     }
 
     const asked = [
-      { topic, partitions: [1, 77] },
+      { topic, partitions: [hosted.at(-1)!, 77] },
       { topic: `${topic}-none`, partitions: [0] },
     ];
     const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
@@ -55,7 +61,7 @@ export default defineCase({
       'DIR-011.1',
       some.map((one) => `${one.topic}-${one.partition}`),
       'replicas in a request for one that exists and two that do not',
-    ).equals([`${topic}-1`]);
+    ).equals([`${topic}-${hosted.at(-1)}`]);
     const none = await describe(broker, [], version);
     expect('DIR-011.1', none.length, 'directories in a request without topics').equals(count);
     expect(

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
 
@@ -11,17 +12,19 @@ export default defineCase({
   axes: { version: fewVersions, limit: [61, 0, 1] },
   minEvidence: { wholeBatches: 1 },
 
-  async run({ client, expect, axis, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName } = context;
     const name = topicName();
-    const { topicId } = await client.createTopic(name, { partitions: 3, mayHaveMore: true });
+    const { topicId, others } = await createWithOneLeader(context, name, 3);
+    const [atEnd, withData] = others as [number, number];
     const [sent] = await fill(client, name, { batches: 1, recordsEach: 4, valueBytes: 2_000 });
-    await client.store(name, 1, sent!);
-    await client.store(name, 2, sent!);
+    await client.store(name, atEnd, sent!);
+    await client.store(name, withData, sent!);
     const version = versionAt(client, 'Fetch', axis.version);
     const limit = Number(axis.limit);
     const asked = [
-      { index: 1, offset: 4n, maxBytes: limit },
-      { index: 2, offset: 0n, maxBytes: limit },
+      { index: atEnd, offset: 4n, maxBytes: limit },
+      { index: withData, offset: 0n, maxBytes: limit },
       { index: 0, offset: 0n, maxBytes: limit },
     ];
     const body = fetchMany(version, { name, id: topicId }, asked, {
@@ -32,15 +35,20 @@ export default defineCase({
     const partitions = partitionsOf(await client.call('Fetch', version, body));
     const bytesOf = (index: number): number =>
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
-    expect('FET-004', bytesOf(2), `bytes of the first partition that has data, with a limit of ${limit}`, {
-      consequence: 'stall',
-      trigger: limit <= 1 ? 'fault' : 'ordinary',
-    }).atLeast(sent!.length);
+    expect(
+      'FET-004',
+      bytesOf(withData),
+      `bytes of the first partition that has data, with a limit of ${limit}`,
+      {
+        consequence: 'stall',
+        trigger: limit <= 1 ? 'fault' : 'ordinary',
+      },
+    ).atLeast(sent!.length);
     expect('FET-005', bytesOf(0), 'bytes of the partition after it', 'detail').equals(0);
     const isNull = [...partitions.values()].some((one) => one.errorCode === NONE && one.records === null);
     expect('FET-042', isNull, 'a partition for which the limits leave no room has null records', {
       field: 'records',
     }).equals(false);
-    if (bytesOf(2) >= sent!.length) evidence('wholeBatches');
+    if (bytesOf(withData) >= sent!.length) evidence('wholeBatches');
   },
 });

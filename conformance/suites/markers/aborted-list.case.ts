@@ -48,11 +48,9 @@ const named = ({ producerId, first }: Written): string => `${producerId}@${first
 const largeValueBytes = 100_000;
 
 /** Its marker is in another segment than its first record, even if the broker has raised the size of segments. */
-async function expectLongTransactionListed(
-  context: CaseContext,
-  topic: string,
-  version: number,
-): Promise<void> {
+async function expectLongTransactionListed(context: CaseContext, version: number): Promise<void> {
+  const topic = context.topicName('large');
+  await createInSeveralSegments(context, topic, regularSegmentBytes);
   const long = await TxnWriter.open(context, topic, 'long');
   const first = await long.add(1);
   for (let bytes = 0; bytes < regularSegmentBytes; bytes += largeValueBytes)
@@ -130,7 +128,7 @@ export default defineCase({
       [],
     ]);
 
-    if (axis.maxBytes === 1) await expectLongTransactionListed(context, topic, version);
+    if (axis.maxBytes === 1) await expectLongTransactionListed(context, version);
 
     const open = await TxnWriter.open(context, topic, 'open');
     await open.add(1);

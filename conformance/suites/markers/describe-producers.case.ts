@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
@@ -31,7 +32,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const [topic, nowhere] = [topicName(), topicName('nowhere')];
-    await client.createTopic(topic, { partitions: 2 });
+    const unused = (await createWithOneLeader(context, topic, 2)).others[0]!;
     const [open, ended, fenced] = [
       await TxnWriter.open(context, topic, 'open'),
       await TxnWriter.open(context, topic, 'ended'),
@@ -65,7 +66,7 @@ export default defineCase({
     );
 
     const leader = await client.connect(await client.leaderOf(topic));
-    const [known, empty] = await describe(leader, [[topic, [0, 1]]]);
+    const [known, empty] = await describe(leader, [[topic, [0, unused]]]);
     expect('MARK-021', known?.errorCode, 'error code').isError('NONE');
     expect('MARK-021', known?.producers, 'producers').equals(rowsById);
     evidence('producers', known?.producers.length ?? 0);
@@ -75,7 +76,7 @@ export default defineCase({
 
     const rows = await describe(leader, [
       [nowhere, [0]],
-      [topic, [1, 7]],
+      [topic, [unused, 700]],
       ['..', [0]],
     ]);
     const { '..-0': ofInvalidName, ...codes } = Object.fromEntries(
@@ -83,8 +84,8 @@ export default defineCase({
     );
     expect('MARK-022', codes, 'error codes').equals({
       [`${nowhere}-0`]: 3,
-      [`${topic}-1`]: 0,
-      [`${topic}-7`]: 3,
+      [`${topic}-${unused}`]: 0,
+      [`${topic}-700`]: 3,
     });
     expect('MARK-022', ofInvalidName, 'error code for an invalid topic name').isOneOfErrors(
       ['INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION'],

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { listMany, timed } from '../../testkit/records/list-offsets.ts';
 
@@ -20,15 +21,16 @@ export default defineCase({
   axes: { version: { api: 'ListOffsets', from: 1 } },
   minEvidence: { refused: 3 },
 
-  async run({ client, expect, axis, evidence, topicName }) {
+  async run(context) {
+    const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
-    await client.createTopic(topic, { partitions: 2 });
+    const { others } = await createWithOneLeader(context, topic, 2);
     const version = Number(axis.version);
     await client.store(topic, 0, timed([await wallClock(client)]));
     for (const [timestamp, first] of since) {
       const wanted = [
         { topic, partition: 0, timestamp: -1n },
-        { topic, partition: 1, timestamp },
+        { topic, partition: others[0]!, timestamp },
       ];
       const [good, named] = await listMany(client, version, wanted);
       if (version < first) {

@@ -14,15 +14,17 @@ export default defineCase({
   axes: { api: Object.keys(versions) },
   minEvidence: { responses: 1 },
 
-  async run({ client, expect, axis, evidence, topicName }) {
+  async run({ client, expect, axis, evidence, topicName, untestable }) {
     const api = axis.api as keyof typeof versions;
     const newest = client.version(api);
     const oldest = client.versions(api)!.min;
+    const offered = versions[api].filter((each) => oldest <= each && each <= newest);
+    if (offered.length === 0) untestable(`the case needs ${api} in version ${versions[api].join(' or ')}`);
     const topic = topicName();
     const { topicId: id } = await client.createTopic(topic);
     const sent = batch(records(1, await wallClock(client)));
     await client.store(topic, 0, sent);
-    for (const version of versions[api].filter((each) => oldest <= each && each <= newest))
+    for (const version of offered)
       for (const partition of [0, 1_000]) {
         const body =
           api === 'Produce'

@@ -6,6 +6,7 @@
  */
 import type { Mutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
+import { SubjectUnavailable } from '../../../conformance/driver/operations.ts';
 import { findingsOf } from '../../../conformance/reports/findings.ts';
 import { isViolation } from '../../../conformance/runner/checks.ts';
 import { missingApi } from '../../../conformance/runner/plan.ts';
@@ -136,6 +137,12 @@ async function silenceOf(
   return [`needless silence: ${id} in ${caseId}: ${reason}`];
 }
 
+/** Some mutants keep a cluster of three brokers from starting. */
+function withoutCluster(error: unknown): CaseResult[] {
+  if (error instanceof SubjectUnavailable) return [];
+  throw error;
+}
+
 /** A mutant counts if its case finds it without the limitations, on the same cluster and under the same profiles. */
 async function lostPower(
   broker: LimitedBroker,
@@ -144,7 +151,9 @@ async function lostPower(
 ): Promise<string[]> {
   const { definition } = all.find((each) => each.definition.id === mutant.killedBy)!;
   const isFound = async (on: LimitedBroker): Promise<boolean> =>
-    (await runLimited(on, definition, { mutant })).some((result) => isKill(result, mutant.requirement));
+    (await runLimited(on, definition, { mutant }).catch(withoutCluster)).some((result) =>
+      isKill(result, mutant.requirement),
+    );
   if ((await isFound(broker)) || !(await isFound({ ...broker, names: [] }))) return [];
   return [`lost power: ${definition.id} does not find the mutant ${mutant.id}`];
 }

@@ -29,6 +29,7 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
       /ISR-024|PURG-009|LOF-016|DRC-010|REP-0(18|27)|ELE-02[27]|GRP-0(35|48)|TXN-032|RET-003/,
     ],
     [/^hides:IncrementalAlterConfigs/, /CMP-021|DIR-022|ELE-0(17|23)/],
+    [/^hides:DescribeConfigs/, /DIR-022/],
     [/^hides:DeleteRecords/, /QTA-010|OLE-005/],
     [/^hides:(OffsetDelete|DeleteGroups)/, /GOF-0(13|24)/],
     [/^max:JoinGroup:0/, /GRP-0(28|29|38|39|40)/],
@@ -44,15 +45,16 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [/^hides:CreateTopics$/, /./],
   ],
   'The larger segments show only after the fault, when the case cannot start again. limits.minSegmentBytes avoids this.':
-    [[/^clamps:segment\.bytes/, /RET-003/]],
+    [[/^clamps:segment\.bytes/, /RET-003|CMP-010/]],
   'The case needs fewer replicas than brokers, or several partitions with one leader.': [
     [/-assignments$|^forces-factor$/, /FET-0(0[5-8]|21|42)|PRD-008|PURG-006|FSN-|RAS-013|ELE-027|TOP-054/],
     [
       /^forces-factor$/,
       /DIR-|ELE-0(17|23|32)|ISR-0(01|02|09|25)|FET-03[6-8]|REG-04[01]|REP-027|GOF-018|TXN-0(11|20|34|4[1-3])/,
     ],
-    [/-assignments$|^forces-factor$/, /ISR-00[12]|TXN-0(11|43)/],
-    [/^forces-factor$/, /ISR-003|FET-035|PRD-001|PIPE-001|OLE-002|RET-003|DRC-008|LOF-004|PURG-00[47]/],
+    [/-assignments$|^forces-factor$/, /DIR-014|ISR-00[12]|TXN-0(11|43)/],
+    [/^forces-factor$/, /ISR-003|FET-0(03|35)|OLE-001|QTA-035|RSP-009/],
+    [/^forces-factor$/, /PRD-001|PIPE-001|OLE-002|RET-003|DRC-008|LOF-004|PURG-00[47]/],
   ],
   'The only case checks several requirements in one history, and another of them needs what is missing.': [
     [
