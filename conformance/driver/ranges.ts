@@ -45,3 +45,25 @@ export function commonRange(
 /** The newest version of the range up to `limit`, or its oldest where all are newer. */
 export const versionUpTo = ({ min, max }: VersionRange, limit: number): number =>
   Math.max(min, Math.min(max, limit));
+
+/** The last versions without topic ids, which a client gets from Metadata v10 or later (KIP-516). */
+const lastWithoutIds: Readonly<Record<string, number>> = {
+  CreateTopics: 6,
+  DeleteTopics: 5,
+  Fetch: 12,
+  OffsetCommit: 9,
+  OffsetFetch: 9,
+  Produce: 12,
+};
+
+/** The advertised versions that the release specifies, without those whose topic ids a client cannot get. */
+export function usableRange(
+  advertised: ReadonlyMap<string, VersionRange>,
+  api: string,
+  release: string,
+): VersionRange | undefined {
+  const range = commonRange(advertised.get(api), specifiedRange(api, release));
+  const max = lastWithoutIds[api];
+  if (max === undefined || (advertised.get('Metadata')?.max ?? 10) >= 10) return range;
+  return commonRange(range, { min: 0, max }) ?? range;
+}

@@ -20,7 +20,7 @@ import {
 } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import type { Learnt, Roles } from './preconditions.ts';
-import { apiNameOf, commonRange, specifiedRange, type VersionRange, versionUpTo } from './ranges.ts';
+import { apiNameOf, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
 import type { ExchangeObserver } from './transcript.ts';
 import type { Overdue } from './waits.ts';
 
@@ -79,8 +79,7 @@ export async function openSession(
     const range = { min: entry.minVersion as number, max: entry.maxVersion as number };
     advertised.set(apiNameOf(key) ?? String(key), range);
   }
-  const common = (api: string): VersionRange | undefined =>
-    commonRange(advertised.get(api), specifiedRange(api, release));
+  const common = (api: string): VersionRange | undefined => usableRange(advertised, api, release);
   return {
     subject,
     nodes,

@@ -8,7 +8,7 @@ import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
 import type { Capability, OperationName, Subject } from '../../driver/operations.ts';
-import { commonRange, specifiedRange } from '../../driver/ranges.ts';
+import { usableRange } from '../../driver/ranges.ts';
 import type { Session } from '../../driver/session.ts';
 import type { RecordedCall, RecordedSession } from './recorder.ts';
 
@@ -76,7 +76,7 @@ export class Replay {
       release,
       deadlines: deadlinesOf(clock, 1, 0),
       advertised: ranges,
-      common: (api) => commonRange(ranges.get(api), specifiedRange(api, release)),
+      common: (api) => usableRange(ranges, api, release),
     };
   }
 
