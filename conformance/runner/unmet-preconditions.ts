@@ -20,18 +20,36 @@ import type { Trace } from './verdicts.ts';
 export const isAboutSetting = (id: RequirementId, name: string): boolean =>
   id.startsWith('CFG-') || requirements[id].text.includes(name);
 
+/** By auxiliary setting, the requirements that hold with any value of it. */
+const independent: Readonly<Record<string, readonly RequirementId[]>> = {
+  'min.insync.replicas': [
+    'ISR-001',
+    'ISR-003',
+    'ISR-008',
+    'GUA-064',
+    'ELE-001',
+    'ELE-005',
+    'REG-006',
+    'REG-043',
+  ],
+  'min.cleanable.dirty.ratio': ['VAL-001'],
+};
+
 /**
  * A requirement that names the setting is judged if the subject has accepted it, and gets no verdict otherwise. The others can still pass,
- * or fail by wrong data, if the setting is auxiliary.
+ * or fail by wrong data, if the setting is auxiliary. Independent ones can fail in any way.
  */
 export function withoutSetting(trace: Trace, { name, isRefused }: UnmetSetting): Trace {
   const { ending, fault, counters, leftOut = [], unchecked = [] } = trace;
   if (ending?.kind === 'gone' || fault?.of === 'harness') return trace;
   const isAuxiliary = auxiliarySettings.includes(name);
+  const isIndependent = (id?: RequirementId): boolean =>
+    independent[name]?.some((each) => each === id) ?? false;
   const counts = (one: Observation): boolean =>
     isAboutSetting(one.requirement, name)
       ? !isRefused
-      : isAuxiliary && (one.passed || isAboutData(consequenceOfObservation(one)));
+      : isAuxiliary &&
+        (one.passed || isIndependent(one.requirement) || isAboutData(consequenceOfObservation(one)));
   const unjudged = new Set(
     trace.observations.filter((one) => !counts(one)).map(({ requirement }) => requirement),
   );
@@ -43,7 +61,8 @@ export function withoutSetting(trace: Trace, { name, isRefused }: UnmetSetting):
     return { ...trace, observations, leftOut: [...leftOut, lack], unchecked: [...unchecked, ...unjudged] };
   const isJudged =
     ending?.kind === 'unexpected' &&
-    ((isAuxiliary && isAboutData(ending.consequence)) ||
+    (isIndependent(ending.requirement) ||
+      (isAuxiliary && isAboutData(ending.consequence)) ||
       (!isRefused && ending.requirement && isAboutSetting(ending.requirement, name)));
   return {
     observations,

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'groups/slow-members',
   why: 'One consumer that hangs must not stop all others.',
   checks: ['GRP-010', 'GRP-011'],
-  apis: groupApis,
+  apis: { ...groupApis, JoinGroup: 1 }, // Version 0 has no rebalance timeout.
   minEvidence: { removed: 2 },
 
   async run(context) {

@@ -85,7 +85,7 @@ async function expectFenced(
 async function expectServed({ client, expect }: CaseContext, coordinator: Coordinator): Promise<void> {
   const body = { transactionalId: coordinator.key, transactionTimeoutMs: 60_000 };
   const init = async () =>
-    await coordinator.tryAsk(['InitProducerId', client.version('InitProducerId', 2), body]);
+    await coordinator.tryAsk(['InitProducerId', client.version('InitProducerId', 4), body]);
   const answer =
     (await coordinator.trySuccessor()) === undefined ? undefined : await coordinator.brokers.eventually(init);
   expect('GUA-060', answer?.errorCode, 'error code of InitProducerId after the loss of the coordinator')

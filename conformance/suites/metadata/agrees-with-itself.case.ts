@@ -19,7 +19,7 @@ export default defineCase({
   axes: { version: { api: 'Metadata' } },
   minEvidence: { partitions: 4 },
 
-  async run({ client, expect, evidence, axis, topicName }) {
+  async run({ canCheck, client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name, { partitions: 4 });
@@ -47,6 +47,7 @@ export default defineCase({
     }
     if (version >= 1) expect('META-013', answer.controllerId, 'controller id').oneOf([...brokers, -1]);
     else expect('META-013', 'controllerId' in answer, 'a controller id in version 0').equals(false);
+    if (!canCheck({ Metadata: 2 }, 'META-014')) return;
     const again = await client.call('Metadata', Math.max(version, client.version('Metadata', 8)), {
       topics: [],
     });

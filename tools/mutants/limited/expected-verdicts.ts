@@ -58,9 +58,10 @@ const features: Table = [
 
 /** The words by which a text needs a later version without naming it or its fields. */
 const laterFeatures: Table = [
-  [/^max:Metadata:\d$/, /^(CGP|ASG)-|^GUA-033|ConsumerGroup/],
+  [/^max:Metadata:\d$/, /^(CGP|ASG)-|^(GUA-033|FSN-022|RSP-009|FET-038)|ConsumerGroup/],
   [/^max:(Metadata:[0-6]|Fetch:[0-8])$/, /epoch|current_leader/i],
   [/^max:Metadata:[0-7]$/, /authorized.operations/i],
+  [/^max:(Produce:[0-8]|Fetch:(\d|1[01]))$/, /^WIRE-023/],
   [/^max:Fetch:[0-6]$/, /^FSN-/],
   [/^max:Fetch:/, /^FSN-.*\bids?\b/],
   [/^max:(Produce:[0-5]|Fetch:[0-7]|(Create|Delete)(Topics|Partitions):\d)$/, /^QTA-/],
@@ -72,10 +73,15 @@ const laterFeatures: Table = [
   [/^max:ElectLeaders:0$/, /unclean/],
 ];
 
-/** By names of limitations: the mutants that their cases cannot reach on such a broker. */
+/** By names of limitations: the mutants that their cases cannot find on such a broker. */
 const disabledMutants: Table = [
   [/:compression\.type$/, /^BAT-001-b$/], // Only a broker that changes the codec encodes records.
   [/-assignments$|^forces-factor$/, /^META-013-b$/], // The stopped leader must have the lowest id.
+  [/^forces-factor$/, /^(IDM-007-a|META-017-b)$/], // Another replica takes over from the stopped leader.
+  [/admits-at-once/, /^GRP-021-c$/], // No member waits with an id that it has not used.
+  // These leave something undone, and another value of the setting would explain that too.
+  [/:min\.cleanable\.dirty\.ratio$/, /^(CMP-0(12|21|24|33)|RAS-021)-a$/],
+  [/:min\.insync\.replicas$/, /^(TXN-04[23]|ISR-009)-/],
 ];
 
 export const disables = (name: string, mutantId: string): boolean =>

@@ -7,6 +7,10 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [
       [/^max:Metadata:0$|^min:(Produce:13|Fetch:1[3-9])$/, /./],
       [/^min:(FindCoordinator:[4-6]|OffsetFetch:(8|9|10)|OffsetCommit:(9|10)|DeleteTopics:6)$/, /./],
+      [
+        /^min:(SyncGroup:5|AlterPartitionReassignments:1|CreateTopics:7)$/,
+        /GUA-0(29|3[02])|GRP-0(35|48)|TXN-032|QTA-020/,
+      ],
       [/^min:(AddPartitionsToTxn:[45]|EndTxn:[45]|TxnOffsetCommit:[45]|AddOffsetsToTxn:4|Produce:12)$/, /./],
       [
         /^hides:(JoinGroup|SyncGroup|Heartbeat|LeaveGroup|OffsetCommit|OffsetFetch)$|^max:OffsetFetch:1$/,
@@ -32,7 +36,7 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [/^hides:DescribeConfigs/, /DIR-022/],
     [/^hides:DeleteRecords/, /QTA-010|OLE-005/],
     [/^hides:(OffsetDelete|DeleteGroups)/, /GOF-0(13|24)/],
-    [/^max:JoinGroup:0/, /GRP-0(28|29|38|39|40)/],
+    [/^max:JoinGroup:0/, /GRP-0(10|11|28|29|38|39|40)/],
     [/^max:(JoinGroup|SyncGroup|Heartbeat|LeaveGroup):/, /GRP-037/],
     [/^max:Metadata:[0-8]$|^hides:(FindCoordinator|Offset(Commit|Fetch))$/, /WIRE-0(07|08|12|22)/],
     [/^min:Metadata:/, /WIRE-011/],
@@ -40,6 +44,8 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
       /^refuses:(retention\.|cleanup\.policy|max\.message|message\.timestamp)/,
       /CFG-|TOP-0(07|20|60)|RSP-006/,
     ],
+    [/:min\.cleanable\.dirty\.ratio$/, /CMP-00[69]/],
+    [/:unclean\.leader/, /REP-027/],
     [/:max\.message\.bytes$/, /STM-016/],
     [/:delete\.retention\.ms$/, /CMP-0(06|07|33)/],
     [/^hides:CreateTopics$/, /./],
@@ -68,7 +74,7 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     ],
     [/^max:(JoinGroup|SyncGroup|Heartbeat|Offset(Commit|Fetch)):|^hides:OffsetDelete/, /GRP-034/],
     [/^hides:(DeleteTopics|CreatePartitions)/, /REG-044|QTA-020|TOP-053/],
-    [/:(DeleteRecords|ListOffsets|OffsetForLeaderEpoch)\b/, /PURG-009|ISR-024|LOF-016|OLE-00[27]|REP-027/],
+    [/:(DeleteRecords|ListOffsets|OffsetForLeaderEpoch)\b/, /PURG-009|ISR-024|LOF-016|OLE-00[127]|REP-027/],
     [/^max:Produce:[3-6]$|^hides:InitProducerId/, /VAL-010|CMP-017/],
   ],
 };
