@@ -6,13 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../adapters/common/own-command.ts';
+import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
+import { mutantEnvironment } from '../tests/support/mutant-processes.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'ktck-loop-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 const limits = { timeout: 400_000 };
 
-function ktck(words: string, status: number): string {
-  const ran = spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, encoding: 'utf8' });
+function ktck(words: string, status: number, variables = {}): string {
+  const env = { ...process.env, ...variables };
+  const ran = spawnSync(process.execPath, [ownCommand, ...words.split(' ')], { cwd, env, encoding: 'utf8' });
   expect(ran.status, ran.stdout + ran.stderr).toBe(status);
   return ran.stdout + ran.stderr;
 }
@@ -61,6 +64,21 @@ test('the files for a cluster start three nodes', limits, () => {
   ktck('init cluster', 0);
   expect(ktck('doctor --subject ktck.subject.yaml', 0)).toMatch(/node \d at .*, \d at .*, \d at /);
   expect(ktck('explain ktck.subject.yaml', 0)).toMatch(/brokers +3\n.*wipe/);
+});
+
+test('a soak goes on past a minor fault, which a baseline can accept', limits, async () => {
+  const mutant = mutantEnvironment((await loadMutants()).find(({ id }) => id === 'LOF-003-a'));
+  const soak = 'soak --subject ktck.subject.yaml --kills 1 --records 300 --seed 1';
+  const printed = ktck(soak, 1, mutant);
+  expect(printed).toMatch(/problems?:\n.*LOF-003.*no acknowledged record is lost/s);
+  const failures = ['LOF-003', 'LOF-004', 'LOF-008', 'LOF-017', 'IDX-008'].map((requirement) => ({
+    requirement,
+    diagnosis: 'differs',
+    reason: 'lookups by time are unfinished',
+    cases: ['offsets/by-time'],
+  }));
+  writeFileSync(join(cwd, 'known.yaml'), JSON.stringify({ schemaVersion: 1, failures }));
+  expect(ktck(`${soak} --baseline known.yaml`, 0, mutant)).toMatch(/known from the baseline:\n.*LOF-003/s);
 });
 
 test('explain and repro take an API', limits, () => {

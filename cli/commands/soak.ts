@@ -135,8 +135,8 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     });
     const summary = soakSummary(result);
     say(summary);
-    if (result.timeline)
-      showTimeline(result.timeline, `Soak of ${subject.name}, seed ${seed}`, summary, flags.out);
+    const name = choice.described?.file.name ?? subject.name;
+    if (result.timeline) showTimeline(result.timeline, `Soak of ${name}, seed ${seed}`, summary, flags.out);
     process.exitCode = result.problems.length > 0 ? 1 : result.undecided === undefined ? 0 : 2;
     say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, seed }))}`);
     if (process.exitCode === 0) return;
