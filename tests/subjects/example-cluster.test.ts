@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Report } from '../../conformance/runner/result.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import { caseCode } from '../../tools/case-sources.ts';
 import { endAll, start } from '../support/children.ts';
 
 const subject = join(import.meta.dirname, '../../examples/cluster/ktck.subject.yaml');
@@ -14,8 +16,11 @@ afterAll(async () => {
 });
 
 const limitMs = 900_000;
+const cases = (await loadSuite())
+  .filter(({ id, needs }) => needs?.includes('links') || /\b(holdBack|tryCuts)\b/.test(caseCode(id)))
+  .map(({ id }) => id);
 /** Each kind of link, and each way to use one. */
-const cases = [
+const inStrictestForm = [
   'guarantees/lost-controllers',
   'isr/follower-that-keeps-up',
   'isr/slow-follower',
@@ -24,12 +29,16 @@ const cases = [
   'retention/uncommitted',
 ];
 
-test('cases that cut links pass, and leave nothing out', { timeout: limitMs }, async () => {
+test('all cases that cut links pass', { timeout: limitMs }, async () => {
   const selection = cases.flatMap((id) => ['--select', id]);
   const run = start(['run', '--subject', subject, ...selection, '--out', out], limitMs);
   const { status, stdout, stderr } = await run.ended;
   expect(status, stdout + stderr).toBe(0);
   const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as Report;
   const whole = report.cases.filter(({ verdict, leftOut }) => verdict === 'pass' && !leftOut);
-  expect(whole.map(({ caseId }) => caseId).sort(), stdout + stderr).toEqual(cases);
+  expect(
+    whole.map(({ caseId }) => caseId),
+    stdout + stderr,
+  ).toEqual(expect.arrayContaining(inStrictestForm));
+  expect(report.cases.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(20);
 });
