@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { requireWork } from '../../testkit/records/control-topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** Where the records of a batch begin: a length that no record has makes the batch unreadable. */
@@ -20,6 +21,8 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const node = cluster.nodes[0]!;
+    // Afterwards the damaged log could keep a control topic from being cleaned too.
+    await requireWork(context, 'compaction');
     // min.compaction.lag.ms prevents that a log is cleaned before it is damaged.
     const late = { 'min.compaction.lag.ms': '5000' };
     const bad = await Table.create(context, topicName('bad'), late);
