@@ -244,7 +244,7 @@ export class CaseRunner {
     // An earlier case may have caused an outage, so even a single suspect runs again.
     const isUnclear = suspects.length > 1 || (!isRepetition && isOutage(suspects[0]!.result));
     if (isUnclear && refused === undefined)
-      return await this.#repeatAlone(host, suspects, queue, isRepetition ? 1 : undefined);
+      return await this.#repeatAlone(host, suspects, queue, isRepetition);
     const blamed = mostLikely(suspects);
     const results = withOneBlamed(suspects, false);
     for (const result of results) record.hold(result);
@@ -257,14 +257,15 @@ export class CaseRunner {
   }
 
   /**
-   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. At first each starts
-   * as soon as the one before it only waits. Once the cause is found, the others go back into the queue.
+   * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. Each starts
+   * as soon as the one before it only waits; after another crash they do not overlap, until one has failed slowly.
+   * Once the cause is found, the others go back into the queue.
    */
   async #repeatAlone(
     host: ClusterHost,
     suspects: readonly Suspect[],
     queue: Planned[],
-    most = mostAtOnce,
+    isRepetition: boolean,
   ): Promise<string | undefined> {
     const { record, jobs } = this.#parts;
     const rank = ({ hasWaited, askedNewKind }: Suspect): number =>
@@ -272,9 +273,14 @@ export class CaseRunner {
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
     const again: Suspect[] = [];
     const hasNext = (): boolean => open.length > 0 && !again.some(({ result }) => isGone(result));
-    await jobs.single().repeat(hasNext, most, async (job) => {
+    const runNext = async (job: Job): Promise<void> => {
       if (hasNext()) again.push(await this.#runOnce(host, open.shift()!, job));
-    });
+    };
+    const hasWaitedLong = (): boolean =>
+      again.some(({ definition, result }) => failedSlowly(definition, result, host.session));
+    // Without overlap, each suspect could wait in full for the same cause.
+    if (isRepetition) await jobs.single().repeat(() => hasNext() && !hasWaitedLong(), 1, runNext);
+    await jobs.single().repeat(hasNext, mostAtOnce, runNext);
     queue.unshift(...open);
     const gone = again.filter(({ result }) => isGone(result));
     const first =

@@ -120,6 +120,29 @@ test('reports a crash that does not happen again, with the cases that were runni
   expect(results.filter(({ verdict }) => verdict === 'pass')).toHaveLength(4);
 });
 
+test('after a second crash, cases that wait in vain do not all do so one after the other', async () => {
+  const ids = ['a', 'b', 'c', 'd'];
+  let [arrived, waiting, mostWaiting] = [0, 0, 0];
+  const run: CaseDefinition['run'] = async (context) => {
+    const round = Math.ceil(++arrived / ids.length);
+    if (round > 2) {
+      mostWaiting = Math.max(mostWaiting, ++waiting);
+      await delay(2_000);
+      waiting--;
+      return void context.expect('META-001', 1, 'a value').equals(2);
+    }
+    await expect.poll(() => arrived, { timeout: 30_000 }).toBeGreaterThanOrEqual(round * ids.length);
+    const connection = await context.client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+    context.expect('META-001', (await connection.receiveFrame()).kind, 'the reply').equals('frame');
+  };
+  const cases = ids.map((id) => make(`metadata/${id}`, run));
+  const options = { jobs: 4, timeoutScale: 0.01, hasRoom: () => true };
+  const { results } = await outcomeOf({ lifecycle: true }, cases, options);
+  expect(results.map(({ verdict }) => verdict).sort()).toEqual(['crash', 'fail', 'fail', 'fail']);
+  expect(mostWaiting).toBeGreaterThan(1);
+});
+
 test('what a failed case leaves behind is not blamed on the next one', async () => {
   const stopsHalfway = defineCase({
     id: 'metadata/a-halfway',
