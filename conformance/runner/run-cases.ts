@@ -274,7 +274,10 @@ export class CaseRunner {
     const again: Suspect[] = [];
     const hasNext = (): boolean => open.length > 0 && !again.some(({ result }) => isGone(result));
     const runNext = async (job: Job): Promise<void> => {
-      if (hasNext()) again.push(await this.#runOnce(host, open.shift()!, job));
+      if (!hasNext()) return;
+      const suspect = open.shift()!;
+      const found = await this.#runOnce(host, suspect, job, { overdue: record.overdue.limits });
+      again.push(found.needsFullWaits ? await this.#runOnce(host, suspect, job) : found);
     };
     const hasWaitedLong = (): boolean =>
       again.some(({ definition, result }) => failedSlowly(definition, result, host.session));
