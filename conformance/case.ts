@@ -35,7 +35,7 @@ export interface CaseFacts<Id = RequirementId> {
   readonly until?: string;
   /** A request of this case may end the process. It runs only with `--allow-crash`, on brokers that ktck started. */
   readonly mayCrash?: boolean;
-  /** A broker that wrongly accepts its requests may stay damaged. Such cases share a cluster only with each other. */
+  /** A broker that wrongly accepts its requests may stay damaged. It runs last, or on a cluster of its own. */
   readonly mayDamage?: boolean;
   /** For checks that may not come about: the least values of evidence counters. Below them the case is untestable. */
   readonly minEvidence?: Readonly<Record<string, number>>;

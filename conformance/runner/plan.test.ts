@@ -5,7 +5,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
+import { recordedDurations } from './durations.ts';
 import { BadSelection, groupCases, parsePattern, refusalOf, selectCases, wantsAxis } from './plan.ts';
+import { roundsOf } from './rounds.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>
   defineCase({
@@ -79,10 +81,12 @@ test('runs cases with the default configuration first and destructive cases late
   expect(groupCases(cases).map(({ nodes }) => nodes)).toEqual([1, 1, 1, 3, 1]);
 });
 
-test('cases that may damage a cluster come last, and share it only with each other', () => {
+test('cases that may damage a cluster come last, each alone', () => {
   const damaging = ['a/a', 'a/b'].map((id) => make(id, { mayDamage: true }));
+  const early = roundsOf([...damaging, make('a/one')], recordedDurations, '4.3.1').slice(0, -1);
+  expect(early.flatMap((round) => ids(round.cases))).toEqual(['a/one']);
   const groups = groupCases([...damaging, make('a/one'), make('a/three', { nodes: 3 })]);
-  expect(groups.map((group) => ids(group.cases))).toEqual([['a/one'], ['a/three'], ['a/a', 'a/b']]);
+  expect(groups.map((group) => ids(group.cases))).toEqual([['a/one'], ['a/three'], ['a/a'], ['a/b']]);
 });
 
 test('a case with its own number of controllers needs a subject that can start them', () => {

@@ -258,18 +258,17 @@ export function groupCases(
   const alone = cases
     .filter((each) => !isHarmless(each) && !meets(each))
     .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false));
-  const sharing = (damaging: boolean): Group[] =>
-    byCluster(cases.filter((each) => isHarmless(each) && (each.mayDamage ?? false) === damaging)).map(
-      (group) => ({ ...group, shared: true }),
-    );
+  const sharing = (some: readonly CaseDefinition[]): Group[] =>
+    byCluster(some.filter(isHarmless)).map((group) => ({ ...group, shared: true }));
+  const damaging = cases.filter(({ mayDamage }) => mayDamage).flatMap((each) => sharing([each]));
   const groups: Group[] = [
-    ...sharing(false),
+    ...sharing(cases.filter(({ mayDamage }) => !mayDamage)),
     ...byCluster(cases.filter(meets)).map(
       (group): Group => ({ ...group, shared: false, sharesFaults: true }),
     ),
     ...alone.map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false })),
   ];
-  return [...groups.sort((a, b) => sizeOf(a) - sizeOf(b)), ...sharing(true)];
+  return [...groups.sort((a, b) => sizeOf(a) - sizeOf(b)), ...damaging];
 }
 
 /** The first of these APIs that the subject lacks in this version and all later ones, such as `Fetch v7`. */

@@ -27,7 +27,11 @@ export function roundsOf(
 ): readonly Round[] {
   const costOf = (definition: CaseDefinition): number =>
     durations.of(definition.id) / valuesOf(definition, release) + (needsStart(definition) ? startMs : 0);
-  const ordered = mostRequirementsFirst(cases, costOf);
+  // A case that may damage the cluster waits for the last round.
+  const ordered = mostRequirementsFirst(
+    cases.filter(({ mayDamage }) => !mayDamage),
+    costOf,
+  );
   const total = ordered.reduce((sum, definition) => sum + costOf(definition), 0);
   const rounds: CaseDefinition[][] = Array.from({ length: firstRounds }, () => []);
   let sum = 0;
