@@ -50,16 +50,32 @@ test('a cluster on shared storage fails no cell of the profile protocol', limits
   expect(results.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(some.length);
 });
 
-test('a wrong earliest offset is not reported as a loss', limits, async () => {
-  const raised = (row) => ({ ...row, offset: 1n });
-  const response = (body, sent) =>
-    sent.body.topics[0].partitions[0].timestamp === -2n ? withRows(body, 'topics.partitions', raised) : body;
-  const subject = withLimitations(await openSimulated(allProfiles), [{ apis: ['ListOffsets'], response }]);
-  const select = ['situations/kill[situation=restarted,state=plain,question=times]'];
-  const kill = cases.filter(({ id }) => id === 'situations/kill');
-  const { results } = await simRun(subject, kill, {}, { claims: isrClaims, select });
-  expect(results[0].checks.filter(isViolation).map(({ req }) => req)).toEqual(['LOF-002']);
-});
+test.each([
+  [0n, 'LOF-002'],
+  [1n, 'GUA-014'],
+])(
+  'a raised earliest offset, with the log start offset %s in Fetch, fails %s',
+  limits,
+  async (logStartOffset, id) => {
+    const fetched = {
+      apis: ['Fetch'],
+      response: (body) => withRows(body, 'responses.partitions', (row) => ({ ...row, logStartOffset })),
+    };
+    const raised = (row) => ({ ...row, offset: 1n });
+    const response = (body, sent) =>
+      sent.body.topics[0].partitions[0].timestamp === -2n
+        ? withRows(body, 'topics.partitions', raised)
+        : body;
+    const subject = withLimitations(await openSimulated(allProfiles), [
+      { apis: ['ListOffsets'], response },
+      fetched,
+    ]);
+    const select = ['situations/kill[situation=restarted,state=plain,question=times]'];
+    const kill = cases.filter(({ id }) => id === 'situations/kill');
+    const { results } = await simRun(subject, kill, {}, { claims: isrClaims, select });
+    expect(results[0].checks.filter(isViolation).map(({ req }) => req)).toEqual([id]);
+  },
+);
 
 test('a cell runs alone', limits, async () => {
   const select = ['situations/pause[situation=truncated,state=compacted,question=epochs]'];

@@ -93,7 +93,9 @@ async function startOf(log: KnownLog, leader: number): Promise<bigint | undefine
   const listed = succeeded(await listOffset(log, leader, earliest))?.offset;
   const { startAtMost } = log;
   if (listed === undefined || listed <= startAtMost || log.state.cleanup === 'retention') return listed;
-  const [first] = batchesOf(await fetchAt(log, leader, startAtMost));
+  const row = await fetchAt(log, leader, startAtMost);
+  if ((row?.logStartOffset ?? 0n) > startAtMost) return listed; // The log start offset has really moved.
+  const [first] = batchesOf(row);
   if (first === undefined || first.baseOffset >= listed) return listed;
   log.advise('LOF-002', `the earliest offset of ${log.name}`, listed, startAtMost);
   return startAtMost;
