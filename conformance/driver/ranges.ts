@@ -46,10 +46,8 @@ export function commonRange(
 export const versionUpTo = ({ min, max }: VersionRange, limit: number): number =>
   Math.max(min, Math.min(max, limit));
 
-/** The last versions without topic ids, which a client gets from Metadata v10 or later (KIP-516). */
+/** The last versions without topic ids, which a client gets from Metadata v10 or CreateTopics v7 (KIP-516). */
 const lastWithoutIds: Readonly<Record<string, number>> = {
-  CreateTopics: 6,
-  DeleteTopics: 5,
   Fetch: 12,
   OffsetCommit: 9,
   OffsetFetch: 9,
@@ -64,6 +62,8 @@ export function usableRange(
 ): VersionRange | undefined {
   const range = commonRange(advertised.get(api), specifiedRange(api, release));
   const max = lastWithoutIds[api];
-  if (max === undefined || (advertised.get('Metadata')?.max ?? 10) >= 10) return range;
+  const hasIds =
+    (advertised.get('Metadata')?.max ?? 10) >= 10 || (advertised.get('CreateTopics')?.max ?? 0) >= 7;
+  if (max === undefined || hasIds) return range;
   return commonRange(range, { min: 0, max }) ?? range;
 }

@@ -11,7 +11,7 @@ export default defineCase({
   checks: ['TOP-010', 'WIRE-021'],
   axes: { version: { api: 'DeleteTopics' } },
 
-  async run({ client, expect, axis, topicName }) {
+  async run({ client, expect, axis, topicName, canCheck }) {
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
@@ -38,7 +38,7 @@ export default defineCase({
     // In ZooKeeper mode the replica answers ListOffsets until StopReplica arrives, which is after UpdateMetadata.
     const listed = await untilError(async () => await client.listOffset(name, 0, -1n));
     expect('TOP-010.2', listed.errorCode, 'error code of ListOffsets', 'error').notEquals(NONE);
-    if (version >= 6) {
+    if (version >= 6 && canCheck({ Metadata: 10 })) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
       const [row] = (await client.call('DeleteTopics', version, body)).responses;
       expect('TOP-010', row?.errorCode, 'error code for an unused topic id').isError('UNKNOWN_TOPIC_ID');

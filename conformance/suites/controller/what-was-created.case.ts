@@ -41,7 +41,7 @@ export default defineCase({
         field: 'configs',
       }).equals('123456789');
     }
-    if (version >= 7)
+    if (version >= 7 && client.version('Metadata') >= 10)
       expect('TOP-020', result?.topicId, 'topic id', { api: 'CreateTopics' }).equals(topic?.topicId);
     for (const row of topic?.partitions ?? []) {
       const index = row.partitionIndex as number;

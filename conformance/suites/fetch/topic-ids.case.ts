@@ -8,7 +8,7 @@ export default defineCase({
   id: 'fetch/topic-ids',
   why: 'A consumer of a deleted topic must not continue in a new topic with the same name.',
   checks: ['FET-014'],
-  apis: { Fetch: 13 },
+  apis: { Fetch: 13, Metadata: 10 },
   axes: { version: { api: 'Fetch', from: 13 } },
 
   async run({ client, expect, axis, topicName }) {
