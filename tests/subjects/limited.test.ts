@@ -38,7 +38,7 @@ test.each([
   ['fault:no-log-start', 'retention/delete-records', 'pass'],
   ['fault:no-log-start', 'isr/waiting-deletion', 'pass'],
   ['fault:no-log-start', 'replication/alternating-leaders', 'pass'],
-  ['fault:refused-at-zero', 'isr/not-the-leader', 'pass'],
+  ['fault:refused-at-zero', 'isr/not-the-leader', 'PRD-029'],
   ['fault:admits-at-once', 'committed-offsets/unreplicated', 'pass'],
   ['forces-factor', 'isr/below-minimum', 'pass'],
   ['refuses-assignments', 'isr/below-minimum', 'pass'],

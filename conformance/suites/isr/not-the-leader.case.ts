@@ -43,7 +43,7 @@ async function expectLookupsRefused(
 export default defineCase({
   id: 'isr/not-the-leader',
   why: 'Two brokers that append to the same partition would give one offset to two records.',
-  checks: ['ISR-022', 'ISR-026'],
+  checks: ['ISR-022', 'ISR-026', 'PRD-029'],
   nodes: 3,
   minEvidence: { refused: 4 },
 
@@ -56,10 +56,11 @@ export default defineCase({
       if (known.leader === node) continue;
       for (const acks of [1, -1]) {
         const bytes = batch(records(1, await wallClock(client), 'b'));
-        const { errorCode } = await client.produce(topic, 0, bytes, { acks, connection });
+        const { errorCode, baseOffset } = await client.produce(topic, 0, bytes, { acks, connection });
         expect('ISR-022', errorCode, `error code of Produce with acks=${acks} at a follower`).isError(
           'NOT_LEADER_OR_FOLLOWER',
         );
+        if (errorCode !== 0) expect('PRD-029', baseOffset, 'base offset', 'detail').equals(-1n);
         evidence('refused');
       }
       await expectLookupsRefused(context, connection, topic);
