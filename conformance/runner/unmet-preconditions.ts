@@ -31,6 +31,7 @@ const independent: Readonly<Record<string, readonly RequirementId[]>> = {
     'ELE-005',
     'REG-006',
     'REG-043',
+    'TXN-042',
   ],
   'min.cleanable.dirty.ratio': ['VAL-001'],
 };

@@ -61,6 +61,7 @@ test.each([
   ['ignores:min.insync.replicas', 'ISR-001-a'],
   ['ignores:min.insync.replicas', 'ELE-001-a'],
   ['fault:admits-at-once', 'GRP-009-a'],
+  ['ignores:min.insync.replicas', 'TXN-042-a'],
   ['hides-replicas', 'GUA-019-a'],
   ['forces-factor', 'ISR-008-a'],
   ['refuses-assignments', 'ISR-008-a'],

@@ -79,9 +79,9 @@ const disabledMutants: Table = [
   [/-assignments$|^forces-factor$/, /^META-013-b$/], // The stopped leader must have the lowest id.
   [/^forces-factor$/, /^(IDM-007-a|META-017-b)$/], // Another replica takes over from the stopped leader.
   [/admits-at-once/, /^GRP-021-c$/], // No member waits with an id that it has not used.
-  // These leave something undone, and another value of the setting would explain that too.
+  // Their cases need the setting, so the runner cannot tell these failures from an effect of its absence.
   [/:min\.cleanable\.dirty\.ratio$/, /^(CMP-0(12|21|24|33)|RAS-021)-a$/],
-  [/:min\.insync\.replicas$/, /^(TXN-04[23]|ISR-009)-/],
+  [/:min\.insync\.replicas$/, /^(TXN-043|ISR-009)-/],
 ];
 
 export const disables = (name: string, mutantId: string): boolean =>
