@@ -77,6 +77,8 @@ export function sendersIn(
     // Only a case that has tried several versions shows that the others work.
     const hasTriedOthers = result.axes?.version === version && versionsRun.get(result.caseId)!.size > 1;
     const isOfVersion = check.req === servedVersions || mechanismOfRequirement(check.req) === 'protocol';
+    // A state that never came is missing in every version of the request that asked for it.
+    if (check.diag === 'timed-out' && !hasTriedOthers) return sending([api]);
     if (isCutShort(check) || hasTriedOthers || isOfVersion) return sending([api], version);
     return sending(ofMechanism === undefined || ofMechanism.includes(api) ? [api] : ofMechanism);
   };
