@@ -40,5 +40,7 @@ test('all cases that cut links pass', { timeout: limitMs }, async () => {
     whole.map(({ caseId }) => caseId),
     stdout + stderr,
   ).toEqual(expect.arrayContaining(inStrictestForm));
+  const declined = report.cases.filter(({ verdict, durationMs }) => verdict !== 'pass' && durationMs > 0);
+  expect(declined.map(({ caseId, reason }) => `${caseId}: ${reason}`)).toEqual([]);
   expect(report.cases.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(20);
 });
