@@ -27,11 +27,13 @@ test('cases that check more in less time come first, repeated checks last', () =
   expect(ordered.map(({ id }) => id)).toEqual(['a/short', 'a/both', 'a/long', 'a/again']);
 });
 
-test('the first rounds have each case once, with most requirements in the shortest', async () => {
+test('the first rounds have each harmless case once, with most requirements in the shortest', async () => {
   const suite = await loadSuite();
   const rounds = roundsOf(suite, recordedDurations, '4.3.1');
   const brief = rounds.filter(({ isBrief }) => isBrief).flatMap(({ cases }) => cases);
-  expect(brief.map(({ id }) => id).sort()).toEqual(suite.map(({ id }) => id));
+  expect(brief.map(({ id }) => id).sort()).toEqual(
+    suite.filter(({ mayDamage }) => !mayDamage).map(({ id }) => id),
+  );
   expect(rounds.at(-1)).toEqual({ cases: suite, isBrief: false });
   const checked = (cases: readonly CaseDefinition[]): number =>
     new Set(cases.flatMap(({ checks }) => checks)).size;
