@@ -17,7 +17,7 @@ afterAll(async () => {
 
 const limitMs = 900_000;
 const cases = (await loadSuite())
-  .filter(({ id, needs }) => needs?.includes('links') || /\b(holdBack|tryCuts)\b/.test(caseCode(id)))
+  .filter(({ id, needs }) => needs?.includes('links') || /\b(links|holdBack|tryCuts)\b/.test(caseCode(id)))
   .map(({ id }) => id);
 /** Each kind of link, and each way to use one. */
 const inStrictestForm = [
