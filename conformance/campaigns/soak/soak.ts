@@ -19,7 +19,6 @@ import { timelineOf } from '../../timeline/timeline.ts';
 import { activate } from './active-controller.ts';
 import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
-import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
@@ -63,11 +62,8 @@ class Soak {
   readonly #history: History;
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
-  #coordinated: CoordinatorLoad | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
-  /** Why groups or transactions have not run to the end. */
-  #stalled: string | undefined;
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
@@ -91,7 +87,7 @@ class Soak {
     this.#driver = new SoakSituations({
       ...common,
       session,
-      client: this.#newClient(),
+      newClient: () => this.#newClient(),
       claims: { profiles, release: session.release, ...(session.zookeeper !== undefined && { mode: 'zk' }) },
       hasOnlyRecords: this.#hasOnlyRecords,
       tell: options.progress,
@@ -108,7 +104,7 @@ class Soak {
       await this.#loadAndDisturb();
       await this.#readBack();
       isReadBack = true;
-      undecided = this.#stalled;
+      undecided = this.#driver.stalled;
       if (this.#outlivesSoak && !this.#options.isDebugged) await this.#deleteTopics();
     } catch (error) {
       undecided = await this.#explain(error);
@@ -152,10 +148,7 @@ class Soak {
     const readers = Promise.all(
       this.#targets().map(async (target) => await consume(target, () => this.#isOver)),
     );
-    const others = Promise.all([
-      this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
-      this.#coordinated?.runUntil(() => this.#areFaultsOver).catch(this.#noteStall),
-    ]);
+    const others = this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers);
     await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
     this.#areFaultsOver = true;
     await others;
@@ -167,10 +160,7 @@ class Soak {
   async #readBack(): Promise<void> {
     const problems: string[] = [];
     this.#tell('reading everything again');
-    await Promise.all([
-      ...this.#targets().map(readAgain),
-      this.#stalled ?? this.#coordinated?.readBack().catch(this.#noteStall),
-    ]);
+    await Promise.all(this.#targets().map(readAgain));
     if (!this.#history.hasLoss && this.#hasKafkaFiles) {
       await this.#faults.recovered();
       this.#tell('comparing the logs of all replicas');
@@ -182,12 +172,6 @@ class Soak {
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
     for (const message of problems) this.#history.note({ message });
   }
-
-  /** The records are still judged. */
-  readonly #noteStall = (error: unknown): void => {
-    if (!(error instanceof Stalled)) throw error;
-    this.#stalled = error.message;
-  };
 
   get #hasOnlyRecords(): boolean {
     return this.#options.hasOnlyRecords ?? this.#options.script !== undefined;
@@ -209,7 +193,7 @@ class Soak {
   }
 
   get #topics(): string[] {
-    return [this.#topic, ...(this.#coordinated?.topics ?? []), ...this.#driver.topics];
+    return [this.#topic, ...this.#driver.topics];
   }
 
   /** Topics are created meanwhile, and the active controller is killed. */
@@ -254,17 +238,7 @@ class Soak {
     this.#isIdempotent = this.#session.common('InitProducerId') !== undefined;
     if (this.#hasOnlyRecords) return;
     // An API that is advertised may not be served.
-    const { idempotent, transactional, group } = this.#driver.workload!;
-    this.#isIdempotent = idempotent.length > 0;
-    this.#coordinated = new CoordinatorLoad({
-      hasGroups: group !== undefined,
-      hasTransactions: transactional.length > 0,
-      history: this.#history,
-      newClient: () => this.#newClient(),
-      topic: this.#topic,
-      random: chanceOf(this.#options.seed, 'transactions'),
-    });
-    for (const topic of this.#coordinated.topics) await createTopic(client, topic, ids);
+    this.#isIdempotent = this.#driver.workload!.idempotent.length > 0;
   }
 
   async #deleteTopics(): Promise<void> {
