@@ -26,7 +26,11 @@ const placements: Readonly<Record<string, Limitation>> = {
   'hides-replicas': hiddenReplicas,
 };
 const faults = Object.entries(smallFaults).map(([name, fault]) => [`fault:${name}`, fault] as const);
-const fixed = new Map([...Object.entries(placements), ['other-ids', otherNodeIds], ...faults]);
+const ids: Readonly<Record<string, Limitation>> = {
+  'other-ids': otherNodeIds,
+  'other-client-ids': { apis: [], hasOtherClientIds: true },
+};
+const fixed = new Map([...Object.entries(placements), ...Object.entries(ids), ...faults]);
 
 export const limitationForms: readonly string[] = [
   ...['hides:API', 'min:API:VERSION', 'max:API:VERSION'],
@@ -86,7 +90,7 @@ const families: readonly (readonly string[])[] = [
   settings.flatMap((setting) => [`refuses:${setting}`, `ignores:${setting}`]),
   ['clamps:segment.bytes:1048576', 'clamps:segment.ms:600000'],
   Object.keys(placements),
-  ['other-ids'],
+  Object.keys(ids),
   faults.map(([name]) => name),
 ];
 

@@ -13,6 +13,8 @@ export interface Limitation {
   readonly config?: Readonly<Record<string, string>>;
   /** Maps the ids that clients see to those of the broker, and back. */
   nodeId?(id: number): number;
+  /** The client ids of its brokers name no node, so a proxy before a broker cannot tell which link to cut. */
+  readonly hasOtherClientIds?: true;
   /** The request that the broker gets, in a cluster of so many brokers. */
   request?(sent: Sent, brokers: number): Sent;
   /** The response that the client gets. */

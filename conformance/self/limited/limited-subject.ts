@@ -45,6 +45,7 @@ export function withLimitations(
     let given = name === 'cluster.start' ? startArguments(args as never) : withIds(args);
     if (name === 'wire.open' && Number(given.node) > brokers)
       return { unsupported: { feature: 'wire', reason: 'the controllers have a protocol of their own' } };
+    if (name === 'link.set' && limitations.some((each) => each.hasOtherClientIds)) return { ok: {} };
     if (name === 'wire.send' && connection)
       given = { ...args, bytes: toBase64(connection.toBroker(fromBase64(String(args.bytes)))) };
     if (name === 'wire.close') connections.delete(args.connection);

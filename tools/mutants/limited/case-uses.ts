@@ -74,6 +74,7 @@ export function touches(
       (definition.apis?.[what] ?? -1) > max || (versions[what] ?? []).some((one) => one < min || one > max)
     );
   }
+  if (limitation.hasOtherClientIds) return (definition.nodes ?? 1) > 1 && definition.destructive === true;
   if (limitation.config)
     return definition.waitsFor?.includes(what === 'no-cleaner' ? 'compaction' : 'retention') ?? false;
   if (what !== '' && kind !== 'fault') return settings.includes(what);
