@@ -77,6 +77,9 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
     [/:(DeleteRecords|ListOffsets|OffsetForLeaderEpoch)\b/, /PURG-009|ISR-024|LOF-016|OLE-00[127]|REP-027/],
     [/^max:Produce:[3-6]$|^hides:InitProducerId/, /VAL-010|CMP-017/],
   ],
+  'The case needs a cut, which the subject offers without effect. Its cluster has started when that shows.': [
+    [/^other-client-ids$/, /GOF-018|TXN-034|FET-03[45]|GRP-025|ISR-00[129]|RET-003/],
+  ],
 };
 
 export const isKnownSilence = (name: string, id: string): boolean =>
