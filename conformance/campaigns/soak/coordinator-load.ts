@@ -70,7 +70,8 @@ export class CoordinatorLoad {
     const { group } = workload;
     for (const log of workload.logs) {
       const offset = group && (await committedOffset(group.coordinator, log.partition));
-      if (offset !== undefined) this.#history.record({ op: 'committed', ...this.#commitOf(log, offset) });
+      if (offset !== undefined && offset >= 0n)
+        this.#history.record({ op: 'committed', ...this.#commitOf(log, offset) });
     }
   }
 
