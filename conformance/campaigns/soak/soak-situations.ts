@@ -189,6 +189,8 @@ export class SoakSituations {
     for (const topic of await workload.topics.create([state], () => shape))
       for (const view of topic.partitions) workload.add(topic, view);
     await workload.openClients(session.nodes[random(session.nodes.length)]!.id);
+    // The first rebalance could last as long as the first fault.
+    await workload.attempt('load', () => workload.group?.heartbeat(workload.rules));
     return new CoordinatorLoad(workload, history);
   }
 
