@@ -1,145 +1,78 @@
-/**
- * Keeps the group and a transactional producer of a second workload busy, so that each fault meets their requests.
- *
- * Shape   these clients do not know which brokers are away, so their timeouts violate nothing. Their operations
- *         are added to the history.
- */
-import type { Committed } from '../../history/operations.ts';
-import { play } from '../../situations/play.ts';
-import { groups } from '../../situations/questions/coordinators.ts';
-import { questions } from '../../situations/questions.ts';
-import { Scene } from '../../situations/scene.ts';
-import { plainState } from '../../situations/states.ts';
-import { committedOffset } from '../../situations/workload/group.ts';
-import type { KnownLog, Transaction } from '../../situations/workload/known-log.ts';
-import { afterLoss } from '../../situations/workload/rules.ts';
-import { readFrom } from '../../situations/workload/snapshot.ts';
-import type { State } from '../../situations/workload/state.ts';
-import type { Workload } from '../../situations/workload/workload.ts';
-import { lastOffset } from '../../wire/batch.ts';
+import { Committer } from './committer.ts';
+import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
+import { PartitionReader } from './partition-reader.ts';
+import { Transactor } from './transactor.ts';
 
-export const busyState: State = { ...plainState, name: 'busy', producers: 'transactional' };
-
-const pauseMs = 10;
-const finalQuestions = { 'read-committed': questions['read-committed']!, groups: questions.groups! };
-
-const placeOf = ({ partition }: KnownLog): { topic: string; partition: number } => ({
-  topic: partition.topic,
-  partition: partition.index,
-});
+export interface CoordinatorLoadParts {
+  readonly hasGroups: boolean;
+  readonly hasTransactions: boolean;
+  readonly history: History;
+  readonly newClient: () => EnduringClient;
+  /** The topic whose offsets are committed. */
+  readonly topic: string;
+  readonly random: (bound: number) => number;
+}
 
 export class CoordinatorLoad {
-  readonly workload: Workload;
-  readonly #history: History;
-  readonly #scene: Scene;
-  /** For each partition the number of sent records that the history has, and the position of its reader. */
-  readonly #recorded = new Map<KnownLog, number>();
-  readonly #positions = new Map<KnownLog, bigint>();
+  /** The topics that must exist before it runs. */
+  readonly topics: readonly string[];
+  readonly #committers: readonly Committer[];
+  readonly #transactor: Transactor | undefined;
+  readonly #readers: readonly PartitionReader[];
+  readonly #client: EnduringClient;
 
-  constructor(workload: Workload, history: History) {
-    this.workload = workload;
-    this.#history = history;
-    this.#scene = new Scene(workload, { victim: workload.brokers.running[0]!, open: 0 });
-    workload.rules = afterLoss();
-    workload.movesLeaders = false;
-  }
-
-  async during(situation: () => Promise<void>): Promise<void> {
-    const { workload } = this;
-    let isOver = false;
-    const load = workload.attempt('load', async () => {
-      for (let round = 0; !isOver; round++) await this.#round(round);
+  constructor({
+    hasGroups,
+    hasTransactions,
+    history,
+    newClient,
+    topic: offsetsOf,
+    random,
+  }: CoordinatorLoadParts) {
+    const partitions = [...history.acknowledged.keys()];
+    const topic = `${offsetsOf}-transactions`;
+    this.#client = newClient();
+    this.topics = hasTransactions ? [topic] : [];
+    this.#committers = (hasGroups ? partitions : []).map(
+      (at) => new Committer(newClient(), history, offsetsOf, `committer-${at}`),
+    );
+    this.#transactor = hasTransactions
+      ? new Transactor({ client: newClient(), history, topic, partitions, random })
+      : undefined;
+    this.#readers = (hasTransactions ? partitions : []).map((partition) => {
+      const process = `committed-reader-${partition}`;
+      return new PartitionReader(newClient(), history, {
+        process,
+        topic,
+        partition,
+        isolation: 'read_committed',
+      });
     });
-    const faults = situation().finally(() => {
-      isOver = true;
-    });
-    await Promise.all([load, faults]);
   }
 
-  /** When all brokers have returned. */
-  async audit(): Promise<void> {
-    const { workload } = this;
-    // The outcome of the request that ended the load is unknown.
-    if (workload.endings.has('load')) {
-      workload.group = undefined;
-      await workload.attempt('audit', () => workload.transactional[0]?.fence());
-    }
-    const nothing = { needs: [], make: async () => undefined };
-    await workload.attempt('audit', () => play(this.#scene, finalQuestions, nothing));
-    const { group } = workload;
-    for (const log of workload.logs) {
-      const offset = group && (await committedOffset(group.coordinator, log.partition));
-      if (offset !== undefined && offset >= 0n)
-        this.#history.record({ op: 'committed', ...this.#commitOf(log, offset) });
-    }
-  }
-
-  /** Every second transaction is aborted: two aborts in a row would show FAULT-9 of Apache Kafka. */
-  async #round(round: number): Promise<void> {
-    const { intact, logs, transactional, judge } = this.workload;
-    const [writer] = transactional;
-    await writer?.writeAll(intact, 1);
-    const transaction = writer?.open;
-    await writer?.end(round % 2 === 0);
-    if (transaction && transaction.outcome !== 'unknown') this.#history.transactions++;
-    this.#recordSends();
-    for (const log of writer ? intact : []) await this.#read(log);
-    // The offsets of the other partitions show a loss that this commit would hide.
-    await this.#commit(logs[round % logs.length]!);
-    await judge.client.sleep(pauseMs);
-  }
-
-  async #commit(log: KnownLog): Promise<void> {
-    const { group } = this.workload;
-    if (group === undefined) return;
-    await group.commit(log);
-    const { last, repeated } = group.offsets.get(log.partition)!;
-    const commit = { op: 'commit', ...this.#commitOf(log, last) } as const;
-    if (repeated.includes(last)) this.#history.record({ ...commit, result: 'unknown' });
-    this.#history.record({ ...commit, result: 'ok' });
-    this.#history.commits++;
-    await groups(this.#scene).settled!([log]);
-  }
-
-  #commitOf(log: KnownLog, offset: bigint): Omit<Committed, 'op'> {
-    const group = this.workload.group!.coordinator.key;
-    return { process: 'committer', group, ...placeOf(log), offset: Number(offset) };
-  }
-
-  async #read(log: KnownLog): Promise<void> {
-    const from = this.#positions.get(log) ?? 0n;
-    const reading = await log.partition.atLeader(async (leader) => await readFrom(log, leader, from, 1));
-    const last = reading?.batches.at(-1);
-    if (reading === undefined || last === undefined) return;
-    this.#positions.set(log, lastOffset(last) + 1n);
-    const records = reading.records.map(({ offset, value }) => [Number(offset), String(value)] as const);
-    const process = 'committed-reader';
-    this.#history.record({ op: 'poll', process, ...placeOf(log), isolation: 'read_committed', records });
-  }
-
-  /** Between two transactions, when the outcome of each batch is as certain as it gets. */
-  #recordSends(): void {
-    const names = new Map<Transaction, string>();
-    for (const log of this.workload.logs) {
-      const batches = new Set([...log.sent.values()].slice(this.#recorded.get(log)));
-      this.#recorded.set(log, log.sent.size);
-      for (const { records, transaction, isAcknowledged, offset } of batches) {
-        const values = records.map(({ value }) => value);
-        if (transaction && !names.has(transaction))
-          names.set(transaction, `${log.partition.topic}/${values[0]}`);
-        this.#history.record({
-          op: 'send',
-          process: transaction ? 'transactor' : 'producer',
-          ...placeOf(log),
-          values,
-          result: isAcknowledged ? 'ok' : 'unknown',
-          ...(offset !== undefined && { offset: Number(offset) }),
-          ...(transaction && { transaction: names.get(transaction)! }),
-        });
+  async runUntil(isOver: () => boolean): Promise<void> {
+    const follow = async (reader: PartitionReader): Promise<void> => {
+      while (!isOver()) {
+        const { errorCode } = await reader.poll();
+        // The next Fetch should wait at the broker when a transaction begins.
+        await this.#client.pause(errorCode === 0 ? 1 : undefined);
       }
-    }
-    for (const [{ outcome }, transaction] of names)
-      if (outcome !== 'open') this.#history.record({ op: 'end', transaction, result: outcome });
+    };
+    await Promise.all([
+      ...this.#committers.map(async (committer) => await committer.commitUntil(isOver)),
+      this.#transactor?.writeUntil(isOver),
+      ...this.#readers.map(follow),
+    ]);
+  }
+
+  /** After all faults: reads the committed offsets and the rest of the transactions. */
+  async readBack(): Promise<void> {
+    await Promise.all([
+      ...this.#committers.map(async (committer) => await committer.readBack()),
+      ...this.#readers.map(async (reader, partition) => {
+        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n);
+      }),
+    ]);
   }
 }

@@ -5,16 +5,19 @@
  * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` if a wait times out.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { WireConnection } from '../../driver/connection.ts';
+import type { KeyType } from '../../driver/destinations.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import { FailoverClient } from '../../driver/failover-client.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
 import { perform } from '../../driver/perform.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { Restrictions } from '../../driver/restrictions.ts';
 import { runningNodes, type Session } from '../../driver/session.ts';
 import { type RecentExchanges, Transcript } from '../../driver/transcript.ts';
 import { poll } from '../../driver/waits.ts';
-import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export const recoveryTimeoutMs = 200_000;
@@ -88,6 +91,19 @@ export class EnduringClient extends FailoverClient {
   ): Promise<Value> {
     const { intervalMs } = limits;
     return await this.client.within(timeoutMs, read, isDone, { intervalMs, pause: (ms) => this.pause(ms) });
+  }
+
+  /** One request to the coordinator. Without a response there is no error code. */
+  async askCoordinator<Name extends Api>(
+    keyType: KeyType,
+    key: string,
+    request: Request<Name>,
+  ): Promise<{ readonly response?: ResponseOf<Name>; readonly errorCode?: number }> {
+    const node = await this.findCoordinator(keyType, key);
+    const response = node === undefined ? undefined : await this.ask(node, ...request);
+    const result = response ? { response, errorCode: errorCodeOf(request[0], response) } : undefined;
+    if (result?.errorCode !== NONE) this.nextBroker();
+    return result ?? {};
   }
 
   /** The response of any broker that runs; asks one after the other until there is one. */

@@ -1,13 +1,15 @@
 /** Reads one partition from its start as a consumer does, and records each poll in the history. */
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import type { Poll } from '../../history/operations.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
 
 /** A new leader shows the last records only when its followers have fetched them. */
 const mostLooksAtEnd = 150;
 
-type Reading = Pick<Poll, 'process' | 'topic' | 'partition'>;
+type Reading = Pick<Poll, 'process' | 'topic' | 'partition' | 'isolation'>;
 
 export class PartitionReader {
   readonly #client: EnduringClient;
@@ -27,13 +29,15 @@ export class PartitionReader {
   /** One Fetch; without a response there is no error code. */
   async poll(): Promise<{ errorCode?: number; highWatermark?: bigint; records: Poll['records'] }> {
     const client = this.#client;
-    const { topic, partition } = this.#reading;
+    const { topic, partition, isolation } = this.#reading;
     const version = client.version('Fetch', 12);
+    const isolationLevel = isolation === 'read_committed' ? 1 : 0;
     const body = fetchBody(version, {
       topic,
       id: '',
       partition,
       offset: this.#next,
+      isolationLevel,
       maxWaitMs: 100,
     });
     const leader = await (this.#isLeaderKnown
@@ -44,8 +48,7 @@ export class PartitionReader {
     this.#isLeaderKnown = result?.errorCode === 0;
     if (result?.errorCode !== 0) return { ...(result && { errorCode: result.errorCode }), records: [] };
     const { batches, highWatermark } = result;
-    const records = batches
-      .filter(({ control }) => !control)
+    const records = withoutAborted(batches, (result.partition.abortedTransactions ?? []) as readonly Tree[])
       .flatMap((batch) => batch.records)
       .filter(({ offset }) => offset >= this.#next) // The first batch may begin before the requested offset.
       .map(({ offset, value }) => [Number(offset), textOf(value)] as const);
@@ -71,6 +74,20 @@ export class PartitionReader {
     });
     this.#history.record({ op: 'poll', ...this.#reading, records: [], final: true });
   }
+}
+
+/** Drops markers, and the batches of a producer from the first offset of an aborted transaction up to its marker. */
+function withoutAborted(batches: readonly ParsedBatch[], aborted: readonly Tree[]): ParsedBatch[] {
+  const ahead = aborted.toSorted((one, other) =>
+    Number((other.firstOffset as bigint) - (one.firstOffset as bigint)),
+  );
+  const aborting = new Set<unknown>();
+  return batches.filter(({ baseOffset, producerId, control, transactional }) => {
+    while (ahead.length > 0 && (ahead.at(-1)!.firstOffset as bigint) <= baseOffset)
+      aborting.add(ahead.pop()!.producerId);
+    if (control) aborting.delete(producerId);
+    return !control && !(transactional && aborting.has(producerId));
+  });
 }
 
 const textOf = (value: Uint8Array | null): string =>

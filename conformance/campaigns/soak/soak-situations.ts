@@ -9,23 +9,19 @@ import type { Connection } from '../../driver/client.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import type { Session } from '../../driver/session.ts';
 import { show } from '../../driver/values.ts';
-import { preparation } from '../../driver/waits.ts';
 import { comparing } from '../../properties/scenarios/play-steps.ts';
 import { type Claims, isEnforced } from '../../runner/verdicts.ts';
 import { play, type Questions } from '../../situations/play.ts';
 import { questions } from '../../situations/questions.ts';
 import { Scene, type Situation } from '../../situations/scene.ts';
 import { onOneBroker, plainState, states } from '../../situations/states.ts';
-import { moveLeaders } from '../../situations/steps/moves.ts';
 import { fillStates } from '../../situations/table.ts';
 import type { Judge } from '../../situations/workload/judge.ts';
 import { advance } from '../../situations/workload/progress.ts';
 import { afterLoss } from '../../situations/workload/rules.ts';
 import { isDurable, type State } from '../../situations/workload/state.ts';
-import type { Topics } from '../../situations/workload/topics.ts';
 import { Workload } from '../../situations/workload/workload.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { busyState, CoordinatorLoad } from './coordinator-load.ts';
 import { type EnduringClient, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import type { History } from './history.ts';
 import { canFailOver } from './soak-topics.ts';
@@ -37,7 +33,7 @@ const restMs = 6_000;
 export interface SoakSituationsParts {
   readonly session: Session;
   readonly history: History;
-  readonly newClient: () => EnduringClient;
+  readonly client: EnduringClient;
   /** The beginning of the names of its topics. */
   readonly topic: string;
   readonly claims: Claims;
@@ -85,66 +81,50 @@ class SoakedBrokers extends Brokers {
 
 export class SoakSituations {
   audits = 0;
-  workload: Workload | undefined;
-  /** Why the busy group and transactions could not be checked. */
-  stalled: string | undefined;
   readonly #parts: SoakSituationsParts;
   readonly #judge: Judge;
   readonly #brokers: SoakedBrokers;
-  readonly #busyJudge: Judge;
-  readonly #busyBrokers: SoakedBrokers;
-  readonly #topics: Topics[] = [];
-  #busy: CoordinatorLoad | undefined;
-  #opened = 0;
+  readonly #workloads: Workload[] = [];
   #played = 0;
 
   constructor(parts: SoakSituationsParts) {
     this.#parts = parts;
-    const [client, busyClient] = [parts.newClient(), parts.newClient()];
-    this.#judge = this.#newJudge(client);
-    this.#brokers = new SoakedBrokers(this.#judge, client);
-    const judge = this.#newJudge(busyClient);
-    this.#busyBrokers = new SoakedBrokers(judge, busyClient);
-    // A coordinator that is away has not lost an offset.
-    const eventually: Judge['eventually'] = async (read, isDone) =>
-      await judge.eventually(() => this.#busyBrokers.waitFor(preparation('a coordinator'), read), isDone);
-    const topicName = (suffix = 'busy-clients'): string => judge.topicName(suffix);
-    this.#busyJudge = { ...judge, eventually, topicName, leaveOut: this.#judge.leaveOut };
+    this.#judge = this.#newJudge();
+    this.#brokers = new SoakedBrokers(this.#judge, parts.client);
+  }
+
+  get workload(): Workload | undefined {
+    return this.#workloads.at(-1);
   }
 
   get topics(): string[] {
-    return this.#topics.flatMap(({ created }) => created);
+    return this.#workloads.flatMap(({ topics }) => topics.created);
   }
 
   /** Creates new topics. What has failed before is not waited for again. */
   async open(): Promise<void> {
     const { workload: former } = this;
     const { hasOnlyRecords, history } = this.#parts;
-    if (!hasOnlyRecords && history.findings.length === 0)
-      for (const topics of this.#topics) await topics.delete();
+    if (!hasOnlyRecords && history.findings.length === 0) await former?.topics.delete();
     const workload = new Workload(this.#judge, this.#brokers);
     for (const requirement of former?.violated ?? []) workload.violated.add(requirement);
     for (const [part, ending] of former?.endings ?? [])
       if (part !== 'situation') workload.endings.set(part, ending);
-    this.workload = workload;
-    this.#topics.push(workload.topics);
-    this.#opened += 1;
+    this.#workloads.push(workload);
     this.#played = 0;
     await fillStates(workload, this.#states(), !hasOnlyRecords);
-    this.#busy = workload.coordinators.length > 0 ? await this.#openBusy() : undefined;
   }
 
   /** Returns the broker that the situation was about. */
   async play(situation: Situation): Promise<number> {
-    const { hasOnlyRecords, history } = this.#parts;
+    const { random, hasOnlyRecords, history } = this.#parts;
     if (this.#played >= situationsPerTopic || this.workload!.endings.has('situation')) await this.open();
     const workload = this.workload!;
-    const leader = await this.#nextVictim(workload);
+    const { leader } = await workload.logs[random(workload.logs.length)]!.partition.untilLed();
     const keepsLeaders = hasOnlyRecords || !this.#judge.offers('crash');
     const scene = new Scene(workload, { victim: leader, isShort: hasOnlyRecords, keepsLeaders });
     const asked = hasOnlyRecords ? {} : situation === rest ? questionsAtRest : questions;
-    const make = (): Promise<void> => workload.attempt('situation', () => play(scene, asked, situation));
-    await (this.#busy?.during(make) ?? make());
+    await workload.attempt('situation', () => play(scene, asked, situation));
     this.#played += 1;
     this.audits += Number(!hasOnlyRecords);
     for (const [part, error] of workload.endings) {
@@ -158,50 +138,11 @@ export class SoakSituations {
         history.note({ requirement, consequence: 'stall', message });
       else this.#judge.leaveOut(`${part}: ${message}`);
     }
-    if (!history.hasLoss) await this.#auditBusy();
     return scene.victim;
   }
 
   async close(): Promise<void> {
     await this.#brokers.close();
-    await this.#busyBrokers.close();
-  }
-
-  /** A situation leaves its broker as the leader of everything, so a drawn one first gets most partitions. */
-  async #nextVictim(workload: Workload): Promise<number> {
-    const { random, session } = this.#parts;
-    const { id } = session.nodes[random(session.nodes.length)]!;
-    if (this.#played > 0)
-      await workload.attempt('moves', () =>
-        moveLeaders(workload, (_candidates, _leader, log) =>
-          workload.logs.indexOf(log) % 3 > 0 ? id : undefined,
-        ),
-      );
-    return (await workload.logs[random(workload.logs.length)]!.partition.untilLed()).leader;
-  }
-
-  async #openBusy(): Promise<CoordinatorLoad> {
-    const { session, history, random } = this.#parts;
-    const workload = new Workload(this.#busyJudge, this.#busyBrokers);
-    this.#topics.push(workload.topics);
-    const state = canFailOver(session) ? busyState : onOneBroker(busyState);
-    const shape = { partitions: 3, replicationFactor: state.replicas };
-    for (const topic of await workload.topics.create([state], () => shape))
-      for (const view of topic.partitions) workload.add(topic, view);
-    await workload.openClients(session.nodes[random(session.nodes.length)]!.id);
-    // The first rebalance could last as long as the first fault.
-    await workload.attempt('load', () => workload.group?.heartbeat(workload.rules));
-    return new CoordinatorLoad(workload, history);
-  }
-
-  async #auditBusy(): Promise<void> {
-    await this.#busy?.audit();
-    for (const [part, { ending, message }] of this.#busy?.workload.endings ?? []) {
-      this.#busy = undefined;
-      if (ending.kind === 'stopped') continue;
-      if (part === 'load') this.#judge.leaveOut(`commits and transactions during a fault: ${message}`);
-      else this.stalled ??= message;
-    }
   }
 
   /** Where the user causes the faults, only durable topics promise anything. */
@@ -212,8 +153,8 @@ export class SoakSituations {
     return session.subject.capabilities.has('crash') ? wanted : wanted.filter(isDurable);
   }
 
-  #newJudge(client: EnduringClient): Judge {
-    const { session, history, topic, claims, tell } = this.#parts;
+  #newJudge(): Judge {
+    const { session, history, client, topic, claims, tell } = this.#parts;
     const enforces: Judge['enforces'] = (id) => isEnforced(requirements[id], claims);
     const check = comparing(({ requirement, message: what, actual, expected, consequence, meaning }) => {
       const message = `${what} is ${show(actual)}, expected ${show(expected)}`;
@@ -230,7 +171,7 @@ export class SoakSituations {
       enforces,
       offers: (capability) => session.subject.capabilities.has(capability),
       eventually: async (read, isDone) => await client.lastWithin(recoveryTimeoutMs / 4, read, isDone),
-      topicName: (suffix = 'clients') => `${topic}-${this.#opened}-${suffix}`,
+      topicName: (suffix = 'clients') => `${topic}-${this.#workloads.length}-${suffix}`,
       recentExchanges: () => client.recentExchanges,
       leaveOut(part) {
         if (!leftOut.has(part)) tell(`left out ${part}`);

@@ -19,6 +19,7 @@ import { timelineOf } from '../../timeline/timeline.ts';
 import { activate } from './active-controller.ts';
 import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
+import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
@@ -62,8 +63,11 @@ class Soak {
   readonly #history: History;
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
+  #coordinated: CoordinatorLoad | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
+  /** Why groups or transactions have not run to the end. */
+  #stalled: string | undefined;
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
@@ -87,7 +91,7 @@ class Soak {
     this.#driver = new SoakSituations({
       ...common,
       session,
-      newClient: () => this.#newClient(),
+      client: this.#newClient(),
       claims: { profiles, release: session.release, ...(session.zookeeper !== undefined && { mode: 'zk' }) },
       hasOnlyRecords: this.#hasOnlyRecords,
       tell: options.progress,
@@ -104,7 +108,7 @@ class Soak {
       await this.#loadAndDisturb();
       await this.#readBack();
       isReadBack = true;
-      undecided = this.#driver.stalled;
+      undecided = this.#stalled;
       if (this.#outlivesSoak && !this.#options.isDebugged) await this.#deleteTopics();
     } catch (error) {
       undecided = await this.#explain(error);
@@ -148,7 +152,10 @@ class Soak {
     const readers = Promise.all(
       this.#targets().map(async (target) => await consume(target, () => this.#isOver)),
     );
-    const others = this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers);
+    const others = Promise.all([
+      this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
+      this.#coordinated?.runUntil(() => this.#areFaultsOver).catch(this.#noteStall),
+    ]);
     await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
     this.#areFaultsOver = true;
     await others;
@@ -160,7 +167,10 @@ class Soak {
   async #readBack(): Promise<void> {
     const problems: string[] = [];
     this.#tell('reading everything again');
-    await Promise.all(this.#targets().map(readAgain));
+    await Promise.all([
+      ...this.#targets().map(readAgain),
+      this.#stalled ?? this.#coordinated?.readBack().catch(this.#noteStall),
+    ]);
     if (!this.#history.hasLoss && this.#hasKafkaFiles) {
       await this.#faults.recovered();
       this.#tell('comparing the logs of all replicas');
@@ -172,6 +182,12 @@ class Soak {
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
     for (const message of problems) this.#history.note({ message });
   }
+
+  /** The records are still judged. */
+  readonly #noteStall = (error: unknown): void => {
+    if (!(error instanceof Stalled)) throw error;
+    this.#stalled = error.message;
+  };
 
   get #hasOnlyRecords(): boolean {
     return this.#options.hasOnlyRecords ?? this.#options.script !== undefined;
@@ -193,7 +209,7 @@ class Soak {
   }
 
   get #topics(): string[] {
-    return [this.#topic, ...this.#driver.topics];
+    return [this.#topic, ...(this.#coordinated?.topics ?? []), ...this.#driver.topics];
   }
 
   /** Topics are created meanwhile, and the active controller is killed. */
@@ -238,7 +254,17 @@ class Soak {
     this.#isIdempotent = this.#session.common('InitProducerId') !== undefined;
     if (this.#hasOnlyRecords) return;
     // An API that is advertised may not be served.
-    this.#isIdempotent = this.#driver.workload!.idempotent.length > 0;
+    const { idempotent, transactional, group } = this.#driver.workload!;
+    this.#isIdempotent = idempotent.length > 0;
+    this.#coordinated = new CoordinatorLoad({
+      hasGroups: group !== undefined,
+      hasTransactions: transactional.length > 0,
+      history: this.#history,
+      newClient: () => this.#newClient(),
+      topic: this.#topic,
+      random: chanceOf(this.#options.seed, 'transactions'),
+    });
+    for (const topic of this.#coordinated.topics) await createTopic(client, topic, ids);
   }
 
   async #deleteTopics(): Promise<void> {

@@ -1,0 +1,85 @@
+/**
+ * Commits rising offsets during a soak, and reads them back at its end.
+ *
+ * Shape   a commit without a response may take effect after a later one. So a group gets no commit after its first failure, and the
+ *         committer goes on with a new group. Each group must then keep its last acknowledged offset, or have the one after it.
+ */
+import { offsetsOf } from '../../testkit/groups/commits.ts';
+import type { EnduringClient } from './enduring-client.ts';
+import type { History } from './history.ts';
+
+const pauseMs = 20;
+/** A new coordinator may return an earlier offset until its high watermark has caught up. */
+const mostLooks = 100;
+const partition = 0;
+
+export class Committer {
+  readonly #client: EnduringClient;
+  readonly #history: History;
+  readonly #topic: string;
+  readonly #process: string;
+  /** The last acknowledged offset of each group. */
+  readonly #acknowledged = new Map<string, number>();
+
+  constructor(client: EnduringClient, history: History, topic: string, process: string) {
+    this.#client = client;
+    this.#history = history;
+    this.#topic = topic;
+    this.#process = process;
+  }
+
+  async commitUntil(isOver: () => boolean): Promise<void> {
+    for (let count = 0; !isOver(); count++) {
+      const group = `${this.#topic}-${this.#process}-${count}`;
+      while (!isOver() && (await this.#offsetOf(group)) === undefined) await this.#client.pause();
+      for (let offset = 1; !isOver() && (await this.#commit(group, offset)); offset++)
+        await this.#client.pause(pauseMs);
+      await this.#client.pause();
+    }
+  }
+
+  /** Records the offset that each group has after all faults. */
+  async readBack(): Promise<void> {
+    for (const [group, acknowledged] of this.#acknowledged) {
+      let looks = 0;
+      const offset = await this.#client.until(`${group} has no coordinator`, async () => {
+        const found = await this.#offsetOf(group);
+        return found !== undefined && (found >= acknowledged || ++looks === mostLooks) ? found : undefined;
+      });
+      this.#history.record({ op: 'committed', ...this.#place(group), offset });
+    }
+  }
+
+  #place(group: string): { process: string; group: string; topic: string; partition: number } {
+    return { process: this.#process, group, topic: this.#topic, partition };
+  }
+
+  async #commit(group: string, offset: number): Promise<boolean> {
+    const body = { groupId: group, topics: offsetsOf(this.#topic, partition, BigInt(offset)) };
+    const version = this.#client.version('OffsetCommit', 8);
+    const { errorCode } = await this.#client.askCoordinator('group', group, ['OffsetCommit', version, body]);
+    this.#history.record({
+      op: 'commit',
+      ...this.#place(group),
+      offset,
+      result: errorCode === 0 ? 'ok' : 'unknown',
+    });
+    if (errorCode !== 0) return false;
+    this.#acknowledged.set(group, offset);
+    this.#history.commits++;
+    return true;
+  }
+
+  async #offsetOf(group: string): Promise<number | undefined> {
+    const topics = [{ name: this.#topic, partitionIndexes: [partition] }];
+    const version = this.#client.version('OffsetFetch', 7);
+    const body = { groupId: group, topics, ...(version === 7 ? { requireStable: true } : {}) }; // AMB-GOF-2
+    const { response, errorCode } = await this.#client.askCoordinator('group', group, [
+      'OffsetFetch',
+      version,
+      body,
+    ]);
+    const row = errorCode === 0 ? response?.topics?.[0]?.partitions[0] : undefined;
+    return row && Number(row.committedOffset);
+  }
+}
