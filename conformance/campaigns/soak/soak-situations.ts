@@ -15,6 +15,7 @@ import { play, type Questions } from '../../situations/play.ts';
 import { questions } from '../../situations/questions.ts';
 import { Scene, type Situation } from '../../situations/scene.ts';
 import { onOneBroker, plainState, states } from '../../situations/states.ts';
+import { moveLeaders } from '../../situations/steps/moves.ts';
 import { fillStates } from '../../situations/table.ts';
 import type { Judge } from '../../situations/workload/judge.ts';
 import { advance } from '../../situations/workload/progress.ts';
@@ -117,10 +118,10 @@ export class SoakSituations {
 
   /** Returns the broker that the situation was about. */
   async play(situation: Situation): Promise<number> {
-    const { random, hasOnlyRecords, history } = this.#parts;
+    const { hasOnlyRecords, history } = this.#parts;
     if (this.#played >= situationsPerTopic || this.workload!.endings.has('situation')) await this.open();
     const workload = this.workload!;
-    const { leader } = await workload.logs[random(workload.logs.length)]!.partition.untilLed();
+    const leader = await this.#nextVictim(workload);
     const keepsLeaders = hasOnlyRecords || !this.#judge.offers('crash');
     const scene = new Scene(workload, { victim: leader, isShort: hasOnlyRecords, keepsLeaders });
     const asked = hasOnlyRecords ? {} : situation === rest ? questionsAtRest : questions;
@@ -143,6 +144,19 @@ export class SoakSituations {
 
   async close(): Promise<void> {
     await this.#brokers.close();
+  }
+
+  /** A situation leaves its broker as the leader of everything, so a drawn one first gets most partitions. */
+  async #nextVictim(workload: Workload): Promise<number> {
+    const { random, session } = this.#parts;
+    const { id } = session.nodes[random(session.nodes.length)]!;
+    if (this.#played > 0)
+      await workload.attempt('moves', () =>
+        moveLeaders(workload, (_candidates, _leader, log) =>
+          workload.logs.indexOf(log) % 3 > 0 ? id : undefined,
+        ),
+      );
+    return (await workload.logs[random(workload.logs.length)]!.partition.untilLed()).leader;
   }
 
   /** Where the user causes the faults, only durable topics promise anything. */
