@@ -139,7 +139,10 @@ test('after a second crash, cases that wait in vain do not all do so one after t
   const cases = ids.map((id) => make(`metadata/${id}`, run));
   const options = { jobs: 4, timeoutScale: 0.01, hasRoom: () => true };
   const { results } = await outcomeOf({ lifecycle: true }, cases, options);
-  expect(results.map(({ verdict }) => verdict).sort()).toEqual(['crash', 'fail', 'fail', 'fail']);
+  expect(
+    results.map(({ verdict }) => verdict).sort(),
+    results.map(({ reason }) => reason).join('\n'),
+  ).toEqual(['crash', 'fail', 'fail', 'fail']);
   expect(mostWaiting).toBeGreaterThan(1);
 });
 

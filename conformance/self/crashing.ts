@@ -29,9 +29,13 @@ export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Su
   let isAlive = true;
   let crashes = 0;
   let connections = 0;
+  /** Only one, because a second timer could end the next cluster. */
+  let ending: NodeJS.Timeout | undefined;
   const answers = new Map<number, Promise<Received>>();
   const waiting = new Set<(received: Received) => void>();
   const end = (): void => {
+    clearTimeout(ending);
+    ending = undefined;
     isAlive = false;
     for (const resolve of waiting) resolve({ closed: true });
     waiting.clear();
@@ -53,7 +57,7 @@ export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Su
     } catch {
       if (once && crashes > 0) return Promise.resolve({ closed: true });
       crashes++;
-      setTimeout(end, endAfterMs);
+      ending ??= setTimeout(end, endAfterMs);
       return new Promise((resolve) => waiting.add(resolve));
     }
   };
