@@ -15,6 +15,7 @@ import { grouped } from '../../conformance/runner/grouped.ts';
 import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/known-faults.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';
+import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
@@ -44,7 +45,9 @@ export function explainCommand(): Command {
     .addHelpText('after', helpText(examples))
     .action(async (id: string) => {
       const suite: readonly Explained[] = [...(await loadSuite()), ...clientCases];
-      const definition = suite.find((each) => each.id === id.split('[')[0]);
+      const replacement = replacedCases.get(id);
+      if (replacement) process.stdout.write(`${id} is the cell ${replacement.cell}.\n\n`);
+      const definition = suite.find((each) => each.id === (replacement?.caseId ?? id.split('[')[0]));
       const known = id.toUpperCase() in requirements ? (id.toUpperCase() as RequirementId) : undefined;
       const api = apiNamed(id);
       if (definition) process.stdout.write(explainCase(definition));

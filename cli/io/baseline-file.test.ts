@@ -20,3 +20,9 @@ test.each(['', '# none yet\n', 'failures:\n', 'failures: []', 'schemaVersion: 1\
 test.each(['failure:\n', 'schemaVersion: 9\nfailures:\n', 'text'])('%j is refused', (text) =>
   expect(() => read(text)).toThrow('is not a baseline'),
 );
+
+test('the row of a replaced case stands for the situation that has its cell', () => {
+  const row = 'requirement: REP-018, diagnosis: equals, reason: later';
+  const text = `schemaVersion: 1\nfailures: [{ ${row}, cases: [replication/producers-after-truncation] }]`;
+  expect(read(text).failures[0].cases).toEqual(['situations/pause[situation=truncated-at-start]']);
+});

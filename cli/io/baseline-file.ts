@@ -8,6 +8,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
+import { currentName } from '../../conformance/runner/replaced-cases.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from './output-file.ts';
@@ -34,11 +35,13 @@ export function readBaseline(path: string): Baseline {
   if (content === null) return emptyBaseline;
   const hasNone =
     content.failures === null || (Array.isArray(content.failures) && content.failures.length === 0);
-  return checked<Baseline>(
+  const baseline = checked<Baseline>(
     baselineSchema,
     hasNone ? { ...emptyBaseline, ...content, failures: [] } : content,
     refuse,
   );
+  const failures = baseline.failures.map((row) => ({ ...row, cases: row.cases.map(currentName) }));
+  return { ...baseline, failures };
 }
 
 /** Writes a baseline with a comment that explains it. */

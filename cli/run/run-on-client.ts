@@ -55,6 +55,7 @@ export async function runOnClient(
       session,
       cases,
       select: selection.select,
+      skip: selection.skip,
       claims,
       seed,
       jobs,

@@ -204,7 +204,7 @@ export const replicationMutants: readonly Mutant[] = [
     file: 'reference/storage/log/truncate.ts',
     from: 'state.transactions = loaded.transactions;',
     to: '',
-    killedBy: 'replication/producers-after-truncation',
+    killedBy: 'situations/pause',
   },
   {
     id: 'REP-019-a',

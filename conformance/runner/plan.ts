@@ -17,6 +17,7 @@ import { zstdApis } from '../testkit/records/batches.ts';
 import { configOf } from './background-work.ts';
 import { brokersFor, formFor, lackOf } from './case-needs.ts';
 import { grouped } from './grouped.ts';
+import { replacedCases } from './replaced-cases.ts';
 import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
@@ -62,6 +63,17 @@ export function parsePattern(text: string): Pattern {
   return { id: new RegExp(`^${escaped}(?:/.*)?$`), axes };
 }
 
+/** A pattern that matches the id of a replaced case also stands for its cell. */
+export const parsePatterns = (texts: readonly string[]): Pattern[] =>
+  texts
+    .map(parsePattern)
+    .flatMap((pattern) => [
+      pattern,
+      ...[...replacedCases]
+        .filter(([id, { caseId }]) => wantsAxis([pattern], id, {}) && !pattern.id.test(caseId))
+        .map(([, { cell }]) => parsePattern(cell)),
+    ]);
+
 const matchesId = (patterns: readonly Pattern[], id: string): boolean =>
   patterns.some((pattern) => pattern.id.test(id));
 
@@ -100,19 +112,13 @@ export function levelOf(definition: Pick<CaseFacts, 'checks'>): Level {
 
 /** The selected cases, in the order of their ids. */
 export function selectCases<Case extends CaseFacts>(all: readonly Case[], selection: Selection): Case[] {
-  const select = selection.select.map(parsePattern);
-  const skip = selection.skip.map(parsePattern);
+  const select = parsePatterns(selection.select);
+  const skip = parsePatterns(selection.skip);
   const reqs = selection.reqs.map((id) => knownRequirement(id));
-  const sources: [readonly string[], readonly Pattern[]][] = [
-    [selection.select, select],
-    [selection.skip, skip],
-  ];
-  for (const [texts, patterns] of sources) {
-    for (const [i, pattern] of patterns.entries()) {
-      if (!all.some((definition) => pattern.id.test(definition.id))) {
-        throw new BadSelection(`The pattern "${texts[i]}" matches no case.`);
-      }
-    }
+  for (const text of [...selection.select, ...selection.skip]) {
+    const patterns = parsePatterns([text]);
+    if (!all.some(({ id }) => matchesId(patterns, id)))
+      throw new BadSelection(`The pattern "${text}" matches no case.`);
   }
   const chosen = all.filter(
     (definition) =>

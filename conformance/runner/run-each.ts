@@ -15,7 +15,9 @@ interface WithAxes {
   readonly axes?: Readonly<Record<string, readonly string[]>>;
 }
 
-export interface EachOptions<Case> extends RunFacts, Pick<RunOptions, 'select' | 'failFast' | 'signal'> {
+export interface EachOptions<Case>
+  extends RunFacts,
+    Pick<RunOptions, 'select' | 'skip' | 'failFast' | 'signal'> {
   readonly cases: readonly Case[];
   readonly started: (definition: Case, axis: Axis) => void;
   readonly judged: (result: CaseResult) => void;
@@ -68,10 +70,13 @@ export async function runEach<Case extends CaseFacts & WithAxes>(
   };
   const permits = new Permits(jobs);
   const patterns = options.select.map(parsePattern);
+  const skip = (options.skip ?? []).map(parsePattern);
   await Promise.all(
     options.cases.flatMap((definition) => {
       const axes = skipsAxes?.(definition) ? [{}] : axesOf(definition, patterns);
-      return axes.map((axis) => permits.use(() => runOnce(definition, axis)));
+      return axes
+        .filter((axis) => !wantsAxis(skip, definition.id, axis))
+        .map((axis) => permits.use(() => runOnce(definition, axis)));
     }),
   );
   for (const repeat of repetitions) if (!isStopped()) keep(await repeat());

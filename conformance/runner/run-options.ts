@@ -42,9 +42,10 @@ export interface JudgedRun {
 
 export interface RunOptions {
   readonly subject: Subject;
-  /** The selected cases. `select` is also needed, because its patterns can restrict axis values. */
+  /** The selected cases. `select` and `skip` are also needed, because their patterns can restrict axis values. */
   readonly cases: readonly CaseDefinition[];
   readonly select: readonly string[];
+  readonly skip?: readonly string[];
   readonly claims: Claims;
   readonly allowCrash: boolean;
   readonly jobs: number;

@@ -19,11 +19,12 @@ import {
   expandAxes,
   type Group,
   groupCases,
-  parsePattern,
+  parsePatterns,
   type Refusal,
   refusalOf,
   selectedAxes,
   sizeOf,
+  wantsAxis,
 } from './plan.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun } from './result.ts';
 import type { Round } from './rounds.ts';
@@ -201,7 +202,10 @@ export class Run {
       if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
-    const wanted = selectedAxes(this.#options.select.map(parsePattern), definition, values);
+    const skip = parsePatterns(this.#options.skip ?? []);
+    const wanted = selectedAxes(parsePatterns(this.#options.select), definition, values).filter(
+      (axis) => !wantsAxis(skip, definition.id, axis),
+    );
     this.#options.listener.expanded?.(definition.id, wanted.length);
     const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
     if (isBrief && wanted.slice(1).some(isOpen)) this.#partly.add(definition.id);

@@ -1,7 +1,9 @@
 /** Tests the cases `situations/*` on correct clusters of several designs. Other tests run the first situation of each. */
 
 import { expect, test } from 'vitest';
+import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { replicationMutants } from '../../conformance/mutants/replication.ts';
 import { isViolation } from '../../conformance/runner/checks.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -99,3 +101,30 @@ test.each([
 ])('%s, which would run nothing, is refused', (pattern, message) =>
   expect(() => selectCases(cases, { select: [pattern], skip: [], reqs: [], levels: [] })).toThrow(message),
 );
+
+test.each([
+  ['replication/producers-after-truncation', 'REP-018'],
+  ['replication/producers-after-*', 'REP-018'],
+])('%s selects a cell that passes %s, and fails it on a mutant', limits, async (pattern, id) => {
+  const select = [pattern];
+  const selected = selectCases(cases, { select, skip: [], reqs: [], levels: [] });
+  const verdictsOn = async (subject) => {
+    const { results } = await simRun(subject, selected, {}, { claims: isrClaims, select });
+    expect(results).toHaveLength(1);
+    return results[0].checks.filter(({ req }) => req === id).map(({ verdict }) => verdict);
+  };
+  expect(await verdictsOn(await openEqualNodes(seed)), command).toEqual(['pass']);
+  const mutant = replicationMutants.find((each) => each.id === `${id}-a`);
+  expect(await verdictsOn(await openMutant(mutant, 'builtin:mutant', seed)), command).toContain('fail');
+});
+
+test('--skip leaves out single cells, also by the id of a replaced case', limits, async () => {
+  const pause = cases.filter(({ id }) => id === 'situations/pause');
+  const options = {
+    claims: isrClaims,
+    select: ['replication/*', 'situations/pause[situation=paused,state=plain,question=ends]'],
+    skip: ['replication/producers-after-truncation'],
+  };
+  const { results } = await simRun(await openEqualNodes(seed), pause, {}, options);
+  expect(results.map(({ axes }) => axes.question)).toEqual(['ends']);
+});

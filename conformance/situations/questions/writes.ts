@@ -7,6 +7,8 @@ import { loweredLimit } from '../workload/progress.ts';
 import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere, mapped } from '../workload/requests.ts';
 import { nameOf, sendAll, type Writer } from '../workload/writers.ts';
 
+const mostTruncatedRecords = 32;
+
 const flaws = [
   ['gap', 'IDM-002', 'a gap in its sequence', 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
   ['old-epoch', 'IDM-003', 'an earlier producer epoch', 'INVALID_PRODUCER_EPOCH'],
@@ -27,6 +29,9 @@ export async function writes(scene: Scene): Promise<Moments> {
       // The unacknowledged batch of an idle partition is sent again to the broker that may have truncated it.
       const atVictim = brokers.isWhole ? await ledBy(brokers, all, scene.victim) : [];
       const logs = all.filter((log) => !log.state.isIdle || atVictim.includes(log));
+      // Once other records have its offset, a leader that takes it for a duplicate responds without waiting.
+      const truncated = atVictim.filter((log) => !workload.writerFor(log, 1).isSettledIn(log));
+      await workload.plain.writeAll(truncated, mostTruncatedRecords);
       for (const writer of [...workload.idempotent, ...(dormant ? [dormant] : [])])
         await writer.retryAll(logs);
       if (dormant)

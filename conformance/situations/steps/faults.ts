@@ -9,7 +9,7 @@ import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
 import { durableLogs, expectHandOver, getLeaders, hold, mayHold } from './failover.ts';
 import { changeReplicas, moveLeaders, toNext } from './moves.ts';
-import { loseWithRequests, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
+import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
 /** Longer than voters wait for their leader, and shorter than a session. */
 const awayMs = 2_500;
@@ -97,6 +97,7 @@ export async function diverge(
 ): Promise<void> {
   await strand(scene, leader, followers);
   await scene.lose(how, leader);
+  noteDivergence(scene, leader);
   await scene.bringBack(...followers);
   if (await mayHold(scene)) await hold(scene);
 }

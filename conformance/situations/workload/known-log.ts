@@ -32,6 +32,8 @@ export interface SentBatch {
   isAcknowledged?: boolean;
   /** The requirement by which a broker has refused it, and must not have stored it. */
   refusedBy?: RequirementId;
+  /** The former leader that has appended it without its followers. */
+  truncatedBy?: number;
   /** Its base offset, if an acknowledgement has named one. */
   offset?: bigint;
 }

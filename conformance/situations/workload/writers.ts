@@ -215,7 +215,9 @@ export class Writer {
     const { partition } = log;
     if (log.isRetired || log.isStalled) return;
     const attempt = async (leader: number): Promise<number | undefined> => {
-      const errors = await sendAll(leader, new Map([[log, await next()]]));
+      const sent = await next();
+      const keptBy = sent.truncatedBy === leader ? 'REP-018' : undefined;
+      const errors = await sendAll(leader, new Map([[log, sent]]), undefined, keptBy);
       this.hasLostRequest ||= errors.size === 0;
       return errors.get(log);
     };
