@@ -16,7 +16,8 @@ export interface ApacheAddress {
 const option = /^(?:mode=(?:zk|mixed|kraft)|controllers=[1-9])$/;
 
 /** Whether a release can only be run with ZooKeeper. */
-const needsZooKeeper = (release: string): boolean => Number(release.split('.')[0]) < 3;
+export const needsZooKeeper = (release: string): boolean => Number(release.split('.')[0]) < 3;
+export const hasZooKeeperMode = (release: string): boolean => Number(release.split('.')[0]) < 4;
 
 /** The parts of the address, or a sentence with what is wrong. */
 export function parseApacheAddress(address: string): ApacheAddress | string {
@@ -31,7 +32,7 @@ export function parseApacheAddress(address: string): ApacheAddress | string {
   const options = new URLSearchParams(query);
   const mode = options.get('mode') ?? (needsZooKeeper(release) ? 'zk' : 'kraft');
   const controllers = options.get('controllers');
-  if (mode !== 'kraft' && Number(release.split('.')[0]) >= 4)
+  if (mode !== 'kraft' && !hasZooKeeperMode(release))
     return `Apache Kafka ${release} has no ZooKeeper mode: choose 3.9.2 or an older release.`;
   if (mode === 'kraft' && needsZooKeeper(release))
     return `Apache Kafka ${release} needs ZooKeeper: leave out ?mode=kraft.`;

@@ -41,7 +41,7 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
     const { release } = parsed;
     const toolchain = resolveToolchain(release, progress);
     const isKraft = parsed.mode === 'kraft';
-    if (isKraft) await prepareClassArchive(toolchain, release, join(workDirectory, 'archive'), progress);
+    await prepareClassArchive(toolchain, release, join(workDirectory, 'archive'), progress);
     const jvms = new BrokerJvms({
       toolchain,
       release,

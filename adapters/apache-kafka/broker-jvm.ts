@@ -113,7 +113,7 @@ export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
   ...(existsSync(classArchive) ? [`-XX:SharedArchiveFile=${classArchive}`] : []),
 ];
 
-/** For a JVM that lives for a few cases: fewer collections, compilations and checks of classes save a quarter of a start. */
+/** For a JVM that lives for a few cases: fewer collections, compilations, checks of classes and page faults shorten its start. */
 export const shortLifeFlags: readonly string[] = [
   '-Xms160m',
   '-Xmn80m',
@@ -122,6 +122,8 @@ export const shortLifeFlags: readonly string[] = [
   '-XX:-UsePerfData',
   '-XX:+UnlockDiagnosticVMOptions',
   '-XX:-BytecodeVerificationRemote',
+  '-XX:ArchiveRelocationMode=0',
+  ...(process.platform === 'linux' ? ['-XX:+UseTransparentHugePages'] : []),
 ];
 
 /** Whether a process holds TCP sockets, or files below a directory. Where the system does not say, it may. */
@@ -133,6 +135,9 @@ function holdsAnything(pid: number, directory: string): boolean {
   }
 }
 
+/** A broker that stops leaves the segments open that it was about to delete. The next one does not need them. */
+const awaitsDeletion = /-delete\/[^/]+$|\.deleted$| \(deleted\)$/;
+
 function holdsOnLinux(pid: number, directory: string): boolean {
   const targets = readdirSync(`/proc/${pid}/fd`).map((file) => {
     try {
@@ -141,7 +146,7 @@ function holdsOnLinux(pid: number, directory: string): boolean {
       return ''; // It was closed meanwhile.
     }
   });
-  if (targets.some((target) => target.startsWith(directory))) return true;
+  if (targets.some((target) => target.startsWith(directory) && !awaitsDeletion.test(target))) return true;
   const inodes = targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
   const tables = ['tcp', 'tcp6'].map((name) => `/proc/${pid}/net/${name}`).filter((path) => existsSync(path));
   // The tenth column of these tables is the inode.

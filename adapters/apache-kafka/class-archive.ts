@@ -1,20 +1,24 @@
 /**
  * The class data archive of a release: JVMs that map it need half the processor time until their broker answers.
  *
- * Shape   written once into the cache, by a JVM that has started and stopped a broker.
+ * Shape   written once into the cache, by a JVM whose broker has served clients in each mode of the release.
  * Errors  none: without an archive brokers start slowly.
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { hasZooKeeperMode, needsZooKeeper } from './address.ts';
 import { ApacheBroker } from './broker.ts';
 import { BrokerJvms } from './broker-jvm.ts';
+import { ApacheCluster, type ClusterParts, type RunningCluster } from './cluster.ts';
 import type { Toolchain } from './toolchain.ts';
+import { runWarmUpClients } from './warm-up-clients.ts';
+import { ZkCluster } from './zk-cluster.ts';
 
-/** Makes the archive where there is none. `directory` is for the broker, and is removed. */
+/** Makes the archive where there is none. `home` is for the broker, and is removed. */
 export async function prepareClassArchive(
   toolchain: Toolchain,
   release: string,
-  directory: string,
+  home: string,
   progress: (line: string) => void,
 ): Promise<void> {
   const { classArchive } = toolchain;
@@ -22,16 +26,33 @@ export async function prepareClassArchive(
   progress(`Preparing faster startup of Apache Kafka ${release} (once) …`);
   const draft = `${classArchive}.${process.pid}`;
   const flags = [`-XX:ArchiveClassesAtExit=${draft}`];
-  const jvms = new BrokerJvms({ toolchain, release, directory, flags, reuse: true });
-  mkdirSync(directory, { recursive: true });
+  const jvms = new BrokerJvms({ toolchain, release, directory: home, flags, reuse: true });
+  const parts = { home, release, toolchain, jvms };
+  mkdirSync(home, { recursive: true });
   try {
-    const broker = new ApacheBroker(join(directory, 'broker'), release, toolchain, [], jvms);
-    await broker.format();
-    await broker.start({});
-    await broker.stop('clean');
+    if (!needsZooKeeper(release)) {
+      const broker = new ApacheBroker(join(home, 'broker'), release, toolchain, [], jvms);
+      await loadClasses(ApacheCluster.ofOne(broker), parts);
+    }
+    if (hasZooKeeperMode(release)) await loadClasses(new ZkCluster(1, parts), parts);
     await jvms.close('orderly');
     if (existsSync(draft)) renameSync(draft, classArchive);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    await jvms.close();
+    rmSync(home, { recursive: true, force: true });
+  }
+}
+
+/** The second start loads the classes that read logs and the state of coordinators. */
+async function loadClasses(cluster: RunningCluster, { toolchain, home }: ClusterParts): Promise<void> {
+  try {
+    await cluster.start({ 'log.cleaner.backoff.ms': '100' });
+    const address = cluster.addresses[0]!;
+    await runWarmUpClients(toolchain, home, address);
+    await cluster.node(address.id).stop('clean');
+    await cluster.startNode(address.id);
+    await cluster.node(address.id).stop('clean');
+  } finally {
+    await cluster.discard('kill');
   }
 }

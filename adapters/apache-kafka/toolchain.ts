@@ -49,7 +49,7 @@ export function resolveToolchain(release: string, progress: (line: string) => vo
     java,
     classPath: (host === undefined ? jars : [...jars, host]).join(delimiter),
     hasHost: host !== undefined,
-    classArchive: join(cacheDirectory, `broker-${hostVersion}.jsa`),
+    classArchive: join(cacheDirectory, `warm-broker-${hostVersion}.jsa`),
   };
 }
 

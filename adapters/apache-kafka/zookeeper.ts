@@ -14,6 +14,7 @@ import { OutputLog } from '../common/output-log.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
 import { Refused } from '../common/subject.ts';
 import { ask } from './asking.ts';
+import { quickStartFlags, shortLifeFlags } from './broker-jvm.ts';
 import { followJvm } from './log-file.ts';
 import { loggingFlags } from './logging.ts';
 import type { Toolchain } from './toolchain.ts';
@@ -70,7 +71,7 @@ export class ZooKeeperServer {
     const file = join(this.#home, 'zoo.cfg');
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, lines.join(''));
-    const jvm = ['-Xms32m', '-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+    const jvm = [...quickStartFlags(this.#toolchain), ...shortLifeFlags];
     const flags = [...jvm, ...loggingFlags(this.#home, this.#release, 'zookeeper')];
     const main = ['-cp', this.#toolchain.classPath, zooKeeperMain, file];
     const server = new ManagedProcess(this.#toolchain.java, [...flags, ...main], { cwd: this.#home });
