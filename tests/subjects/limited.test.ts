@@ -29,6 +29,7 @@ test.each([
   ['min:InitProducerId:5', 'guarantees/transactions', 'pass'],
   ['max:Metadata:4', 'metadata/across-a-restart', 'pass'],
   ['refuses:segment.bytes,refuses:flush.messages', 'log/killed', 'pass'],
+  ['refuses:min.cleanable.dirty.ratio', 'compaction/killed', 'pass'],
   ['refuses:segment.bytes,max:Produce:3', 'log/restarted', 'pass'],
   ['clamps:segment.bytes:1048576', 'compaction/last-value-stays', 'pass'],
   ['clamps:segment.bytes:1048576', 'retention/by-size', 'pass'],
@@ -58,6 +59,7 @@ test.each([
 test.each([
   ['clamps:segment.bytes:1048576', 'MARK-007-b'],
   ['clamps:segment.bytes:1048576', 'LOF-003-b'],
+  ['clamps:segment.bytes:1048576', 'RCV-001-a'],
   ['ignores:min.insync.replicas', 'ISR-001-a'],
   ['ignores:min.insync.replicas', 'ELE-001-a'],
   ['fault:admits-at-once', 'GRP-009-a'],

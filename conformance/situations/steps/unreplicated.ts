@@ -98,7 +98,8 @@ export async function strand(scene: Scene, leader: number, followers: readonly n
 /** The leader is lost, and has to truncate the batches that it has not acknowledged. */
 export function noteDivergence({ workload }: Scene, leader: number): void {
   for (const { sent } of workload.logs.filter(({ divergesAt }) => divergesAt !== undefined))
-    for (const batch of sent.values()) if (batch.producer && !batch.isAcknowledged) batch.truncatedBy = leader;
+    for (const batch of sent.values())
+      if (batch.producer && !batch.isAcknowledged) batch.truncatedBy = leader;
 }
 
 /** Only the ISR model promises that a leader waits for each follower. */

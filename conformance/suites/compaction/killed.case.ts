@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
 
 const kills = 3;
 /** Large enough that the cleaner needs several reads for a segment. */
@@ -10,7 +11,7 @@ const grown = ([key, value]: Row): Row => [key, value!.padEnd(1_500, '.')];
 export default defineCase({
   id: 'compaction/killed',
   why: `A crash during cleaning leaves old and new segment files, of which recovery has to use exactly one set.`,
-  checks: ['CMP-010', 'CMP-001', 'CMP-002'],
+  checks: ['CMP-010', 'CMP-001', 'CMP-002', 'CMP-019'],
   needs: ['lifecycle', 'crash'],
   waitsFor: ['compaction'],
   // The cleaner is so slow that every kill interrupts it.
@@ -22,6 +23,15 @@ export default defineCase({
     const { client, cluster, expect, evidence, random, topicName } = context;
     const configs = { 'flush.messages': '1', 'file.delete.delay.ms': '500' };
     const table = await Table.create(context, topicName(), configs, segmentBytes);
+    const expectKept = (batches: readonly ParsedBatch[], when: string): bigint[] => {
+      table.expectWhole(batches, when);
+      const offsets = batches.flatMap(({ records }) => records.map(({ offset }) => offset));
+      const found = new Set(offsets);
+      expect('CMP-010', offsets.length, `records ${when}, each counted once`, 'records').equals(found.size);
+      const lost = table.survivingOffsets.filter((offset) => !found.has(offset));
+      expect('CMP-010', lost, `lost offsets ${when} that cleaning had to keep`, 'lost-records').equals([]);
+      return offsets;
+    };
     for (let kill = 1; kill <= kills; kill++) {
       for (let at = 0; at < 7; at++) {
         const lasting = rowsOf(30, 30, kill, `${kill}.${at}-`);
@@ -32,24 +42,13 @@ export default defineCase({
       await client.sleep(1_000 * kill + 500 + random(1_000));
       await cluster.restart(await client.leaderOf(table.topic), 'kill');
       await untilServed(client, table.topic);
-      const batches = await table.read();
-      table.expectWhole(batches, `after kill ${kill}`);
-      const offsets = batches.flatMap(({ records }) => records.map(({ offset }) => offset));
-      const found = new Set(offsets);
-      expect('CMP-010', offsets.length, `records after kill ${kill}, each counted once`, 'records').equals(
-        found.size,
-      );
-      const lost = table.survivors.filter(({ offset }) => !found.has(offset)).map(({ offset }) => offset);
-      expect(
-        'CMP-010',
-        lost,
-        `lost offsets after kill ${kill} that cleaning had to keep`,
-        'lost-records',
-      ).equals([]);
+      expectKept(await table.read(), `after kill ${kill}`);
       evidence('kills');
     }
     const end = (await client.listOffset(table.topic, 0, special.latest)).offset;
     expect('CMP-010', end, 'log end offset').equals(BigInt(table.sent.length));
-    table.expectWhole(await table.cleaned('CMP-010', 'remaining offsets in the end'), 'in the end');
+    const { length } = table.survivors;
+    const remaining = expectKept(await table.readUntil((found) => found.length <= length), 'in the end');
+    expect('CMP-019', remaining.length, 'remaining records in the end', 'cleaned-log').atMost(length);
   },
 });

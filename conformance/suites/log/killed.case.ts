@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { regularSegmentBytes } from '../../driver/topic-settings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -9,6 +10,9 @@ import { segmentSetting } from '../../testkit/records/segments.ts';
 
 /** The number of batches that are acknowledged one by one, and of those that are in flight when the broker is killed. */
 const [acknowledgedBatches, inFlight] = [30, 5];
+/** The acknowledged batches fill more than a regular segment, because a broker may raise a smaller size without showing it. */
+const valueBytes = 20_000;
+const shortened = (value: unknown): string => String(value).replace(/x+/, ({ length }) => `(${length} x)`);
 
 export default defineCase({
   id: 'log/killed',
@@ -21,15 +25,18 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
-    const small = await segmentSetting(client, topicName('probe'), 4_096);
+    const small = await segmentSetting(client, topicName('probe'), regularSegmentBytes / 4);
     const { settings } = await client.createTopic(topic, {
-      optionalConfigs: { ...small, 'flush.messages': '1' },
+      optionalConfigs: {
+        ...(small ?? { 'segment.bytes': String(regularSegmentBytes) }),
+        'flush.messages': '1',
+      },
     });
     const now = await wallClock(client);
     const sent: string[] = [];
     const next = (): Uint8Array => {
-      const content = records(2, now, `${sent.length}-`.padEnd(120, 'x'));
-      sent.push(...content.map(({ value }) => String(value)));
+      const content = records(2, now, `${sent.length}-`.padEnd(valueBytes, 'x'));
+      sent.push(...content.map(({ value }) => shortened(value)));
       return batch(content);
     };
     const version = client.version('Produce', 12);
@@ -55,7 +62,7 @@ export default defineCase({
     expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);
     expect(
       'RCV-001',
-      found.map(({ offset, value }) => [offset, value]),
+      found.map(({ offset, value }) => [offset, shortened(value)]),
       'offsets and values, compared with the first ones that were sent',
       'records',
     ).equals(sent.slice(0, found.length).map((value, at) => [BigInt(at), value]));
