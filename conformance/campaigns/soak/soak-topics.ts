@@ -5,7 +5,7 @@
  *         may refuse Kafka's settings or more than three replicas; the topic is then created without them.
  * Errors  `SubjectUnavailable` if the cluster refuses every form of the topic.
  */
-import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
+import { errorCodes, errorName, errorRow } from '../../../spec/protocol/errors.ts';
 import { SubjectUnavailable } from '../../driver/operations.ts';
 import type { Session } from '../../driver/session.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -54,12 +54,15 @@ export async function createTopic(
   throw new SubjectUnavailable(`the cluster refuses to create the topic ${name}: ${refusal}`);
 }
 
+/** An earlier deletion may have taken effect without a response. */
+const gone: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION];
+
 /** Returns whether the cluster has deleted them all. */
 export async function deleteTopics(client: EnduringClient, topicNames: readonly string[]): Promise<boolean> {
   const version = client.version('DeleteTopics', 5);
   const answer = await askController(client, 'DeleteTopics', version, { topicNames, timeoutMs });
   const rows = (answer?.responses ?? []) as readonly Tree[];
-  return rows.length > 0 && rows.every(({ errorCode }) => errorCode === 0);
+  return rows.length > 0 && rows.every(({ errorCode }) => gone.includes(errorCode as number));
 }
 
 /** A cluster that names no broker as its controller takes the request at any. */
