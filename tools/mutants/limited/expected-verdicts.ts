@@ -79,6 +79,7 @@ const disabledMutants: Table = [
   [/-assignments$|^forces-factor$/, /^META-013-b$/], // The stopped leader must have the lowest id.
   [/^forces-factor$/, /^(IDM-007-a|META-017-b)$/], // Another replica takes over from the stopped leader.
   [/admits-at-once/, /^GRP-021-c$/], // No member waits with an id that it has not used.
+  [/^other-client-ids$/, /^ISR-001-a$/], // Without a cut the follower is paused, and the end of its session shrinks the ISR.
   // Their cases need the setting, so the runner cannot tell these failures from an effect of its absence.
   [/:min\.cleanable\.dirty\.ratio$/, /^(CMP-0(12|21|24|33)|RAS-021)-a$/],
   [/:min\.insync\.replicas$/, /^(TXN-043|ISR-009)-/],
