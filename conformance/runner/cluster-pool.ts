@@ -14,6 +14,8 @@ import type { RunOptions } from './run-options.ts';
 const mostNodesPerJob = 3;
 /** Until the load of a new node shows. */
 const settleMs = 250;
+/** A cluster that waits for reuse takes processor time from the others: in this time about as much as a new start. */
+const longestIdleMs = 30_000;
 
 /** Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster beside the others. */
 export interface Task {
@@ -28,6 +30,7 @@ export class ClusterPool {
   readonly #jobs: number;
   readonly #others = new Set<ClusterHost>();
   readonly #idle: ClusterHost[];
+  readonly #idleSinceMs = new WeakMap<ClusterHost, number>();
   readonly #running = new Set<Promise<void>>();
   readonly #queue: Task[] = [];
   /** When each running task should end. */
@@ -63,7 +66,7 @@ export class ClusterPool {
         this.#start(queue.shift()!);
         continue;
       }
-      if (!hasNext()) await this.#stopIdle();
+      await this.#stopIdle(hasNext() ? longestIdleMs : 0);
       if (this.#running.size > 0)
         await Promise.race([...this.#running, ...(this.hasSeveralClusters ? [sleep(settleMs)] : [])]);
     }
@@ -104,9 +107,12 @@ export class ClusterPool {
   }
 
   async #run(task: Task): Promise<boolean> {
-    const host = this.#idle.pop() ?? (await this.#open());
+    // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
+    const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
+    const host = idle ?? (await this.#open());
     if (await task.run(host)) {
       await host.stop();
+      this.#idleSinceMs.set(host, performance.now());
       this.#idle.push(host);
       return true;
     }
@@ -123,9 +129,11 @@ export class ClusterPool {
   }
 
   /** A subject that reuses its cluster would keep it running. The first host stays for a task that comes back. */
-  async #stopIdle(): Promise<void> {
-    const hosts = this.#idle.splice(0);
-    if (hosts.includes(this.first)) this.#idle.push(this.first);
+  async #stopIdle(afterMs: number): Promise<void> {
+    const hosts = this.#idle.filter(
+      (host) => host !== this.first && performance.now() - this.#idleSinceMs.get(host)! >= afterMs,
+    );
+    for (const host of hosts) this.#idle.splice(this.#idle.indexOf(host), 1);
     await Promise.all(hosts.map(async (host) => await this.#drop(host)));
   }
 
