@@ -113,12 +113,11 @@ export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
   ...(existsSync(classArchive) ? [`-XX:SharedArchiveFile=${classArchive}`] : []),
 ];
 
-/** For a JVM that lives for a few cases: fewer collections, compilations, checks of classes and page faults shorten its start. */
+/** For a JVM that lives for a few cases: fewer collections, checks of classes and page faults shorten its start. */
 export const shortLifeFlags: readonly string[] = [
   '-Xms160m',
   '-Xmn80m',
   '-XX:MetaspaceSize=128m',
-  '-XX:CompileThresholdScaling=4',
   '-XX:-UsePerfData',
   '-XX:+UnlockDiagnosticVMOptions',
   '-XX:-BytecodeVerificationRemote',

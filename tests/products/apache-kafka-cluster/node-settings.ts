@@ -20,6 +20,9 @@ const shortWaits = {
   'log.initial.task.delay.ms': '500',
   'log.retention.check.interval.ms': '500',
   'log.cleaner.backoff.ms': '500',
+  // Less work for idle nodes.
+  'broker.heartbeat.interval.ms': '500',
+  'metadata.max.idle.interval.ms': '5000',
 };
 
 function listeners(): Config {
