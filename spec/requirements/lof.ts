@@ -216,7 +216,8 @@ export const lof = area('LOF', {
   'LOF-017': must({
     title: 'ListOffsets returns the leader epoch of the offset that it has found',
     text: `From version 4 on, a lookup by time MUST return the leader epoch of the batch with the record that it has found, and timestamp
-      −2 that of the batch with the log start offset.`,
+      −2 that of the batch with the log start offset. If a kill has brought deleted records back (DRC-002), timestamp −2 may return the
+      epoch −1.`,
     why: 'A consumer asks for the end of this epoch to learn whether the log was truncated. With a later epoch it would miss a truncation.',
     profile: 'protocol',
     harm: 'data',
@@ -225,6 +226,7 @@ export const lof = area('LOF', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire', 'lifecycle'],
     source: ['KIP-320'],
+    observed: ['4.3.1: the epoch −1 for timestamp −2 after DeleteRecords and a kill'],
   }),
   'LOF-018': must({
     title: 'ListOffsets from a replica sees the whole log',

@@ -20,6 +20,7 @@ export async function epochs({
   const changes = batches
     .slice(1)
     .map((next, at) => ({ last: batches[at]!, next }))
+    .filter(({ last }) => lastOffset(last) >= log.startAtMost) // Deleted records can return without their epochs.
     .filter(({ last, next }) => last.partitionLeaderEpoch !== next.partitionLeaderEpoch);
   for (const { last, next } of new Set([...sample(changes, 2), ...changes.slice(-3)])) {
     const epoch = last.partitionLeaderEpoch;
@@ -108,6 +109,7 @@ export async function currentEpoch({
   const [oldest] = batches;
   if (oldest === undefined || oldest.baseOffset > start || oldest.partitionLeaderEpoch < 0) return;
   const first = await listOffset(log, leader, earliest);
+  if (start < log.startAtMost && first?.leaderEpoch === -1) return; // Deleted records have returned after a kill.
   compare(
     first,
     'LOF-017',
