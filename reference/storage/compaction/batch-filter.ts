@@ -70,6 +70,7 @@ export class BatchFilter {
     const { map, mapEnd } = this.#rules;
     if (offset >= mapEnd) return true; // CMP-013: the offset map does not cover it.
     if (cursor.keyLength < 0) return false; // CMP-021
+    if (map.replaced.has(offset)) return false; // Saves the lookup below.
     if (offset < map.get(cursor.bytes, cursor.keyStart, cursor.keyLength)) return false; // CMP-001
     return cursor.valueLength >= 0 || keepsTombstones; // CMP-004, CMP-005
   }

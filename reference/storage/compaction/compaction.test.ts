@@ -323,3 +323,14 @@ test('CMP-022: allocates no memory for a wrong record count with a valid checksu
   expect(() => filter.filter({ bytes, at: 0, sizeBytes: bytes.length })).toThrow(CannotClean);
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1 << 20);
 });
+
+test.each([
+  ['in order', [0, 1, 2, 3], [0, 1]],
+  ['above 2^32', [2 ** 40, 2 ** 40 + 7, 2 ** 40 + 8, 2 ** 40 + 9], [2 ** 40, 2 ** 40 + 7]],
+  ['too far apart for its memory', [5, 2 ** 32 + 5, 2 ** 32 + 6, 2 ** 32 + 7], [5]],
+  ['of a damaged log', [0, 1, 2, 0], []],
+])('the offset map knows which offsets it has replaced: %s', (_, offsets, replaced) => {
+  const map = new OffsetMap(240, 0.9);
+  for (const [at, offset] of offsets.entries()) map.put(Uint8Array.of(at % 2), 0, 1, offset);
+  expect(offsets.filter((offset) => map.replaced.has(offset))).toEqual(replaced);
+});

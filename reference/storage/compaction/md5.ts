@@ -30,7 +30,7 @@ export function md5(bytes: Uint8Array, start: number, length: number, into: Int3
     mix();
   }
   lastBlocks(bytes, start + at, length - at, length);
-  into.set(state);
+  for (let word = 0; word < 4; word++) into[word] = state[word]!; // For so few words, `set` and `fill` are slower.
 }
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
@@ -38,7 +38,7 @@ const wordAt = (bytes: Uint8Array, at: number): number =>
 
 /** The rest of the bytes, a one bit, zeros, and the length in bits: one block, or two. */
 function lastBlocks(bytes: Uint8Array, start: number, rest: number, length: number): void {
-  block.fill(0);
+  for (let word = 0; word < 16; word++) block[word] = 0;
   for (let i = 0; i < rest; i++) block[i >> 2]! |= bytes[start + i]! << ((i & 3) * 8);
   block[rest >> 2]! |= 0x80 << ((rest & 3) * 8);
   if (rest >= BLOCK_BYTES - LENGTH_BYTES) {

@@ -12,6 +12,7 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import { md5 } from './md5.ts';
+import { ReplacedOffsets } from './replaced-offsets.ts';
 
 /** 16 bytes of hash, 8 bytes of offset. */
 export const SLOT_BYTES = 24;
@@ -39,6 +40,7 @@ export function mostKeysIn(memoryBytes: number, loadFactor: number): number {
 export class OffsetMap {
   /** The largest number of slots. */
   readonly slots: number;
+  readonly replaced: ReplacedOffsets;
   readonly #mostKeys: number;
   #table: Int32Array;
   #tableSlots: number;
@@ -47,6 +49,7 @@ export class OffsetMap {
   /** `expectedKeys` sizes the table in advance, because growing it stalls a turn. */
   constructor(memoryBytes: number, loadFactor: number, expectedKeys = 0) {
     this.slots = slotsIn(memoryBytes);
+    this.replaced = new ReplacedOffsets(Math.ceil(this.slots / 4)); // 1 % of the memory.
     this.#mostKeys = mostKeysIn(memoryBytes, loadFactor);
     assert(this.#mostKeys >= 1, 'the dedupe buffer has room for one key at least');
     this.#tableSlots = Math.min(this.slots, Math.max(FIRST_SLOTS, Math.ceil(expectedKeys) * 2));
@@ -69,7 +72,9 @@ export class OffsetMap {
     md5(bytes, start, length, hash);
     const at = this.#find();
     assert(at !== NOWHERE, 'a map that is not full has a slot for every hash');
-    if (this.#isEmpty(at)) this.#size++;
+    const isNew = this.#isEmpty(at);
+    if (isNew) this.#size++;
+    this.replaced.note(offset, isNew ? -1 : this.#offsetAt(at));
     this.#write(at, Math.floor(offset / WORD), offset | 0);
   }
 
