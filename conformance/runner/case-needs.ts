@@ -4,7 +4,7 @@
  * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not started the broker is the reason
  *         only if nothing else is lacking.
  */
-import type { CaseDefinition } from '../case.ts';
+import type { CaseDefinition, CaseFacts } from '../case.ts';
 import type { Capability, Subject } from '../driver/operations.ts';
 import { missingWaits, workOf } from './background-work.ts';
 
@@ -88,6 +88,11 @@ const lifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }
     ? 'the case may stop nodes, and ktck stops only brokers that it has started'
     : undefined;
 
+const originals = new WeakMap<CaseFacts, CaseFacts>();
+
+/** The case as its file defines it. */
+export const originalOf = (form: CaseFacts): CaseFacts => originals.get(form) ?? form;
+
 /** The case as it runs on the subject: its fallback if the subject lacks something. */
 export function formFor(definition: CaseDefinition, subject: Subject): CaseDefinition {
   const { id, why, since, until, checks, fallback } = definition;
@@ -97,7 +102,9 @@ export function formFor(definition: CaseDefinition, subject: Subject): CaseDefin
     if (fallback.run) context.leaveOut(`its stricter form: ${lack}`);
     await (fallback.run ?? definition.run)(context);
   };
-  return { id, why, ...(since && { since }), ...(until && { until }), checks, ...fallback, run };
+  const form = { id, why, ...(since && { since }), ...(until && { until }), checks, ...fallback, run };
+  originals.set(form, definition);
+  return form;
 }
 
 /** What the subject lacks for the case, or `undefined`. */

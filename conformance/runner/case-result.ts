@@ -3,6 +3,7 @@
 import type { CaseFacts } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
+import { originalOf } from './case-needs.ts';
 import { quoted } from './command-line.ts';
 import { knownFaultOf } from './known-faults.ts';
 import { type AxisValues, levelOf, type Refusal } from './plan.ts';
@@ -111,7 +112,7 @@ export function refusedResult(
 
 /** A digest of the case's definition and code. */
 export const caseDigest = (definition: CaseFacts): string => {
-  const { run, ...data } = definition;
+  const { run, ...data } = originalOf(definition);
   return digest(JSON.stringify(data) + run.toString());
 };
 

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { formFor } from '../../conformance/runner/case-needs.ts';
+import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { briefSuite, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
@@ -34,6 +35,13 @@ test('a fallback checks only requirements of its case', async () => {
     expect(definition.checks, definition.id).toEqual(
       expect.arrayContaining([...formFor(definition, subject).checks]),
     );
+});
+
+test('a fallback has the digest of its case, so that --continue keeps its result', async () => {
+  const subject = await openEqualNodes(seed);
+  const weakened = suite.filter((each) => formFor(each, subject) !== each);
+  expect(weakened).not.toEqual([]);
+  expect(weakened.map((each) => caseDigest(formFor(each, subject)))).toEqual(weakened.map(caseDigest));
 });
 
 test('no case that needs links gives a verdict if cuts have no effect', limits, async () => {
