@@ -42,6 +42,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
+    await requireEffectiveCuts(context);
     const producer = await openProducer(context, { timeoutMs: 600_000 });
     const { transactionalId, producerId, producerEpoch } = producer;
     const topic = topicName();
@@ -60,7 +61,6 @@ export default defineCase({
     await storeOffsets(client, others[0], [{ topic, offset: 10n }]);
     await storeOffsets(client, others[2], [{ topic, offset: 20n }]);
 
-    await requireEffectiveCuts(context);
     await withoutFollowers(context, '__consumer_offsets', async (coordinator) => {
       for (const [index, groupId] of [others[0], others[0], others[1]].entries()) {
         const partitions = [
