@@ -21,6 +21,7 @@ import { SubjectUnavailable } from '../driver/operations.ts';
 import { type Learnt, Preconditions } from '../driver/preconditions.ts';
 import { removeSecurityChanges } from '../driver/remove-security-changes.ts';
 import type { Restrictions } from '../driver/restrictions.ts';
+import { returnLeadership } from '../driver/returning-leader.ts';
 import { CaseSecurity } from '../driver/security.ts';
 import { absence, goneEnding, outage, probeAll, type Session } from '../driver/session.ts';
 import { stallOf } from '../driver/stalls.ts';
@@ -138,10 +139,19 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
     );
     positions.set(observations.at(-1)!, transcript.position);
   };
+  const cluster = makeCluster(session, () => client.forgetConnections());
+  const restart: typeof cluster.restart = async (node, ...rest) => {
+    await cluster.restart(node, ...rest);
+    if (
+      client.restrictions.hasUnaskedReplicas &&
+      !(await returnLeadership(session, client, node, names.given))
+    )
+      leftOut.add('the responses of the restarted broker, because another replica has taken over');
+  };
   const context: CaseContext = {
     client,
     security: new CaseSecurity(session, client),
-    cluster: makeCluster(session, () => client.forgetConnections()),
+    cluster: { ...cluster, restart },
     expect: makeExpect(definition.checks, record, { mayEqualUndefined: isOwnCase(definition.id) }),
     axis,
     config: execution.session.config ?? {},

@@ -78,6 +78,20 @@ test.each([
 });
 
 test.each([
+  ['forces-factor', 'fail', undefined],
+  ['forces-factor,hides:ElectLeaders', 'pass', [expect.stringContaining('the restarted broker')]],
+])(
+  'with %s, a case asks the restarted broker or says that it could not',
+  limits,
+  async (names, ...expected) => {
+    const mutant = (await loadMutants()).find(({ id }) => id === 'RET-007-a');
+    const [definition] = await loadCases([mutant.killedBy]);
+    const [result] = await runLimited({ names: names.split(','), brokers: 3 }, definition, { mutant });
+    expect([result.verdict, result.leftOut]).toEqual(expected);
+  },
+);
+
+test.each([
   'directories/describe',
   'fetch/progress',
   'markers/describe-producers',

@@ -77,7 +77,7 @@ const laterFeatures: Table = [
 const disabledMutants: Table = [
   [/:compression\.type$/, /^BAT-001-b$/], // Only a broker that changes the codec encodes records.
   [/-assignments$|^forces-factor$/, /^META-013-b$/], // The stopped leader must have the lowest id.
-  [/^forces-factor$/, /^(IDM-007-a|META-017-b)$/], // Another replica takes over from the stopped leader.
+  [/^forces-factor$/, /^(RCV-001-a|CMP-010-a|META-017-b)$/], // Another replica takes over from the stopped leader, with all records.
   [/admits-at-once/, /^GRP-021-c$/], // No member waits with an id that it has not used.
   [/^other-client-ids$/, /^ISR-001-a$/], // Without a cut the follower is paused, and the end of its session shrinks the ISR.
   // Their cases need the setting, so the runner cannot tell these failures from an effect of its absence.

@@ -58,7 +58,7 @@ const knownSilences: Readonly<Record<string, readonly (readonly [limitations: Re
       /^forces-factor$/,
       /DIR-|ELE-0(17|23|32)|ISR-0(01|02|09|25)|FET-03[6-8]|REG-04[01]|REP-027|GOF-018|TXN-0(11|20|34|4[1-3])/,
     ],
-    [/-assignments$|^forces-factor$/, /DIR-014|ISR-00[12]|TXN-0(11|43)/],
+    [/-assignments$|^forces-factor$/, /DIR-014|ISR-0(0[12]|24)|TXN-0(11|43)/],
     [/^forces-factor$/, /ISR-003|FET-0(03|35)|OLE-001|QTA-035|RSP-009/],
     [/^forces-factor$/, /PRD-001|PIPE-001|OLE-002|RET-003|DRC-008|LOF-004|PURG-00[47]/],
   ],
