@@ -101,7 +101,9 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   }
   const anyEnforced = definition.checks.some((id) => isEnforced(requirements[id], claims));
   if (lacking.length > 0 && (worst === 'pass' || (ending === undefined && anyEnforced))) {
-    return tooLittle(lacking, trace, checks);
+    // A subject may differ from a requirement that it does not claim, which can explain the lack.
+    const differs = observations.some(({ passed, requirement }) => !passed && !enforces(requirement));
+    return { ...tooLittle(lacking, trace, checks), ...(!differs && { claimedNotExercised: true }) };
   }
   return {
     verdict: worst,
@@ -135,7 +137,6 @@ function tooLittle(
     checks,
     reason,
     ending,
-    claimedNotExercised: true,
   };
 }
 
