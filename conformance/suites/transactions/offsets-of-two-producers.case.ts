@@ -17,7 +17,7 @@ export default defineCase({
   apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis },
 
   async run(context) {
-    const { client, expect, topicName } = context;
+    const { client, enforces, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const { id: groupId } = await findGroup(context);
@@ -75,15 +75,14 @@ export default defineCase({
     const untilStable = async (partition: number): Promise<unknown[]> =>
       await client.eventually(offsets, (found) => found[partition] !== unstable);
 
-    const codes = await send(
-      first,
-      entry(0, 10n),
-      entry(2, 12n, 'x'.repeat(32_000)),
-      entry(3, 13n),
-      entry(9, 19n),
-    );
+    // Apache Kafka 2.8 keeps a refused offset pending, and may then drop the others of its transaction.
+    const invalid = enforces('TXN-029') ? [entry(2, 12n, 'x'.repeat(32_000))] : [];
+    const codes = await send(first, entry(0, 10n), ...invalid, entry(3, 13n), entry(9, 19n));
     expect('TXN-029.1', codes, 'error codes with long metadata and a missing partition', 'error').equals([
-      0, 12, 0, 3,
+      0,
+      ...invalid.map(() => 12),
+      0,
+      3,
     ]);
     expect(
       'TXN-012.1',
