@@ -9,7 +9,7 @@ import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'j
 import { committedVerdicts } from '../ledger/verdict-file.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/header.ts';
-import { knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { knownFaultOf, knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { summarise } from '../runner/summary.ts';
 import { judge } from '../runner/verdicts.ts';
 import { changed, marked } from './baseline/baseline.ts';
@@ -28,6 +28,14 @@ test('each known fault has an id of its own', () => {
   expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
 });
 
+test.each([
+  ['situations/pairs', 'FAULT-13'],
+  ['guarantees/killed-leader', undefined],
+])('in %s, the fault of a situation is recognized as %s', (caseId, id) => {
+  const checks = [{ req: 'GUA-019', verdict: 'fail', difference: { kind: 'lost-records' } }];
+  expect(knownFaultOf({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2')?.id).toBe(id);
+});
+
 describe.each(knownFaults)('$id', async (fault) => {
   const { default: definition } = await import(`../suites/${fault.case}.case.ts`);
   const observations = fault.failures.map(({ req, key, difference, actual }) => ({
@@ -41,6 +49,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     difference: { actual: 'a', expected: 'b', ...difference },
   }));
 
+  const recorded = 'actual' in fault.failures[0].difference ? 'actual' : 'kind';
   const affected = fault.reproducedOn.at(-1);
 
   function reportOf(address = `apache-kafka@${affected}`, trace = {}, stated = {}) {
@@ -91,11 +100,11 @@ describe.each(knownFaults)('$id', async (fault) => {
       'another value',
       {
         observations: [
-          { ...observations[0], difference: { ...observations[0].difference, actual: 'something else' } },
+          { ...observations[0], difference: { ...observations[0].difference, [recorded]: 'other' } },
         ],
       },
     ],
-    ['a further failed check', { observations: [...observations, { ...observations[0], key: undefined }] }],
+    ['a further failed check', { observations: [...observations, { ...observations[0], key: 'another' }] }],
     ['a closed connection', { ending: { kind: 'unexpected', diagnosis: 'closed', message: 'closed' } }],
     ['a crash', { ending: { kind: 'gone', how: 'crash', message: 'gone' } }],
   ])('does not excuse %s', (_, trace) => {

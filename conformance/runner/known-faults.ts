@@ -22,11 +22,15 @@ export function knownFaultOf(
   const failed = checks.filter((check) => check.verdict === 'fail');
   return faults.find(
     (fault) =>
-      fault.case === caseId &&
+      isSameCase(fault.case, caseId) &&
       appliesTo(release, fault.since, fault.until) &&
       failed.every((check) => causes(fault, check)),
   );
 }
+
+/** The cases of the situations ask the same questions. */
+const isSameCase = (one: string, other: string): boolean =>
+  one === other || [one, other].every((id) => id.startsWith('situations/'));
 
 /** A mixed cluster also has nodes of the reference, whose failures must count. */
 const releaseAt = (address: string): string | undefined =>
