@@ -266,9 +266,10 @@ export const fsn = area('FSN', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
-    applies: { modes: ['zk', 'kraft'], since: '1.1' },
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['wire'],
-    source: ['KIP-227'],
+    source: ['KIP-227', 'KAFKA-12330'],
+    ambiguity: 'AMB-FSN-1',
   }),
   'FSN-020': must({
     title: 'Epoch 1 follows the highest session epoch',
