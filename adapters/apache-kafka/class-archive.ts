@@ -2,7 +2,7 @@
  * The class data archive of a release: JVMs that map it need half the processor time until their broker answers.
  *
  * Shape   written once into the cache, by a JVM whose broker has served clients in each mode of the release.
- * Errors  none: without an archive brokers start slowly.
+ * Errors  those of a broker that does not start. If the JVM writes no archive, brokers start slowly.
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

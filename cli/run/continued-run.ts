@@ -15,7 +15,7 @@ import { type Baseline, marked } from '../../conformance/reports/baseline/baseli
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import { attemptOf, hasFailed } from '../../conformance/runner/attempts.ts';
 import { caseDigest, caseName } from '../../conformance/runner/case-result.ts';
-import { selectCases } from '../../conformance/runner/plan.ts';
+import { mayLackValues, selectCases } from '../../conformance/runner/plan.ts';
 import { type CaseResult, type Report, type Verdict, verdicts } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -51,7 +51,11 @@ export async function continuedRun(
     { library: libraryCases, client: clientCases }[subject.kind] ?? (await loadSuite());
   const { selection, strict = false } = request;
   const selected = selectCases(all, selection);
-  const kept = new Set(selected.filter((one) => isSettled(one, earlier, settled)).map(({ id }) => id));
+  const kept = new Set(
+    selected
+      .filter((one) => isSettled(one, earlier, settled) && !mayLackValues(one.id, invocation, selection))
+      .map(({ id }) => id),
+  );
   // One case always runs: it shows whether the subject is still the same.
   if (kept.size === selected.length) kept.delete(quickest(earlier, kept));
   const known = resultsOf(earlier, kept, request.known?.baseline);

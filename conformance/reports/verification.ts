@@ -4,6 +4,7 @@
  * Shape   pure functions. An entry is fixed only if its check ran again and held.
  */
 import { caseName } from '../runner/case-result.ts';
+import { replacedCases } from '../runner/replaced-cases.ts';
 import type { CaseResult, ClientCell } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
@@ -49,7 +50,7 @@ export function verificationOf({ sample, cells }: Finding, { cases, summary }: F
 
 function ofCase(sample: NonNullable<Finding['sample']>, cases: readonly CaseResult[]): Verification {
   const { key, requirement, frequency, endedBy } = sample;
-  const name = nameOf(sample.result);
+  const name = replacedCases.get(sample.result.caseId)?.cell ?? nameOf(sample.result);
   const result = cases.find((each) => nameOf(each) === name);
   if (result === undefined) return { state: 'undecided', detail: `${name} did not run` };
   const failures = failuresOf(result, () => []);

@@ -6,7 +6,15 @@ import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
 import { recordedDurations } from './durations.ts';
-import { BadSelection, groupCases, parsePattern, refusalOf, selectCases, wantsAxis } from './plan.ts';
+import {
+  BadSelection,
+  groupCases,
+  mayLackValues,
+  parsePattern,
+  refusalOf,
+  selectCases,
+  wantsAxis,
+} from './plan.ts';
 import { roundsOf } from './rounds.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>
@@ -213,4 +221,13 @@ describe('what a case needs', () => {
     expect(on({ ...killing, config: { a: '1' } })).toBe('the subject offers no config');
     expect(on(killing)).toContain('stops only brokers that it has started');
   });
+});
+
+test.each([
+  [['replication/*'], [], true],
+  [[], ['situations/pause[situation=paused]'], true],
+  [['situations/*'], [], false],
+])('after --select %j and --skip %j, a whole run lacks values of a case: %s', (select, skip, lacks) => {
+  expect(mayLackValues('situations/pause', { select, skip }, { select: [], skip: [] })).toBe(lacks);
+  expect(mayLackValues('situations/pause', { select, skip }, { select, skip })).toBe(false);
 });

@@ -63,15 +63,15 @@ export function parsePattern(text: string): Pattern {
   return { id: new RegExp(`^${escaped}(?:/.*)?$`), axes };
 }
 
-/** A pattern that matches the id of a replaced case also stands for its cell. */
-export const parsePatterns = (texts: readonly string[]): Pattern[] =>
+/** A pattern that matches the id of a replaced case also stands for its cell, or for the result that has the cell. */
+export const parsePatterns = (texts: readonly string[], as: 'cell' | 'result' = 'cell'): Pattern[] =>
   texts
     .map(parsePattern)
     .flatMap((pattern) => [
       pattern,
       ...[...replacedCases]
         .filter(([id, { caseId }]) => wantsAxis([pattern], id, {}) && !pattern.id.test(caseId))
-        .map(([, { cell }]) => parsePattern(cell)),
+        .map(([, replacement]) => parsePattern(replacement[as])),
     ]);
 
 const matchesId = (patterns: readonly Pattern[], id: string): boolean =>
@@ -102,6 +102,15 @@ export function selectedAxes(
     }),
   );
   return [...new Map(selected.map((axis) => [JSON.stringify(axis), axis])).values()];
+}
+
+type Patterns = Pick<Selection, 'select' | 'skip'>;
+
+/** Whether an earlier selection has restricted the axis values of a case, and the present one differs from it. */
+export function mayLackValues(caseId: string, earlier: Patterns, present: Patterns): boolean {
+  const textOf = ({ select, skip }: Patterns): string => JSON.stringify([select, skip]);
+  const restricting = parsePatterns([...earlier.select, ...earlier.skip]).filter(({ axes }) => axes.size > 0);
+  return matchesId(restricting, caseId) && textOf(earlier) !== textOf(present);
 }
 
 /** The level of a case: the strictest level of its requirements. */

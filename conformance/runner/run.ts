@@ -202,7 +202,7 @@ export class Run {
       if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
       return [];
     }
-    const skip = parsePatterns(this.#options.skip ?? []);
+    const skip = parsePatterns(this.#options.skip ?? [], 'result');
     const wanted = selectedAxes(parsePatterns(this.#options.select), definition, values).filter(
       (axis) => !wantsAxis(skip, definition.id, axis),
     );

@@ -122,7 +122,11 @@ test('--skip leaves out single cells, also by the id of a replaced case', limits
   const pause = cases.filter(({ id }) => id === 'situations/pause');
   const options = {
     claims: isrClaims,
-    select: ['replication/*', 'situations/pause[situation=paused,state=plain,question=ends]'],
+    select: [
+      'replication/*',
+      'situations/pause[situation=truncated-at-start]',
+      'situations/pause[situation=paused,state=plain,question=ends]',
+    ],
     skip: ['replication/producers-after-truncation'],
   };
   const { results } = await simRun(await openEqualNodes(seed), pause, {}, options);
