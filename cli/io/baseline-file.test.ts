@@ -22,7 +22,9 @@ test.each(['failure:\n', 'schemaVersion: 9\nfailures:\n', 'text'])('%j is refuse
 );
 
 test('the row of a replaced case stands for the situation that has its cell', () => {
-  const row = 'requirement: REP-018, diagnosis: equals, reason: later';
+  const row = 'requirement: REP-018, diagnosis: equals value, reason: later';
   const text = `schemaVersion: 1\nfailures: [{ ${row}, cases: [replication/producers-after-truncation] }]`;
-  expect(read(text).failures[0].cases).toEqual(['situations/pause[situation=truncated-at-start]']);
+  expect(read(text).failures).toMatchObject([
+    { diagnosis: 'equals lost', cases: ['situations/pause[situation=truncated-at-start]'] },
+  ]);
 });

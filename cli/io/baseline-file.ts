@@ -7,8 +7,9 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { stringify } from 'yaml';
-import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
-import { currentName } from '../../conformance/runner/replaced-cases.ts';
+import type { Baseline, BaselineRow } from '../../conformance/reports/baseline/baseline.ts';
+import { isOfVerdict } from '../../conformance/reports/baseline/diagnoses.ts';
+import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from './output-file.ts';
@@ -40,8 +41,17 @@ export function readBaseline(path: string): Baseline {
     hasNone ? { ...emptyBaseline, ...content, failures: [] } : content,
     refuse,
   );
-  const failures = baseline.failures.map((row) => ({ ...row, cases: row.cases.map(currentName) }));
-  return { ...baseline, failures };
+  return { ...baseline, failures: baseline.failures.flatMap(withCurrentCases) };
+}
+
+/** A replaced case gets a row of its own, because its cell describes the same bug in another way. */
+function withCurrentCases(row: BaselineRow): BaselineRow[] {
+  const kept = row.cases.filter((name) => !replacedCases.has(name));
+  if (kept.length === row.cases.length) return [row];
+  const moved = row.cases
+    .flatMap((name) => replacedCases.get(name) ?? [])
+    .map(({ result, diagnosis }) => ({ ...row, ...(!isOfVerdict(row) && { diagnosis }), cases: [result] }));
+  return kept.length > 0 ? [{ ...row, cases: kept }, ...moved] : moved;
 }
 
 /** Writes a baseline with a comment that explains it. */

@@ -6,10 +6,19 @@ interface Replacement {
   readonly result: string;
   /** The pattern that selects the cell alone. */
   readonly cell: string;
+  /** What a baseline calls the failure of the cell. */
+  readonly diagnosis: string;
 }
 
-const cell = (caseId: string, situation: string, state: string, question: string): Replacement => ({
+const cell = (
+  caseId: string,
+  situation: string,
+  state: string,
+  question: string,
+  diagnosis: string,
+): Replacement => ({
   caseId,
+  diagnosis,
   result: `${caseId}[situation=${situation}]`,
   cell: `${caseId}[question=${question},situation=${situation},state=${state}]`,
 });
@@ -17,9 +26,6 @@ const cell = (caseId: string, situation: string, state: string, question: string
 export const replacedCases: ReadonlyMap<string, Replacement> = new Map([
   [
     'replication/producers-after-truncation',
-    cell('situations/pause', 'truncated-at-start', 'idle', 'writes'),
+    cell('situations/pause', 'truncated-at-start', 'idle', 'writes', 'equals lost'),
   ],
 ]);
-
-/** The result that a name in a baseline stands for. */
-export const currentName = (name: string): string => replacedCases.get(name)?.result ?? name;
