@@ -132,3 +132,19 @@ test('--skip leaves out single cells, also by the id of a replaced case', limits
   const { results } = await simRun(await openEqualNodes(seed), pause, {}, options);
   expect(results.map(({ axes }) => axes.question)).toEqual(['ends']);
 });
+
+test('the batches after a truncation fit into small segments, also in ZooKeeper mode', limits, async () => {
+  const claims = { ...isrClaims, release: '3.9.2', mode: 'zk' };
+  const select = ['situations/pause[situation=truncated]'];
+  const pause = cases.filter(({ id }) => id === 'situations/pause');
+  const { results } = await simRun(
+    await openSimulated(claims, '?mode=zk', seed),
+    pause,
+    {},
+    { claims, select },
+  );
+  expect(
+    results.map(({ verdict }) => verdict),
+    command,
+  ).toEqual(['pass']);
+});

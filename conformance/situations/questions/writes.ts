@@ -30,7 +30,9 @@ export async function writes(scene: Scene): Promise<Moments> {
       const atVictim = brokers.isWhole ? await ledBy(brokers, all, scene.victim) : [];
       const logs = all.filter((log) => !log.state.isIdle || atVictim.includes(log));
       // Once other records have its offset, a leader that takes it for a duplicate responds without waiting.
-      const truncated = atVictim.filter((log) => !workload.writerFor(log, 1).isSettledIn(log));
+      const truncated = atVictim.filter(
+        (log) => log.state.isIdle && !workload.writerFor(log, 1).isSettledIn(log),
+      );
       await workload.plain.writeAll(truncated, mostTruncatedRecords);
       for (const writer of [...workload.idempotent, ...(dormant ? [dormant] : [])])
         await writer.retryAll(logs);
