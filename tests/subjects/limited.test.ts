@@ -41,6 +41,7 @@ test.each([
   ['fault:no-log-start', 'replication/alternating-leaders', 'pass'],
   ['fault:refused-at-zero', 'isr/not-the-leader', 'PRD-029'],
   ['fault:admits-at-once', 'committed-offsets/unreplicated', 'pass'],
+  ['refuses-assignments', 'committed-offsets/unreplicated', 'pass'],
   ['ignores-assignments', 'committed-offsets/unreplicated', 'pass'],
   ['forces-factor', 'isr/below-minimum', 'pass'],
   ['refuses-assignments', 'isr/below-minimum', 'pass'],

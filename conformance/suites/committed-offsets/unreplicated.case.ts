@@ -42,6 +42,9 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
+    // The first member and the first topic may make the case start again, which it cannot after a cut.
+    const probe = await (await findGroup(context, 'probe')).member();
+    if (client.version('JoinGroup') >= 4) await probe.takeId();
     await requireEffectiveCuts(context);
     const producer = await openProducer(context, { timeoutMs: 600_000 });
     const { transactionalId, producerId, producerEpoch } = producer;
