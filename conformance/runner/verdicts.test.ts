@@ -107,17 +107,6 @@ describe('verdicts', () => {
     expect(verdictOf({ ending: unexpected })).toBe('fail'));
   test('does not pass with too little evidence', () =>
     expect(verdictOf({ observations: [seen(true)], counters: {} })).toBe('untestable'));
-  test.each([
-    [true, true],
-    [false, undefined],
-  ])(
-    'with too little evidence and an unclaimed check that passes (%s), the run is undecided: %s',
-    (passed, is) => {
-      const trace = { observations: [seen(true), seen(passed, 'WIRE-002')], counters: {} };
-      const both = { ...definition, checks: ['PRD-002', 'WIRE-002'] };
-      expect(judge(both, trace, claims).claimedNotExercised).toBe(is);
-    },
-  );
   test('fails even with too little evidence', () =>
     expect(verdictOf({ observations: [seen(false)], counters: {} })).toBe('fail'));
   test('reports a crash even if all earlier checks passed', () => {

@@ -101,9 +101,7 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
   }
   const anyEnforced = definition.checks.some((id) => isEnforced(requirements[id], claims));
   if (lacking.length > 0 && (worst === 'pass' || (ending === undefined && anyEnforced))) {
-    // A subject may differ from a requirement that it does not claim, which can explain the lack.
-    const differs = observations.some(({ passed, requirement }) => !passed && !enforces(requirement));
-    return { ...tooLittle(lacking, trace, checks), ...(!differs && { claimedNotExercised: true }) };
+    return tooLittle(lacking, trace, checks);
   }
   return {
     verdict: worst,
@@ -137,6 +135,7 @@ function tooLittle(
     checks,
     reason,
     ending,
+    claimedNotExercised: true,
   };
 }
 

@@ -47,7 +47,7 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
 
 /** Reports of earlier releases have no cause, but the counters. */
 function lacksEvidence({ ending, claimedNotExercised, durationMs, vacuity }: CaseResult): boolean {
-  if (ending !== undefined) return ending.cause === 'too-little-evidence' && claimedNotExercised === true;
+  if (ending !== undefined) return ending.cause === 'too-little-evidence';
   const isLacking = ([name, need]: [string, number]): boolean => (vacuity.got[name] ?? 0) < need;
   return claimedNotExercised === true && durationMs > 0 && Object.entries(vacuity.need).some(isLacking);
 }
