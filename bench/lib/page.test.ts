@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { withRows, withSections } from './page.ts';
+import { commandOf, withRows, withSections } from './page.ts';
 import { table } from './report.ts';
 
 test('a benchmark replaces its own section, keeps the others, and the order is fixed', () => {
@@ -8,6 +8,12 @@ test('a benchmark replaces its own section, keeps the others, and the order is f
   const second = withSections(first, ['## Model\nnew\n', '## One broker\nadded\n']);
   expect(second.slice(second.indexOf('## '))).toBe(
     '## One broker\nadded\n\n## Storage\nkept\n\n## Model\nnew\n',
+  );
+});
+
+test('the recorded command has no absolute path', () => {
+  expect(commandOf('runs', ['--write', '/reports/kfake', '.ktck/tansu'])).toBe(
+    'npm run bench -- runs --write kfake .ktck/tansu',
   );
 });
 

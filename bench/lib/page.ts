@@ -5,6 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
+import { basename, isAbsolute } from 'node:path';
 import { currentCommit, withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { machineLine, table } from './report.ts';
 import { summaryTable } from './summary.ts';
@@ -110,9 +111,13 @@ export function withRows(section: string, partial: string, how: string): string 
   return `${[...paragraphs, ...(kept.length === 0 ? [how] : noteOn(renewed, how))].join('\n\n')}\n`;
 }
 
+/** The command of a benchmark, without the directories of this machine. */
+export const commandOf = (name: string, args: readonly string[]): string =>
+  ['npm run bench --', name, ...args.map((arg) => (isAbsolute(arg) ? basename(arg) : arg))].join(' ');
+
 /** Prints the sections, and with `--write` puts them into the page. */
 export function publish(name: string, sections: readonly Section[], write: boolean): void {
-  const command = ['npm run bench --', name, ...process.argv.slice(2)].join(' ');
+  const command = commandOf(name, process.argv.slice(2));
   const how = `${machineLine()}; load average before the run: ${loadBefore.toFixed(1)}. Made by \`${command}\`.`;
   const texts = sections.map(({ title, text }) => withCommit(`## ${title}\n${text.trim()}\n\n${how}`));
   process.stdout.write(texts.join('\n'));
