@@ -19,6 +19,7 @@ import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { productPages } from '../conformance/ledger/product-page.ts';
 import { isSameProduct, staleCases } from '../conformance/ledger/renewed-verdicts.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { withKnownFault } from '../conformance/runner/known-faults.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
@@ -75,7 +76,10 @@ async function commitReport(subject: ExternalSubject, path: string): Promise<num
     refuse(help, `${path} is incomplete: finish it with ktck run --continue.`);
   if (report.header.tool.commit === 'released')
     refuse(help, `${path} names no commit: make the report in a clone.`);
-  return await commitVerdicts(subject, { report, frames: readEvidence(path, report) }, say);
+  const knownAs = subject.name.startsWith('apache-kafka') ? `apache-kafka@${tested.version}` : address;
+  const cases = report.cases.map((result) => withKnownFault(result, knownAs));
+  const frames = readEvidence(path, report);
+  return await commitVerdicts(subject, { report: { ...report, cases }, frames }, say);
 }
 
 /** Returns the number of cases that have to run again. */

@@ -9,7 +9,7 @@ import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'j
 import { committedVerdicts } from '../ledger/verdict-file.ts';
 import { caseResult } from '../runner/case-result.ts';
 import { headerOf } from '../runner/header.ts';
-import { knownFaultOf, knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { knownFaultOf, knownFaults, violatedBy, withKnownFault } from '../runner/known-faults.ts';
 import { summarise } from '../runner/summary.ts';
 import { judge } from '../runner/verdicts.ts';
 import { changed, marked } from './baseline/baseline.ts';
@@ -30,10 +30,22 @@ test('each known fault has an id of its own', () => {
 
 test.each([
   ['situations/pairs', 'FAULT-13'],
+  ['properties/mixed-with-faults', 'FAULT-13'],
+  ['properties/mixed', undefined],
   ['guarantees/killed-leader', undefined],
 ])('in %s, the fault of a situation is recognized as %s', (caseId, id) => {
   const checks = [{ req: 'GUA-019', verdict: 'fail', difference: { kind: 'lost-records' } }];
   expect(knownFaultOf({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2')?.id).toBe(id);
+});
+
+test('a finished result gets a fault that was recorded later, only on a release that has it', () => {
+  const checks = [{ req: 'GUA-019', verdict: 'fail', difference: { kind: 'lost-records' } }];
+  const result = { caseId: 'situations/pause', verdict: 'fail', expectation: 'unexpected', checks };
+  expect(withKnownFault(result, 'apache-kafka@2.8.2')).toMatchObject({
+    verdict: 'fail',
+    knownFault: { id: 'FAULT-13' },
+  });
+  expect(withKnownFault(result, 'apache-kafka@3.9.2')).toBe(result);
 });
 
 describe.each(knownFaults)('$id', async (fault) => {

@@ -28,9 +28,18 @@ export function knownFaultOf(
   );
 }
 
-/** The cases of the situations ask the same questions. */
+/** The result with the fault that explains it, which may have been recorded after the run. */
+export function withKnownFault(result: CaseResult, address: string): CaseResult {
+  const knownFault = knownFaultOf(result, address);
+  return knownFault === undefined ? result : { ...result, knownFault, expectation: 'expected' };
+}
+
+const playsSituations = (id: string): boolean =>
+  id.startsWith('situations/') || id === 'properties/mixed-with-faults';
+
+/** The cases that play situations on a cluster ask the same questions. */
 const isSameCase = (one: string, other: string): boolean =>
-  one === other || [one, other].every((id) => id.startsWith('situations/'));
+  one === other || [one, other].every(playsSituations);
 
 /** A mixed cluster also has nodes of the reference, whose failures must count. */
 const releaseAt = (address: string): string | undefined =>
