@@ -26,7 +26,7 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
 export const legend = `✓ met; ✗ a MUST is violated; K a [known fault](faults.md) of the release; ! a SHOULD is violated;
-○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, or is older than its case.`;
+○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
 
 /** The title of these chapters was their slug. Links to its anchor stay valid. */
 const formerAnchors: readonly string[] = ['controller', 'markers', 'legacy', 'groups'];

@@ -54,7 +54,7 @@ export function faultsPage(ledger: Ledger): string {
   return `# Faults found in released software
 
 The cases show ${faults.length} faults of Apache Kafka, and violations in [other brokers and client libraries](#other-brokers-and-client-libraries).
-A fault is a violation of a MUST of this project's specification. **Apart from ${knownUpstream.join(', ')}, the Apache Kafka project has confirmed none of them.**
+A fault is a violation of a MUST of this project's specification. **Apart from ${new Intl.ListFormat('en-GB').format(knownUpstream)}, the Apache Kafka project has confirmed none of them.**
 
 ## Apache Kafka
 
