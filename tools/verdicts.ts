@@ -14,7 +14,7 @@ import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import { collectLedger } from '../conformance/ledger/collect.ts';
-import { matrixPage } from '../conformance/ledger/matrix.ts';
+import { isApacheKafka, matrixPage } from '../conformance/ledger/matrix.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { productPages } from '../conformance/ledger/product-page.ts';
 import { isSameProduct, staleCases } from '../conformance/ledger/renewed-verdicts.ts';
@@ -76,7 +76,7 @@ async function commitReport(subject: ExternalSubject, path: string): Promise<num
     refuse(help, `${path} is incomplete: finish it with ktck run --continue.`);
   if (report.header.tool.commit === 'released')
     refuse(help, `${path} names no commit: make the report in a clone.`);
-  const knownAs = subject.name.startsWith('apache-kafka') ? `apache-kafka@${tested.version}` : address;
+  const knownAs = isApacheKafka(subject) ? `apache-kafka@${tested.version}` : address;
   const cases = report.cases.map((result) => withKnownFault(result, knownAs));
   const frames = readEvidence(path, report);
   return await commitVerdicts(subject, { report: { ...report, cases }, frames }, say);

@@ -39,7 +39,7 @@ export const anchorsOf = ({ slug, title }: Chapter): string[] => [
 export const brokerChapters = ({ chapters }: Ledger): Chapter[] =>
   chapters.filter(({ slug }) => slug !== 'clients');
 
-export const isApacheKafka = ({ file }: Product): boolean => file.startsWith('apache-kafka');
+export const isApacheKafka = ({ file }: Pick<Product, 'file'>): boolean => file.startsWith('apache-kafka');
 export const isReference = ({ file }: Product): boolean => file.startsWith('reference');
 
 /** Other products first, then the reference, then Apache Kafka. */
