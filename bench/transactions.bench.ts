@@ -24,6 +24,8 @@ const { values: flags } = flagsOf(help, { options: { write: { type: 'boolean', d
 const rounds = 3;
 const roundSeconds = 3;
 const warmSeconds = 20;
+const retryBackoff = 'add.partitions.to.txn.retry.backoff.ms';
+const settings = { [retryBackoff]: '1' };
 
 interface Round {
   readonly perSecond: number;
@@ -78,19 +80,19 @@ async function rowsFor(count: number, apache: BenchBroker, reference: BenchBroke
 await conclude(async () => {
   const brokers: BenchBroker[] = [];
   try {
-    for (const start of [startApache, startReference]) brokers.push(await start());
+    brokers.push(await startApache(settings));
+    brokers.push(await startReference(undefined, settings));
     const [apache, reference] = brokers as [BenchBroker, BenchBroker];
-    for (const broker of brokers) await round(broker, 'warm', 50, warmSeconds);
+    for (const broker of brokers)
+      for (const count of [50, 1]) await round(broker, `warm-${count}`, count, warmSeconds);
     const rows = [...(await rowsFor(1, apache, reference)), ...(await rowsFor(50, apache, reference))];
     const text = `Each product runs as one broker. A transaction writes one record and commits, with \`transaction.version\` 2; a producer retries immediately
-if its previous transaction is still completing. Both brokers warm up for ${warmSeconds} s, and then run ${rounds} alternating rounds. The table shows medians and ranges.
+if its previous transaction is still completing. Both brokers warm up for ${warmSeconds} s with each number of producers, and then run ${rounds} alternating rounds. The table shows medians and ranges.
 
 ${comparison(rows)}
 
-**The ratio for one producer reflects a retry delay, not throughput.** EndTxn returns before the transaction is complete. If the next Produce arrives in between, both brokers hold it for
-\`add.partitions.to.txn.retry.backoff.ms\`, 20 ms by default, which limits a producer to about 50 transactions per second. Apache Kafka's rate is near that limit; the
-reference's rate shows that it rarely has to wait. This cause is derived from the source of both brokers; the retries were not counted. The delay does not
-explain Apache Kafka's CPU time per transaction, which is that of the whole JVM, including JIT compilation, and was not profiled.`;
+EndTxn returns before the transaction is complete. If the next Produce arrives in between, both brokers hold it for \`${retryBackoff}\`, which is 1 ms here.
+With the default of 20 ms, this delay limits one producer on Apache Kafka to about 60 transactions per second; on the reference a Produce rarely has to wait.`;
     publish('transactions', [{ title: 'Transactions', text }], flags.write);
   } finally {
     for (const broker of brokers) await broker.stop();
