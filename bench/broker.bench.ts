@@ -48,7 +48,8 @@ const amount = quick
   : { records: 1_000_000, smallRecords: 200_000, requests: { seconds: 4 } };
 const rounds = quick ? 2 : 4;
 const warmRecords = 2_000_000;
-const warmRequests = { records: quick ? 100_000 : 300_000 };
+/** The JIT compiler of Apache Kafka needs several seconds for each kind of request. */
+const warmRequests = { seconds: quick ? 2 : 15 };
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
@@ -179,7 +180,7 @@ function alone(): Section[] {
 const oneBroker = (rows: readonly Measured[]): Section => ({
   title: 'One broker',
   isPartial,
-  text: `The reference (\`${referenceCommand}\`) is compared with Apache Kafka 4.3.1, which has the C2 compiler and a 1 GB heap. Both warm up with ${warmRecords / 1e6} million records, and then run ${rounds} alternating
+  text: `The reference (\`${referenceCommand}\`) is compared with Apache Kafka 4.3.1, which has the C2 compiler and a 1 GB heap. Both warm up with ${warmRecords / 1e6} million records and ${warmRequests.seconds} s of each request workload, and then run ${rounds} alternating
 rounds. The table shows medians, and the range where there are three or more values.
 
 ${comparison(rows)}`,

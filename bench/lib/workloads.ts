@@ -28,8 +28,8 @@ export interface Workload {
 export interface Amount {
   readonly records: number;
   readonly smallRecords: number;
-  /** The duration or number of requests for each kind of prepared request. */
-  readonly requests: { readonly seconds: number } | { readonly records: number };
+  /** The duration of each kind of prepared request. */
+  readonly requests: { readonly seconds: number };
 }
 
 /** The workloads, in the order in which they run. */
@@ -114,7 +114,7 @@ const perMillion = (records: number, seconds: number, cpu: number): Numbers => (
 });
 
 /** Prepared requests: on one connection, on 100 connections, and with 100 partitions each. */
-function requests(clients: Clients, amount: Amount['requests']): Workload[] {
+function requests(clients: Clients, until: Amount['requests']): Workload[] {
   const kinds = [
     {
       id: 'single',
@@ -152,10 +152,6 @@ function requests(clients: Clients, amount: Amount['requests']): Workload[] {
       await acknowledged(client, frame);
       const file = join(clients.folder, `${topic}.frames`);
       writeFileSync(file, frame);
-      const until =
-        'seconds' in amount
-          ? amount
-          : { requests: Math.min(20_000, Math.ceil(amount.records / (partitions * recordsEach))) };
       const ahead = await raw(clients, broker.port, file, {
         connections,
         window,
