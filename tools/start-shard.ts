@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { runSubject } from '../cli/run/run-subject.ts';
 import { Progress } from '../conformance/reports/terminal.ts';
-import { durationsIn } from '../conformance/runner/durations.ts';
+import type { Durations } from '../conformance/runner/durations.ts';
 import type { CaseResult } from '../conformance/runner/result.ts';
 import type { Shard } from '../conformance/runner/shards.ts';
 import { Tally } from '../conformance/runner/tally.ts';
@@ -31,14 +31,22 @@ class ForwardedProgress extends Progress {
   override note = (note: string): void => tell({ note });
 }
 
+/** Rough times in the simulator, where waits take no time and only long workloads stand out. */
+const durations: Durations = {
+  nodeMs: 20,
+  of(caseId) {
+    if (caseId === 'properties/mixed-with-faults') return 12_000;
+    return caseId.includes('situations') ? 2_500 : 40;
+  },
+};
+
 const interruption = new AbortController();
 parentPort!.once('message', () => interruption.abort()).unref();
 await runSubject({
   ...(workerData as ShardOrder),
   address: 'builtin:reference',
   selection: { select: [], skip: [], reqs: [], levels: [] },
-  // Waits take no time in the simulator, so each case counts the same.
-  durations: durationsIn({}),
+  durations,
   progress: new ForwardedProgress({ write: () => undefined, isTTY: false, colour: false, columns: 0 }),
   // All situations would take longer than the other cases together. `npm run test:long` has them.
   briefly: (caseId) => caseId.startsWith('situations/'),

@@ -12,6 +12,8 @@ import type { CaseResult, Report } from './result.ts';
 export interface Durations {
   /** A case that is not known gets the median of the others. */
   of(caseId: string): number;
+  /** The time to start and stop a node; by default that of Apache Kafka. */
+  readonly nodeMs?: number;
 }
 
 /** The durations in a table by case id. */
@@ -26,11 +28,12 @@ export function durationsIn(table: Readonly<Record<string, number>>): Durations 
 export const recordedDurations: Durations = durationsIn(recorded);
 
 /** On Apache Kafka, starting and stopping a node takes as much processor time as the cases of this many milliseconds. */
-const nodeMs = 15_000;
+const apacheNodeMs = 15_000;
 
 /** The duration of a case, with the start of its nodes if it has a cluster of its own. */
 export function plannedMs(facts: CaseFacts, durations: Durations): number {
   const { destructive, sharesFaults, nodes = 1, controllers = 0 } = facts as Partial<CaseDefinition>;
+  const { nodeMs = apacheNodeMs } = durations;
   return durations.of(facts.id) + (destructive && !sharesFaults ? nodeMs * (nodes + controllers) : 0);
 }
 

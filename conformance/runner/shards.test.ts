@@ -39,6 +39,7 @@ test('a case with a cluster of its own counts with the start of its nodes', () =
   const cases = [{ id: 'a' }, { id: 'b' }, { id: 'own', destructive: true, nodes: 3 }];
   const durations = durationsIn({ a: 9_000, b: 9_000, own: 1 });
   expect(casesOfShard(cases, { index: 1, count: 2 }, durations)).toEqual([cases[2]]);
+  expect(plannedMs(cases[2], { ...durations, nodeMs: 20 })).toBe(61);
 });
 
 test('cases that share faults on one kind of cluster are in one shard', () => {
