@@ -11,6 +11,7 @@ import {
   standardScreen,
 } from '../../conformance/reports/terminal.ts';
 import {
+  defaultBudgetMs,
   entriesWithin,
   isSameCell,
   nameOf,
@@ -67,7 +68,7 @@ export const verifyCommand = (): Command =>
     .option('--report <dir>', 'the report with the entries (default: .ktck/<subject>)')
     .option(
       '--budget <time>',
-      'leave out entries whose cases do not fit (default: 60s, unless entries are named)',
+      'leave out entries whose cases do not fit (default: 60s, but the first entry and named ones always run)',
       duration,
     )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
@@ -89,17 +90,12 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
     );
   refuseUnused(flags, isClientAddress(address));
   const subject = await describedRequest(address, flags);
-  const {
-    report: path = reportPath(subject),
-    adapter: _,
-    budget = names.length > 0 ? Infinity : 60_000,
-    ...rest
-  } = flags;
+  const { report: path = reportPath(subject), adapter: _, budget, ...rest } = flags;
   const earlier = readReport(path);
   const all = findingsOf(earlier);
   const wanted = names.length > 0 ? names.map((name) => entryNamed(name, all, path)) : all;
   if (wanted.length === 0) return screen.write(`${path} has no entries: nothing has to be verified.\n`);
-  const entries = entriesWithin(wanted, budget);
+  const entries = entriesWithin(wanted, budget ?? (names.length > 0 ? Infinity : defaultBudgetMs(wanted)));
   if (entries.length < wanted.length) {
     const others = someOf(
       wanted.filter((each) => !entries.includes(each)).map(({ name }) => name),

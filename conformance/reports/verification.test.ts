@@ -6,7 +6,7 @@ import { changed, marked } from './baseline/baseline.ts';
 import { comparisonText } from './baseline/comparison-text.ts';
 import { durabilityOf } from './durability.ts';
 import { findingsOf } from './findings.ts';
-import { entriesWithin, verificationOf } from './verification.ts';
+import { defaultBudgetMs, entriesWithin, verificationOf } from './verification.ts';
 
 const result = (holds: Record<string, boolean>, more = {}, meaning = undefined) =>
   checked(
@@ -55,6 +55,16 @@ test('takes the quickest case that does not depend on chance, and leaves out ent
   ];
   const entries = entriesWithin(findingsOf({ cases }), 60_000);
   expect(entries.map(({ sample }) => sample.result.durationMs)).toEqual([5_000]);
+});
+
+test.each([
+  { times: [75_000, 120_000], verified: [75_000] },
+  { times: [75_000, 120_000, 50_000], verified: [75_000, 50_000] },
+  { times: [40_000, 30_000, 5_000], verified: [40_000, 5_000] },
+])('the default budget includes the first entry: $times', ({ times, verified }) => {
+  const findings = times.map((durationMs) => ({ sample: { result: { durationMs } } }));
+  const entries = entriesWithin(findings, defaultBudgetMs(findings));
+  expect(entries.map(({ sample }) => sample.result.durationMs)).toEqual(verified);
 });
 
 test.each([

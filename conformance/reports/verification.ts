@@ -21,6 +21,14 @@ export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId,
 /** Such cases run beside the longer ones. */
 const negligibleMs = 1_000;
 
+const usualBudgetMs = 60_000;
+
+/** The first entry always fits: it matters most, and a case that waited for a timeout is quick after the fix. */
+export function defaultBudgetMs([first]: readonly Finding[]): number {
+  const firstMs = first?.sample?.result.durationMs ?? 0;
+  return usualBudgetMs + (firstMs > usualBudgetMs ? firstMs : 0);
+}
+
 /** The entries whose cases take at most this time together; the first entries are preferred. */
 export function entriesWithin(findings: readonly Finding[], budgetMs: number): Finding[] {
   const taken = new Set<CaseResult>();
