@@ -2,7 +2,7 @@
  * `npm run bench -- broker [--quick] [--write] [--only ID,ID] [--profile FOLDER]`: compares the reference broker with Apache
  * Kafka 4.3.1 in one run.
  *
- * Shape   both brokers are started and get 2 million records to warm up. Then they run each workload in turns, so that
+ * Shape   both brokers are started and warmed up. Then they run each workload in turns, so that
  *         other load on the machine affects both. Memory, start times, the codec and the time of all cases follow.
  *         Medians are printed with their spread. `--write` writes its sections of docs/generated/bench.md; `--profile` runs
  *         only the reference broker and writes a CPU profile. Missing tools are named.
@@ -71,7 +71,7 @@ class Ledger {
 async function warm(clients: Clients, brokers: readonly BenchBroker[]): Promise<void> {
   const heavy = workloads(clients, { records: warmRecords, smallRecords: 20_000, requests: warmRequests });
   for (const broker of brokers) {
-    say(`warming ${broker.name} with ${warmRecords / 1e6} M records`);
+    say(`warming ${broker.name} with ${warmRecords / 1e6} M records and each workload`);
     for (const workload of heavy)
       if (workload.id === 'produce' || chosen(workload.id)) await workload.run(broker, 'warm');
   }

@@ -108,7 +108,7 @@ async function aclRows(
 
 const introduction = `Each product runs as one broker. The reference aims to use no more CPU time than Apache Kafka for TLS and logins, and at most
 5 % more per Produce with ACLs than without. Connections use TLS 1.3 with a P-256 certificate; each login has a new connection and a full handshake. Half of the ACLs are prefixed, and the
-producer is not a super user. Both brokers warm up, and then run alternating rounds. The table shows medians and ranges. [One broker](#one-broker) has the same records without TLS.`;
+producer is not a super user. Both brokers warm up, and then run alternating rounds. The table shows medians and ranges.`;
 
 await conclude(async () => {
   const clients = buildClients();

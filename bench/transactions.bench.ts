@@ -91,8 +91,8 @@ if its previous transaction is still completing. Both brokers warm up for ${warm
 
 ${comparison(rows)}
 
-EndTxn returns before the transaction is complete. If the next Produce arrives in between, both brokers hold it for \`${retryBackoff}\`, which is 1 ms here.
-With the default of 20 ms, this delay limits one producer on Apache Kafka to about 60 transactions per second; on the reference a Produce rarely has to wait.`;
+EndTxn returns before the transaction is complete. If the next Produce arrives in between, both brokers hold it for \`${retryBackoff}\`, which is ${settings[retryBackoff]} ms here.
+The default of 20 ms would limit a producer that always waits to 50 transactions per second. **The shorter delay may still explain much of the ratio for one producer;** the retries were not counted.`;
     publish('transactions', [{ title: 'Transactions', text }], flags.write);
   } finally {
     for (const broker of brokers) await broker.stop();

@@ -28,7 +28,7 @@ export interface Workload {
 export interface Amount {
   readonly records: number;
   readonly smallRecords: number;
-  /** The duration of each kind of prepared request. */
+  /** How long each kind of prepared request is sent. */
   readonly requests: { readonly seconds: number };
 }
 
