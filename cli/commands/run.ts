@@ -102,7 +102,7 @@ A pattern is a case id, in which * stands for any text, optionally with axis val
 Exit codes:
   0    no checked MUST is violated
   1    a MUST is violated, or the subject crashed or stopped answering
-  2    undecided: a precondition failed, or a claimed capability was not exercised (--strict: any MUST that was not checked)
+  2    undecided: a precondition failed, or a claimed capability was not exercised (--strict: any untestable case of a MUST)
   3    a known failure of the baseline no longer occurs, and nothing else is wrong
   64   wrong usage
   65   unreadable input
@@ -130,7 +130,7 @@ export function runCommand(): Command {
     )
     .option('--seed <n>', 'random seed', integer)
     .option('--out <dir>', 'folder for the report (default: .ktck/<subject>)')
-    .option('--strict', 'exit with 2 if a MUST could not be checked')
+    .option('--strict', 'exit with 2 if a case of a MUST is untestable')
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .addOption(commandConfigOption())
     .option('--allow-remote <host>', 'allow a host other than this machine (repeatable)', collect, [])

@@ -68,7 +68,7 @@ export const verifyCommand = (): Command =>
     .option('--report <dir>', 'the report with the entries (default: .ktck/<subject>)')
     .option(
       '--budget <time>',
-      'leave out entries whose cases do not fit (default: 60s, but the first entry and named ones always run)',
+      'leave out entries whose cases do not fit (default: 60s, plus a first entry that takes longer; no limit if entries are named)',
       duration,
     )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
