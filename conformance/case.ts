@@ -11,7 +11,7 @@ import type { RequirementId } from '../spec/requirements/index.ts';
 import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own.ts';
 import type { Client } from './driver/client.ts';
 import type { Cluster } from './driver/cluster.ts';
-import type { Expect } from './driver/expect.ts';
+import type { CaseExpect } from './driver/expect.ts';
 import type { Capability } from './driver/operations.ts';
 import type { Security } from './driver/security.ts';
 import type { RecentExchanges } from './driver/transcript.ts';
@@ -94,7 +94,7 @@ export interface CaseContext<Id = RequirementId> {
   readonly client: Client;
   readonly cluster: Cluster;
   readonly security: Security;
-  readonly expect: Expect<Id>;
+  readonly expect: CaseExpect<Id>;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
   readonly config: Readonly<Record<string, string>>;
   /** For a drawn case on a real clock: the requirements that other cases have violated. It need not wait for them again. */

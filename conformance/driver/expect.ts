@@ -18,6 +18,11 @@ export type Expect<Id = RequirementId> = (
   meaning?: Meaning | Compared,
 ) => Expectation;
 
+export interface CaseExpect<Id = RequirementId> extends Expect<Id> {
+  /** For a preparation that reports a fault and goes on. The requirement gets no verdict unless the check fails. */
+  readonly undeclared: Expect;
+}
+
 export interface StoredRecord {
   readonly offset: bigint;
   readonly value: string | null;

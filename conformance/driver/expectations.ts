@@ -3,7 +3,7 @@ import { splitClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { type Difference, differenceOf, replyOf } from './difference.ts';
 import { CaseEnded } from './endings.ts';
-import type { Expect, Expectation, Log, Outcome, StoredRecord } from './expect.ts';
+import type { CaseExpect, Expect, Expectation, Log, Outcome, StoredRecord } from './expect.ts';
 import { type Meaning, meaningOf, type Quantity } from './meaning.ts';
 import { isObject, same, show } from './values.ts';
 
@@ -43,11 +43,19 @@ export function makeExpect(
   declared: readonly RequirementId[],
   record: (observation: Observation) => void,
   { mayEqualUndefined = false } = {},
-): Expect {
+): CaseExpect {
+  const undeclared = expectAny(record, mayEqualUndefined);
+  const expect: Expect = (named, ...rest) => {
+    const { requirement } = splitClause<RequirementId>(named);
+    if (declared.includes(requirement)) return undeclared(named, ...rest);
+    throw new Error(`the case asserts ${requirement} but does not declare it`);
+  };
+  return Object.assign(expect, { undeclared });
+}
+
+function expectAny(record: (observation: Observation) => void, mayEqualUndefined: boolean): Expect {
   return (named, actual, at, stated) => {
     const { requirement, clause } = splitClause<RequirementId>(named);
-    if (!declared.includes(requirement))
-      throw new Error(`the case asserts ${requirement} but does not declare it`);
     const { compares, ...meaning } = meaningOf(stated);
     const compare: Compare = (passed, diagnosis, expected, more = {}) => {
       const { values = [], excluded, part = actual, shown = show(part), ambiguity, quantity } = more;

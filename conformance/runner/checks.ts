@@ -28,10 +28,11 @@ interface Checked {
 
 const shownFailures = 20;
 
-/** One check for each failed observation, and one for each requirement without failures. */
+/** One check for each failed observation, and one for each declared requirement without failures. */
 export function checksOf(checked: Checked): CheckResult[] {
   const { definition, observations, ending } = checked;
-  const checks = definition.checks.flatMap((id) => {
+  const violated = observations.filter(({ passed }) => !passed).map(({ requirement }) => requirement);
+  const checks = [...new Set([...definition.checks, ...violated])].flatMap((id) => {
     const mine = observations.filter(({ requirement }) => requirement === id);
     const failed = mine.filter(({ passed }) => !passed);
     if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine.length)] : [];

@@ -13,7 +13,7 @@ export async function violatedRequirements(handlers: Handlers): Promise<string[]
   const call: LibraryContext['call'] = async (operation, args) =>
     handlers[operation]!(args as never) as never;
   for (const definition of decisionCases) {
-    const expect = makeExpect(definition.checks, ({ requirement, passed }) => {
+    const expect: LibraryContext['expect'] = makeExpect(definition.checks, ({ requirement, passed }) => {
       if (!passed) violated.add(requirement);
     });
     await definition
