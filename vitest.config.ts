@@ -24,6 +24,7 @@ const long = [
   'tests/replication/replication.test.ts',
   'tests/subjects/{equal-nodes,example-cluster,limited}.test.ts',
   'tests/subjects/{clients,leftovers,library,mutants,seen-once,several-brokers}.test.ts',
+  'tools/mutants/score/known-bugs.test.ts',
 ];
 
 /** Their tests run whole clusters, campaigns or exhaustive searches. */

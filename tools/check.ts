@@ -8,6 +8,7 @@ import { collectLedger } from '../conformance/ledger/collect.ts';
 import { audit } from '../conformance/ledger/gates.ts';
 import { flagsOf } from './flags.ts';
 import { faultsOfMeasuredPages } from './measured-pages.ts';
+import { faultsOfBugs } from './mutants/score/bug-lists.ts';
 import { faultsOfDataFiles } from './schemas/data-files.ts';
 
 const help = `Checks format, types, import rules, dead code, generated files, the schemas of data files and the ledger. Changes no file.
@@ -59,4 +60,6 @@ const stale = faultsOfMeasuredPages(root);
 conclude('measured pages', stale.length === 0, stale.join('\n'));
 const invalid = faultsOfDataFiles(root);
 conclude('schemas of data files', invalid.length === 0, invalid.join('\n'));
+const outdated = faultsOfBugs();
+conclude('lists of bugs', outdated.length === 0, outdated.join('\n'));
 process.exitCode = failed === 0 ? 0 : 1;

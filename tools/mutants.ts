@@ -2,7 +2,7 @@
  * `npm run mutants`: the whole kill matrix, every mutant against every case, with precision: its own case on all values of its axes, the
  * others on the first of each. `--own` runs each mutant against its own case only; `--changed` takes the mutants that changed since they
  * were last seen killed, and a sample; `--only PATTERN` those whose id contains it; `--write` renews the committed record.
- * `--generated` and `--fields` run mutants that a program makes (`mutants/score`).
+ * `--generated` and `--fields` run mutants that a program makes, and `--bugs` lists of bugs (`mutants/score`).
  *
  * Shape   the mutants are divided into shares. Each share runs in a process of its own, which prints its results as lines of JSON: one
  *         process cannot load all mutants, because memory of ended threads is freed late.
@@ -46,10 +46,18 @@ Mutants that a program makes show how many unknown bugs the cases find:
   npm run mutants -- --fields --changed                  only fields for which no case is recorded
   npm run mutants -- --fields --own                      only on the recorded cases
 
-  with both:  --select 'fetch/*'   only these cases; may be repeated
+Bugs that were written without a case run with only the means of a subject file:
+
+  npm run mutants -- --bugs known                        each on its recorded case, then a search for the others (hours)
+  npm run mutants -- --bugs known --own                  only on the recorded cases; exit code 1 if one is no longer found
+  npm run mutants -- --bugs known --only isr-            bugs whose id contains it
+  npm run mutants -- --bugs held-out                     measures how many of 30 bugs a run finds on three equal nodes
+
+  with all:   --select 'fetch/*'   only these cases; may be repeated
               --jobs 4             four processes side by side instead of two
               --continue           goes on after an interruption, at the same commit
-              --write              renews the record from which npm run update writes the page of the score or of the fields
+              --write              renews the record from which npm run update writes the page of the score or of the fields,
+                                   or foundBy in the lists of bugs
 `;
 
 const { values } = flagsOf(help, {
@@ -65,6 +73,7 @@ const { values } = flagsOf(help, {
     generated: { type: 'boolean', default: false },
     'subject-file': { type: 'boolean', default: false },
     fields: { type: 'boolean', default: false },
+    bugs: { type: 'string' },
     sample: { type: 'string' },
     seed: { type: 'string' },
     select: { type: 'string', multiple: true },
@@ -73,10 +82,13 @@ const { values } = flagsOf(help, {
 });
 
 const jobs = wholeNumber(help, 'jobs', values.jobs ?? '2');
-const isScored = values.generated || values.fields;
+const isScored = values.generated || values.fields || values.bugs !== undefined;
 const isPart = values.changed || values.only !== undefined || values.id !== undefined;
 if (!isScored && (values['subject-file'] || values.sample || values.seed || values.select || values.continue))
-  refuse(help, '--subject-file, --sample, --seed, --select and --continue need --generated or --fields.');
+  refuse(
+    help,
+    '--subject-file, --sample, --seed, --select and --continue need --generated, --fields or --bugs.',
+  );
 if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
   refuse(help, '--write records a subset of the mutants only with --own, and never a share.');
 if (!isShare(values.share ?? '1/1')) refuse(help, `--share takes one like 2/4, not '${values.share}'.`);

@@ -12,16 +12,21 @@ export interface Replacement {
   readonly to: string;
 }
 
-export function replaceWhenLoaded({ file, from, to }: Replacement): () => boolean {
+export function replaceOnce(text: string, { file, from, to }: Replacement): string {
+  const parts = text.split(from);
+  if (parts.length !== 2)
+    throw new Error(`the text to replace occurs ${parts.length - 1} times in ${file}, not once`);
+  return parts.join(to);
+}
+
+export function replaceWhenLoaded(replacement: Replacement): () => boolean {
   let replaced = false;
   const replace = (text: string): string => {
-    const parts = text.split(from);
-    if (parts.length !== 2)
-      throw new Error(`the text to replace occurs ${parts.length - 1} times in ${file}, not once`);
+    const changed = replaceOnce(text, replacement);
     replaced = true;
-    return parts.join(to);
+    return changed;
   };
-  changeWhenLoaded(new Map([[file, replace]]));
+  changeWhenLoaded(new Map([[replacement.file, replace]]));
   return () => replaced;
 }
 

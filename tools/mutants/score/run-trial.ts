@@ -7,6 +7,7 @@ import type { CaseResult } from '../../../conformance/runner/result.ts';
 import { Run } from '../../../conformance/runner/run.ts';
 import { loadCases, loadSuite } from '../../../conformance/runner/suite.ts';
 import { type Claims, exitCodeOf } from '../../../conformance/runner/verdicts.ts';
+import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { silent } from '../silent-listener.ts';
 import { openLikeExample } from './example-cluster.ts';
 import { withChangedFields } from './field-changes.ts';
@@ -20,12 +21,14 @@ export interface Bench {
 }
 
 export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict> {
-  const { caseId, release, mode, exampleProfiles } = trial;
-  const definition = await caseOf(caseId);
+  const { caseId, release, mode, exampleProfiles, hasEqualNodes } = trial;
+  const definition = await caseOf(caseId.split('[')[0]!);
   const claims: Claims = { profiles: exampleProfiles ?? ['protocol', 'disk', 'apache'], release, mode };
   const allowCrash = exampleProfiles === undefined;
+  const openLikeSubjectFile = (): Promise<Subject> =>
+    hasEqualNodes ? openEqualNodes(1) : openLikeExample(claims);
   const open = async (): Promise<Subject> =>
-    watched(await (exampleProfiles ? openLikeExample(claims) : openSimulated(claims)), bench);
+    watched(await (exampleProfiles ? openLikeSubjectFile() : openSimulated(claims)), bench);
   const reference = await open();
   if (refusalOf(definition, reference, { ...claims, allowCrash })) return 'inapplicable';
   // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
@@ -38,7 +41,7 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict
   const run = new Run({
     subject: changesFields ? withChangedFields(reference, switches) : reference,
     cases: [definition],
-    select: [],
+    select: [caseId],
     claims,
     allowCrash,
     jobs: 1,

@@ -1,8 +1,9 @@
-/** Checks the flags of `npm run mutants -- --generated` and `--fields`, and runs the one that was asked for. */
+/** Checks the flags of `npm run mutants -- --generated`, `--fields` and `--bugs`, and runs the one that was asked for. */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { BadSelection, selectCases } from '../../../conformance/runner/plan.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { refuse, wholeNumber } from '../../flags.ts';
+import { runBugs } from './bug-command.ts';
 import { runFields } from './field-mutants.ts';
 import { runGenerated } from './generated-mutants.ts';
 import { bySubjectFile, withAllMeans } from './scores.ts';
@@ -14,6 +15,7 @@ interface Flags {
   readonly own: boolean;
   readonly continue: boolean;
   readonly write: boolean;
+  readonly bugs?: string;
   readonly only?: string;
   readonly jobs?: string;
   readonly sample?: string;
@@ -21,13 +23,16 @@ interface Flags {
   readonly select?: readonly string[];
 }
 
-const ofBoth = ['only', 'select', 'jobs', 'continue', 'write'];
+const ofAll = ['only', 'select', 'jobs', 'continue', 'write'];
+
+function flagsOfKind({ generated, bugs }: Flags): string[] {
+  if (bugs !== undefined) return ['bugs', 'own'];
+  return generated ? ['generated', 'subject-file', 'sample', 'seed'] : ['fields', 'changed', 'own'];
+}
 
 export async function runScore(help: string, flags: Flags): Promise<number> {
-  const known = flags.generated
-    ? ['generated', 'subject-file', 'sample', 'seed']
-    : ['fields', 'changed', 'own'];
-  const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofBoth].includes(name));
+  const known = flagsOfKind(flags);
+  const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofAll].includes(name));
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
     refuse(help, '--write publishes a whole sample on all cases: leave out --only and --select.');
@@ -40,6 +45,9 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
     isContinued: flags.continue,
     isWritten: flags.write,
   };
+  if (flags.bugs === 'known' || flags.bugs === 'held-out')
+    return await runBugs({ ...request, list: flags.bugs, isOwnOnly: flags.own, hasAllCases: !flags.select });
+  if (flags.bugs !== undefined) refuse(help, `--bugs takes known or held-out, not '${flags.bugs}'.`);
   return flags.generated
     ? await runGenerated({
         ...request,

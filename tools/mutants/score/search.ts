@@ -11,7 +11,6 @@ import { inParallel } from '../in-parallel.ts';
 import type { Target, TrialVerdict } from './trial.ts';
 import { type Baseline, nameOf, type Trials } from './trials.ts';
 
-const casesAlone = 3;
 const casesInRound = 10;
 /** A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases from then on. */
 export const mostDisturbedCases = 12;
@@ -49,10 +48,10 @@ export class Search {
     this.#say = say;
   }
 
-  async run(candidates: readonly Candidate[]): Promise<ReadonlyMap<string, Finding>> {
+  async run(candidates: readonly Candidate[], casesAlone = 3): Promise<ReadonlyMap<string, Finding>> {
     try {
       await this.#recordBaselines();
-      await this.#forEach('mutants alone', candidates, (candidate) => this.#tryAlone(candidate));
+      await this.#forEach('mutants alone', candidates, (candidate) => this.#tryAlone(candidate, casesAlone));
       await this.#tryRemaining(candidates);
       return this.#findings;
     } finally {
@@ -77,7 +76,7 @@ export class Search {
     return verdict;
   }
 
-  async #tryAlone(candidate: Candidate): Promise<void> {
+  async #tryAlone(candidate: Candidate, casesAlone: number): Promise<void> {
     const { id } = candidate;
     const promising = this.baselines
       .filter((baseline) => this.#reaches(baseline, candidate))

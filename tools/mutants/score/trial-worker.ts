@@ -7,12 +7,12 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { changeWhenLoaded } from '../../../adapters/reference/replace-when-loaded.ts';
+import { changeWhenLoaded, replaceOnce } from '../../../adapters/reference/replace-when-loaded.ts';
 import { instrument, Switches } from './instrument.ts';
 import type { Setup, Trial, TrialResult } from './trial.ts';
 
 process.once('disconnect', () => process.exit());
-const [{ mutations, onAtLoad }] = (await once(process, 'message')) as [Setup];
+const [{ mutations, onAtLoad, replacements }] = (await once(process, 'message')) as [Setup];
 
 const switches = new Switches();
 switches.on = new Set(onAtLoad);
@@ -22,6 +22,8 @@ for (const { file } of mutations ?? []) {
   const inFile = mutations!.filter((mutation) => mutation.file === file);
   changes.set(file, (text) => instrument(text, inFile));
 }
+for (const { file } of replacements)
+  changes.set(file, (text) => replacements.filter((each) => each.file === file).reduce(replaceOnce, text));
 changes.set('reference/core/base/assert.ts', (text) => text.replace('if (!condition)', 'if (false)'));
 // A failed model would be played again many times, to shorten it.
 changes.set('conformance/properties/scenarios/model-case.ts', (text) =>

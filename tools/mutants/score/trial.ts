@@ -1,4 +1,5 @@
 /** What the search for a failing case and the process that runs the cases say to each other. */
+import type { Replacement } from '../../../adapters/reference/replace-when-loaded.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Mutation } from './instrument.ts';
 
@@ -8,9 +9,11 @@ export interface Setup {
   readonly mutations?: readonly Mutation[];
   /** Mutants that are on while the reference is loaded. */
   readonly onAtLoad: readonly string[];
+  /** Changes without a switch, which last as long as the process. */
+  readonly replacements: readonly Replacement[];
 }
 
-/** One case with all values of its axes, on a new simulated cluster. */
+/** One case with all values of its axes, or those in brackets after its id, on a new simulated cluster. */
 export interface Target {
   readonly caseId: string;
   readonly release: string;
@@ -20,6 +23,8 @@ export interface Target {
 export interface Trial extends Target {
   /** The subject claims only these profiles, and has only the means of `examples/cluster`. */
   readonly exampleProfiles?: readonly Profile[] | undefined;
+  /** The subject has three equal nodes instead of those of the example. */
+  readonly hasEqualNodes?: boolean;
   /** The mutants that are on. */
   readonly on: readonly string[];
   /** Whether to note the mutants that are off and would make a difference. */

@@ -6,6 +6,7 @@
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Replacement } from '../../../adapters/reference/replace-when-loaded.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import type { Mutation } from './instrument.ts';
 import type { Target, Trial, TrialResult } from './trial.ts';
@@ -29,20 +30,35 @@ export interface TrialOptions {
   /** Without them, the mutants are fields of responses. */
   readonly mutations?: readonly Mutation[];
   readonly exampleProfiles?: Trial['exampleProfiles'];
+  readonly hasEqualNodes?: boolean;
+  /** Mutants without a switch, by their ids. */
+  readonly replacements?: ReadonlyMap<string, readonly Replacement[]>;
 }
 
 export class Trials {
   /** Mutants that need a process of their own. */
-  readonly atLoad = new Set<string>();
+  readonly atLoad: Set<string>;
   readonly jobs: number;
   readonly exampleProfiles: Trial['exampleProfiles'];
   readonly #mutations: readonly Mutation[] | undefined;
+  readonly #replacements: TrialOptions['replacements'];
+  readonly #subject: Pick<Trial, 'exampleProfiles' | 'hasEqualNodes'>;
   readonly #journal: string;
   readonly #known = new Map<string, TrialResult>();
   /** With the mutants that are on at load; the one that was used last is at the end. */
   readonly #idle: { readonly key: string; readonly running: TrialProcess }[] = [];
 
-  constructor({ journal, jobs, mutations, exampleProfiles }: TrialOptions) {
+  constructor({
+    journal,
+    jobs,
+    mutations,
+    exampleProfiles,
+    hasEqualNodes = false,
+    replacements,
+  }: TrialOptions) {
+    this.atLoad = new Set(replacements?.keys());
+    this.#replacements = replacements;
+    this.#subject = { exampleProfiles, hasEqualNodes };
     this.jobs = jobs;
     this.exampleProfiles = exampleProfiles;
     this.#mutations = mutations;
@@ -64,8 +80,7 @@ export class Trials {
 
   /** Runs the case without mutants, and notes which ones would make a difference. */
   async record(target: Target): Promise<TrialResult> {
-    const { exampleProfiles } = this;
-    const trial = { ...target, exampleProfiles, on: [], isRecording: true, endlessAfterMs: 0 };
+    const trial = { ...target, ...this.#subject, on: [], isRecording: true, endlessAfterMs: 0 };
     return await this.#once(
       nameOf(target),
       async () => await this.#inProcess([], (running) => running.run(trial)),
@@ -75,8 +90,7 @@ export class Trials {
   async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
     const { caseId, release, mode, cpuMs } = baseline;
     const endlessAfterMs = leastEndlessAfterMs + 2 * cpuMs;
-    const { exampleProfiles } = this;
-    const trial = { caseId, release, mode, exampleProfiles, on, isRecording: false, endlessAfterMs };
+    const trial = { caseId, release, mode, ...this.#subject, on, isRecording: false, endlessAfterMs };
     const onAtLoad = on.filter((id) => this.atLoad.has(id));
     const name = `${nameOf(baseline)} ${on.length === 1 ? on[0] : digest(on.join())} ${onAtLoad.length}`;
     return await this.#once(
@@ -114,7 +128,8 @@ export class Trials {
     work: (running: TrialProcess) => Promise<TrialResult>,
   ): Promise<TrialResult> {
     const key = onAtLoad.join();
-    const setup = this.#mutations ? { mutations: this.#mutations, onAtLoad } : { onAtLoad };
+    const replacements = onAtLoad.flatMap((id) => this.#replacements?.get(id) ?? []);
+    const setup = { onAtLoad, replacements, ...(this.#mutations && { mutations: this.#mutations }) };
     const at = this.#idle.findLastIndex((each) => each.key === key);
     const running = at < 0 ? new TrialProcess(setup) : this.#idle.splice(at, 1)[0]!.running;
     try {

@@ -1,0 +1,65 @@
+/**
+ * `npm run mutants -- --bugs`: runs each bug on its recorded case, and searches for the others.
+ *
+ * Shape   known bugs that three equal nodes do not show are also tried on the cluster of the example. Each find is written at once.
+ * Errors  the exit code is 1 if a bug with a recorded case is no longer found.
+ */
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { inParallel } from '../in-parallel.ts';
+import { type Bug, type BugList, type Cluster, faultsOfBugs, readBugs, writeFoundBy } from './bug-lists.ts';
+import { BugTrials } from './bug-trials.ts';
+import { openJournal, progress } from './journal.ts';
+
+interface Request {
+  readonly list: BugList;
+  readonly only: string;
+  readonly cases: readonly CaseDefinition[];
+  readonly hasAllCases: boolean;
+  readonly jobs: number;
+  readonly isOwnOnly: boolean;
+  readonly isContinued: boolean;
+  readonly isWritten: boolean;
+}
+
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+export async function runBugs(request: Request): Promise<number> {
+  const bugs = readBugs(request.list).filter(({ id }) => id.includes(request.only));
+  const faults = bugs.length > 0 ? faultsOfBugs(bugs) : [`No bug has '${request.only}' in its id.`];
+  for (const fault of faults) progress(fault);
+  if (faults.length > 0) return 1;
+  let open = await notFoundOn(
+    'equalNodes',
+    bugs.filter(({ mode }) => mode !== 'zk'),
+    request,
+  );
+  open.push(...bugs.filter(({ mode }) => mode === 'zk'));
+  if (request.list === 'known') open = await notFoundOn('exampleCluster', open, request);
+  const lost = open.filter(({ foundBy }) => foundBy?.equalNodes ?? foundBy?.exampleCluster);
+  const otherwise = request.isOwnOnly ? 'not searched' : 'not found';
+  for (const bug of open) say(`${bug.id}: ${lost.includes(bug) ? 'no longer found' : otherwise}`);
+  say(`${bugs.length - open.length} of ${bugs.length} bugs are found.`);
+  return lost.length > 0 ? 1 : 0;
+}
+
+async function notFoundOn(cluster: Cluster, bugs: readonly Bug[], request: Request): Promise<Bug[]> {
+  const { list, cases, jobs, isWritten } = request;
+  const open = new Set(bugs);
+  const found = (bug: Bug, caseId: string): void => {
+    if (!open.delete(bug)) return;
+    say(`${bug.id}: found by ${caseId} (${cluster})`);
+    if (isWritten) writeFoundBy(bug, cluster, caseId);
+  };
+  const journal = openJournal(`${list}-bugs-${cluster}`, request.isContinued);
+  const trials = new BugTrials({ cluster, bugs, journal, jobs, found });
+  try {
+    const recorded = bugs.filter(({ foundBy }) => foundBy?.[cluster]);
+    await inParallel(recorded, jobs, (bug) => trials.tryCase(bug, bug.foundBy![cluster]!));
+    if (request.isOwnOnly || open.size === 0) return [...open];
+    await trials.search([...open], cases);
+    if (isWritten && request.hasAllCases) for (const bug of open) writeFoundBy(bug, cluster, null);
+    return [...open];
+  } finally {
+    trials.stop();
+  }
+}

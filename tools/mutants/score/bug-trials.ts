@@ -1,0 +1,84 @@
+/**
+ * Runs cases on listed bugs, with the means of a subject file.
+ *
+ * Shape   a bug has no switch, so no run shows which cases reach it. A case therefore runs without bugs only after it has not passed with them.
+ */
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { recordedDurations } from '../../../conformance/runner/durations.ts';
+import { type Bug, type Cluster, changesOf, sourceOf } from './bug-lists.ts';
+import { chapterOf, isOfChapter } from './chapters.ts';
+import { progress } from './journal.ts';
+import { type Candidate, isFound, Search } from './search.ts';
+import type { Target, TrialResult } from './trial.ts';
+import { type Baseline, type TrialOptions, Trials } from './trials.ts';
+
+/** Many, because each halving of a group of bugs starts a process. */
+const casesAlone = 40;
+
+interface Options extends Pick<TrialOptions, 'journal' | 'jobs'> {
+  readonly cluster: Cluster;
+  readonly bugs: readonly Bug[];
+  /** The case has failed with this bug alone, and passed without it. */
+  found(bug: Bug, caseId: string): void;
+}
+
+export class BugTrials extends Trials {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    super({
+      ...options,
+      mutations: [],
+      exampleProfiles: ['protocol', 'isr'],
+      hasEqualNodes: options.cluster === 'equalNodes',
+      replacements: new Map(options.bugs.map((bug) => [bug.id, changesOf(bug)])),
+    });
+    this.#options = options;
+  }
+
+  async tryCase({ id, mode }: Bug, caseId: string): Promise<void> {
+    const target: Target = { caseId, mode: mode ?? 'kraft', release: mode === 'zk' ? '3.9.2' : '4.3.1' };
+    await this.run({ ...target, cpuMs: plannedMs(caseId), reached: new Set() }, [id]);
+  }
+
+  async search(bugs: readonly Bug[], cases: readonly CaseDefinition[]): Promise<void> {
+    await new Search(this, cases.flatMap(partsOf), progress).run(bugs.map(candidateOf), casesAlone);
+  }
+
+  /** Assumes that the case passes without bugs. `run` verifies that where it matters. */
+  override async record({ caseId }: Target): Promise<TrialResult> {
+    return { verdict: 'pass', reached: [], cpuMs: plannedMs(caseId) };
+  }
+
+  override async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
+    const result = await super.run(baseline, on);
+    if (result.verdict === 'pass') return result;
+    if ((await super.record(baseline)).verdict !== 'pass') return { ...result, verdict: 'pass' };
+    const { bugs, found } = this.#options;
+    if (on.length === 1 && isFound({ result: result.verdict }))
+      found(bugs.find(({ id }) => id === on[0])!, baseline.caseId);
+    return result;
+  }
+}
+
+const plannedMs = (caseId: string): number => recordedDurations.of(caseId.split('[')[0]!);
+
+/** Each situation is tried by itself, because it takes as long as many other cases. */
+function partsOf(definition: CaseDefinition): CaseDefinition[] {
+  const situations = definition.axes?.situation;
+  if (!Array.isArray(situations)) return [definition];
+  return situations.map((name) => ({ ...definition, id: `${definition.id}[situation=${name}]` }));
+}
+
+function candidateOf({ id, file, mode }: Bug): Candidate {
+  const named: readonly string[] = sourceOf(file).match(/\b[A-Z]+-\d{3}\b/g) ?? [];
+  const chapter = chapterOf(file, named);
+  return {
+    id,
+    mode: mode ?? 'kraft',
+    relevance: ({ checks }) => {
+      if (checks.some((checked) => named.includes(checked))) return 100;
+      return chapter && checks.some((checked) => isOfChapter(chapter, checked)) ? 10 : 1;
+    },
+  };
+}
