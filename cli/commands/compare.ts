@@ -8,11 +8,11 @@ import { prefixOf } from '../../conformance/driver/operations.ts';
 import type { Session } from '../../conformance/driver/session.ts';
 import { stepsText } from '../../conformance/properties/scenarios/model.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
+import { saveFile } from '../../conformance/reports/own-files.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { writeOutputFile } from '../io/output-file.ts';
 import { readPatterns } from '../io/text-input.ts';
 import type { MachineWatch } from '../run/machine-watch.ts';
 import { makeDirectories } from '../run/report-folder.ts';
@@ -143,9 +143,7 @@ function prepare(out: string): void {
 
 /** Writes the steps, and returns the path of their file. */
 function saved({ cause, scenario }: Finding, out: string): string {
-  const path = join(out, `${cause}.json`);
-  writeOutputFile(path, `${JSON.stringify(scenario, null, 2)}\n`);
-  return path;
+  return saveFile(join(out, `${cause}.json`), `${JSON.stringify(scenario, null, 2)}\n`);
 }
 
 const longestValue = 200;

@@ -8,6 +8,7 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { durationsOf } from '../../conformance/runner/durations.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
+import { summarise } from '../../conformance/runner/summary.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -278,6 +279,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   const selection = selectionOf({ ...flags, select });
   if (earlier && select.length === 0) {
     screen.write(`No case failed in ${rerunFailed}: nothing has to run again.\n`);
+    writeTargets(format, { ...earlier, cases: [], summary: summarise([], [], false) });
     return;
   }
   const request: RunRequest = {

@@ -8,7 +8,8 @@ import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { renderTimelinePage } from '../../conformance/reports/html/timeline-page.ts';
-import { isSpecialFile, replaceFile } from '../../conformance/reports/replace-file.ts';
+import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
+import { isSpecialFile } from '../../conformance/reports/replace-file.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { accountText } from '../../conformance/timeline/account.ts';
 import type { Timeline } from '../../conformance/timeline/timeline.ts';
@@ -153,8 +154,7 @@ function showTimeline(timeline: Timeline, title: string, summary: string, folder
   const page = renderTimelinePage(title, summary.trim(), timeline);
   try {
     mkdirSync(folder, { recursive: true });
-    replaceFile(path, page);
-    say(`Picture and output of the nodes: ${path}`);
+    say(`Picture and output of the nodes: ${saveFile(path, page, isOwnPage)}`);
   } catch (error) {
     process.stderr.write(
       `${path} cannot be written: ${(error as Error).message}. Name another folder with --out.\n`,

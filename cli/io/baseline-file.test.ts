@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { emptyBaseline, readBaseline } from './baseline-file.ts';
+import { emptyBaseline, readBaseline, writeBaseline } from './baseline-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -28,3 +28,30 @@ test('the row of a replaced case stands for the situation that has its cell', ()
     { diagnosis: 'equals lost', cases: ['situations/pause[situation=truncated-at-start]'] },
   ]);
 });
+
+const commented = `# of the file
+schemaVersion: 1
+failures:
+  # of the row
+  - requirement: PRD-002
+    diagnosis: equals
+    reason: later # of the reason
+    cases:
+      - produce/invalid-acks # of the case
+# at the end
+`;
+
+test.each([commented, '# none yet\n'])(
+  'a baseline that is written twice keeps each comment once: %#',
+  (text) => {
+    const path = join(folder, 'baseline.yaml');
+    const added = { requirement: 'FET-009', diagnosis: 'equals', reason: 'new', cases: ['fetch/a'] };
+    const baseline = { ...emptyBaseline, failures: [added, ...read(text).failures] };
+    writeBaseline(path, baseline);
+    writeBaseline(path, baseline);
+    const written = readFileSync(path, 'utf8');
+    expect(written.match(/.*#.*/g).slice(1)).toEqual(text.match(/.*#.*/g));
+    expect(written).not.toMatch(/of the row\n.*FET-009/);
+    expect(readBaseline(path)).toEqual(baseline);
+  },
+);

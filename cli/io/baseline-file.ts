@@ -6,7 +6,7 @@
  */
 
 import { existsSync, statSync } from 'node:fs';
-import { stringify } from 'yaml';
+import { Document, parseDocument } from 'yaml';
 import type { Baseline, BaselineRow } from '../../conformance/reports/baseline/baseline.ts';
 import { isOfVerdict } from '../../conformance/reports/baseline/diagnoses.ts';
 import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
@@ -15,6 +15,7 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from './output-file.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
+import { copyComments } from './yaml-comments.ts';
 import { parseYaml } from './yaml-file.ts';
 
 export const defaultBaseline = 'ktck.baseline.yaml';
@@ -54,9 +55,15 @@ function withCurrentCases(row: BaselineRow): BaselineRow[] {
   return kept.length > 0 ? [{ ...row, cases: kept }, ...moved] : moved;
 }
 
-/** Writes a baseline with a comment that explains it. */
+/** Writes a baseline with a comment that explains it. The comments of the user stay. */
 export function writeBaseline(path: string, baseline: Baseline): void {
   const comment =
     '# Known failures for `ktck run --baseline`. Edit "reason", "issue" and "intermittent"; `ktck baseline update` writes the rest.\n';
-  writeOutputFile(path, `${comment}${stringify(baseline, { lineWidth: 0 })}`);
+  const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
+  const document = new Document(baseline);
+  copyComments(parseDocument(former.replace(/^# Known failures for `ktck.*\n/m, '')), document, [
+    'requirement',
+    'diagnosis',
+  ]);
+  writeOutputFile(path, `${comment}${document.toString({ lineWidth: 0 })}`);
 }

@@ -1,12 +1,17 @@
 /**
- * Goal    output that fails costs no file and no verdict, and is never reported as a violation.
+ * Goal    output that fails costs no file and no verdict, and is never reported as a violation. No command
+ *         removes or replaces a file of the user.
  * Method  real commands. A limit on the size of files stands for a full disk.
  */
+
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { h } from '../../conformance/reports/html/element.ts';
+import { documentOf } from '../../conformance/reports/html/html.ts';
+import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
 import { takeLock } from '../../reference/hosts/node/ports/node-disk-lock.ts';
 import { start } from '../../tests/support/children.ts';
 
@@ -87,4 +92,70 @@ test.each([
   lock.release();
   expect([status, stderr]).toEqual([exitCode, expect.stringContaining(words)]);
   expect(read(`${folder}/events.ndjson`)).toBe('first\n');
+});
+
+const usersFiles = [
+  'scenarios/mine.json',
+  'scenarios/one-partition-0123abcd.json',
+  'evidence/notes.txt',
+  'evidence/0123456789abcdef.bin',
+  'timeline.html',
+].flatMap((name) => [`own/${name}`, `own-rest/${name}`]);
+
+// Each command finds the report of the one before it.
+test.each([
+  `${run} --evidence all --out own`,
+  'ktck recheck report --out own',
+  'ktck run builtin:reference --continue own --out own',
+  `${run} --shard 1/1 --out shard && ktck merge shard --out own`,
+  `ktck fuzz builtin:reference --select '${oneCase}' --time 1s --out own`,
+])("the user's files in the folder of a report stay: %s", (line) => {
+  sh(`for file in ${usersFiles.join(' ')}; do mkdir -p $(dirname $file); echo mine >$file; done`);
+  const { status, stderr } = sh(line);
+  expect(status, stderr).toBe(0);
+  expect(usersFiles.map(read)).toEqual(usersFiles.map(() => 'mine\n'));
+});
+
+test('the evidence of the former report is removed', () => {
+  expect(sh(`cp -r report former; test -d former/evidence && ${run} --out former`).status).toBe(0);
+  expect(fs.readdirSync(join(cwd, 'former')).sort()).toEqual(['events.ndjson', 'report.html', 'report.json']);
+});
+
+test.each([
+  ['report.json', `${run} --out .`],
+  ['report.html', 'ktck recheck ../report --out .'],
+  ['events.ndjson', 'ktck merge ../shard --out .'],
+  ['start-node', 'ktck init broker'],
+  ['ktck.subject.yaml', 'ktck init cluster'],
+  ['adapter.py', 'ktck init --lang python'],
+])("the user's %s is not replaced by %s", (name, line) => {
+  const { status, stderr } = sh(`mkdir with-${name}; cd with-${name}; echo mine >${name}; ${line}`);
+  expect([status, stderr]).toEqual([64, expect.stringContaining(name)]);
+  expect([fs.readdirSync(join(cwd, `with-${name}`)), read(`with-${name}/${name}`)]).toEqual([
+    [name],
+    'mine\n',
+  ]);
+});
+
+test('a saved scenario, simulation or timeline does not replace another file of its name', () => {
+  sh('echo mine | tee steps.json >timeline.html');
+  const page = (title) =>
+    saveFile(join(cwd, 'timeline.html'), documentOf(title, h('main', { class: 'wrap' })), isOwnPage);
+  const saved = [
+    ...['a', 'a', 'b'].map((text) => saveFile(join(cwd, 'steps.json'), text)),
+    page('a'),
+    page('b'),
+  ];
+  expect(saved.map((path) => basename(path)).join(' ')).toBe(
+    'steps-2.json steps-2.json steps-3.json timeline-2.html timeline-2.html',
+  );
+  expect(['steps.json', 'timeline.html'].map(read)).toEqual(['mine\n', 'mine\n']);
+});
+
+test('--rerun-failed without a failure writes its formats, also through a link', () => {
+  const flags = '--format junit=link.xml --format ctrf=c --format tap=t --format markdown=m --format badge=b';
+  expect(
+    sh(`ln -s real.xml link.xml; ktck run builtin:reference --rerun-failed report ${flags}`).status,
+  ).toBe(0);
+  expect(read('real.xml')).toMatch(/<testsuites .*tests="0"/);
 });

@@ -5,7 +5,7 @@
  * Errors  `InvalidArgumentError` for a malformed value, `CommandError` 64 for a file that cannot be written.
  */
 
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync, lstatSync, rmSync, truncateSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
@@ -62,7 +62,9 @@ export function prepareTargets(targets: readonly FormatTarget[]): void {
     writing(file, () => {
       makeDirectories(dirname(resolve(file)));
       appendFileSync(file, '');
-      if (!isStepSummary(file) && !isSpecialFile(file)) rmSync(file);
+      if (isStepSummary(file) || isSpecialFile(file)) return;
+      if (lstatSync(file).isSymbolicLink()) truncateSync(file);
+      else rmSync(file);
     });
   }
 }

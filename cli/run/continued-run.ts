@@ -6,7 +6,6 @@
  * Errors  `CommandError` 65 for the report of one shard, and for one of another subject; the folder of the rest then stays.
  */
 
-import { rmSync } from 'node:fs';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
@@ -20,6 +19,7 @@ import { type CaseResult, type Report, type Verdict, verdicts } from '../../conf
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readEvidence, readReportSoFar } from '../io/read-report.ts';
+import { discardReport } from './report-folder.ts';
 import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 
@@ -97,7 +97,7 @@ export async function continuedRun(
   const header = { ...both.header, invocation: { ...both.header.invocation, select, skip } };
   const evidence = new Map([...frames, ...rest.frames]);
   const written = writeReport(out, { ...both, header }, { frames: evidence, strict });
-  rmSync(rest.folder, { recursive: true, force: true });
+  discardReport(rest.folder);
   return written;
 }
 

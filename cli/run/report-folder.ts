@@ -7,6 +7,7 @@
 
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { refuseForeignReport, removeIfEmpty, removeReport } from '../../conformance/reports/own-files.ts';
 import { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import { takeLock } from '../../reference/hosts/node/ports/node-disk-lock.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -23,6 +24,7 @@ export function replaceReport<Result>(
   write: (folder: ReportFolder) => Result,
 ): Result & { readonly folder: string } {
   const folder = opening(path, () => claim(path));
+  opening(path, () => refuseForeignReport(folder));
   const draft = opening(path, () => new ReportFolder(join(folder, '.ktck-draft')));
   try {
     const result = write(draft);
@@ -31,6 +33,14 @@ export function replaceReport<Result>(
   } finally {
     rmSync(draft.path, { recursive: true, force: true });
   }
+}
+
+/** Removes a report of this process, and its folder unless that has other files. */
+export function discardReport(path: string): void {
+  removeReport(path);
+  locks.get(resolve(path))?.release();
+  locks.delete(resolve(path));
+  removeIfEmpty(path);
 }
 
 /** Locks the folder and returns it. In `.ktck`, where the default folders are, another one will do. */

@@ -6,7 +6,7 @@
  */
 
 import { join } from 'node:path';
-import { replaceFile } from '../../conformance/reports/replace-file.ts';
+import { saveFile } from '../../conformance/reports/own-files.ts';
 import { spaceTimeDiagram } from '../../reference/simulation/diagram.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
@@ -48,8 +48,8 @@ export function saveSimulation(
   const name = join(folder, `${plan.mode}-${plan.seed}`);
   try {
     makeDirectories(folder);
-    replaceFile(`${name}.json`, `${JSON.stringify(saved, undefined, 2)}\n`);
-    replaceFile(`${name}.svg`, diagramOf(plan, atMs));
+    const file = saveFile(`${name}.json`, `${JSON.stringify(saved, undefined, 2)}\n`);
+    return [file, saveFile(file.replace(/json$/, 'svg'), diagramOf(plan, atMs))];
   } catch (error) {
     const why = (error as Error).message;
     throw new CommandError(
@@ -57,7 +57,6 @@ export function saveSimulation(
       `The simulation cannot be saved: ${why}. Choose another folder with --out.`,
     );
   }
-  return [`${name}.json`, `${name}.svg`];
 }
 
 /** Runs the plan again to see the messages between the nodes. */

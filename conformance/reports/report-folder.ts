@@ -7,19 +7,16 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../driver/chance.ts';
 import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import type { CaseResult, Footer, Header, Report, Summary } from '../runner/result.ts';
+import { removeEvidence, removeReport, saveFile } from './own-files.ts';
 import { replaceFile } from './replace-file.ts';
 
 /** The place of some bytes in the folder. */
 export const evidencePath = (sha256: string): string => `evidence/${sha256.slice(0, 16)}.bin`;
-
-function removeSubfolders(path: string): void {
-  for (const stale of ['evidence', 'scenarios']) rmSync(join(path, stale), { recursive: true, force: true });
-}
 
 /** Writes the stream and keeps what the report needs. */
 export class ReportFolder {
@@ -33,8 +30,7 @@ export class ReportFolder {
   constructor(path: string) {
     this.path = path;
     mkdirSync(path, { recursive: true });
-    removeSubfolders(path);
-    for (const stale of ['report.json', 'report.html']) rmSync(join(path, stale), { force: true });
+    removeReport(path);
     writeFileSync(this.#stream, '');
   }
 
@@ -74,8 +70,7 @@ export class ReportFolder {
     const text = `${JSON.stringify(scenario, null, 2)}\n`;
     const path = join(this.path, 'scenarios', `${scenario.model}-${digest(text).slice(0, 8)}.json`);
     mkdirSync(dirname(path), { recursive: true });
-    replaceFile(path, text);
-    return path;
+    return saveFile(path, text);
   }
 
   /** Ends the stream and folds it. A run that never opened has no header and leaves no report. */
@@ -103,8 +98,11 @@ export class ReportFolder {
 
   /** Replaces the report in another folder of the same file system with this finished one. */
   moveTo(path: string): void {
-    removeSubfolders(path);
-    for (const name of readdirSync(this.path)) renameSync(join(this.path, name), join(path, name));
+    removeEvidence(path);
+    if (this.#stored.size > 0) mkdirSync(join(path, 'evidence'), { recursive: true });
+    const files = readdirSync(this.path).filter((name) => name !== 'evidence');
+    for (const name of [...this.#stored.keys(), ...files])
+      renameSync(join(this.path, name), join(path, name));
   }
 
   #append(event: object): void {
