@@ -22,7 +22,7 @@ import { plannedMs, recordedDurations } from '../../conformance/runner/durations
 import { evidenceOf } from '../../conformance/runner/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/header.ts';
 import { endedInTime } from '../../conformance/runner/left-out.ts';
-import { firstOfEachAxis, selectCases } from '../../conformance/runner/plan.ts';
+import { firstOfEachAxis, parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/plan.ts';
 import { mostRequirementsFirst, roundsOf, valuesOf } from '../../conformance/runner/rounds.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
@@ -30,6 +30,7 @@ import type { RunListener, RunOptions } from '../../conformance/runner/run-optio
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { timelineEvidence } from '../../conformance/runner/timeline-evidence.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { probingCase, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
@@ -160,6 +161,8 @@ async function runOnBroker(
     failFast: request.failFast ?? false,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),
+    probe: probeFor(request, cases),
+    isShard: request.shard !== undefined,
     review: (result, startedMs) =>
       resultDuring(request.machine.troubleBetween(startedMs, startedMs + result.durationMs), result),
     listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
@@ -180,6 +183,17 @@ async function runOnBroker(
   const finished = report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
   await debugged.holdAfterFailure(finished.folder);
   return finished;
+}
+
+/** Apache Kafka and the built-in brokers serve what they advertise, except for the limited ones. */
+function probeFor(
+  { address, selection }: RunRequest,
+  cases: readonly CaseDefinition[],
+): VersionProbe | undefined {
+  const isKnown = /^(apache-kafka@|reference-process|builtin:(?!limited))/.test(address);
+  return isKnown || wantsAxis(parsePatterns(selection.skip), probingCase, {})
+    ? undefined
+    : new VersionProbe(cases);
 }
 
 /** Plays the clients first. On a broker that ktck cannot start again they come last, because they might end it. */

@@ -3,7 +3,9 @@
  *
  * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be replayed.
  */
+
 import { untestable } from './endings.ts';
+import type { UnservedVersions } from './ranges.ts';
 
 /** What cases have found out about a cluster. */
 export interface Learnt {
@@ -13,6 +15,8 @@ export interface Learnt {
   hasLargeSegments?: true;
   /** It admits a new member of a group without MEMBER_ID_REQUIRED. */
   admitsAtOnce?: true;
+  /** Only runner/version-probe.ts reads them. */
+  unserved?: UnservedVersions;
   /** Whether a control topic has lost records by this work. */
   compaction?: boolean;
   retention?: boolean;

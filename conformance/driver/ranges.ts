@@ -54,16 +54,42 @@ const lastWithoutIds: Readonly<Record<string, number>> = {
   Produce: 12,
 };
 
-/** The advertised versions that the release specifies, without those whose topic ids a client cannot get. */
+/** By API, the advertised versions that get no readable response. */
+export type UnservedVersions = Readonly<Record<string, readonly number[]>>;
+
+/** Of the APIs that nearly all cases need. */
+export const lowestUsedVersion: Readonly<Record<string, number>> = { Metadata: 1, Produce: 3, Fetch: 4 };
+
+/** The longest part of the range without an unserved version. An API that nearly all cases need stays, so that they fail. */
+function servedPart(
+  api: string,
+  range: VersionRange | undefined,
+  unserved: readonly number[] = [],
+): VersionRange | undefined {
+  if (!range || unserved.length === 0) return range;
+  const [longest] = [-1, ...unserved]
+    .flatMap(
+      (before, at) => commonRange(range, { min: before + 1, max: (unserved[at] ?? range.max + 1) - 1 }) ?? [],
+    )
+    .filter(({ max }) => max >= (lowestUsedVersion[api] ?? 0))
+    .sort((a, b) => b.max - b.min - (a.max - a.min));
+  return longest ?? (api in lowestUsedVersion ? range : undefined);
+}
+
+/** The advertised versions that the release specifies and that are served, without those whose topic ids a client cannot get. */
 export function usableRange(
   advertised: ReadonlyMap<string, VersionRange>,
   api: string,
   release: string,
+  unserved: UnservedVersions = {},
 ): VersionRange | undefined {
-  const range = commonRange(advertised.get(api), specifiedRange(api, release));
+  const specified = (name: string): VersionRange | undefined =>
+    commonRange(advertised.get(name), specifiedRange(name, release));
+  const highest = (name: string): number | undefined =>
+    servedPart(name, specified(name), unserved[name])?.max;
+  const range = specified(api);
   const max = lastWithoutIds[api];
-  const hasIds =
-    (advertised.get('Metadata')?.max ?? 10) >= 10 || (advertised.get('CreateTopics')?.max ?? 0) >= 7;
-  if (max === undefined || hasIds) return range;
-  return commonRange(range, { min: 0, max }) ?? range;
+  const lacksIds =
+    max !== undefined && (highest('Metadata') ?? 10) < 10 && (highest('CreateTopics') ?? 0) < 7;
+  return servedPart(api, (lacksIds && commonRange(range, { min: 0, max })) || range, unserved[api]);
 }

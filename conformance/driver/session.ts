@@ -20,7 +20,7 @@ import {
 } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import type { Learnt, Roles } from './preconditions.ts';
-import { apiNameOf, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
+import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
 import type { ExchangeObserver } from './transcript.ts';
 import type { Overdue } from './waits.ts';
 
@@ -59,7 +59,8 @@ export interface Session {
   readonly config?: Readonly<Record<string, string>>;
   /** By API name; keys that Kafka does not know are named by their number. */
   readonly advertised: ReadonlyMap<string, VersionRange>;
-  /** The range that both the specification and the subject claim. */
+  readonly unserved?: UnservedVersions;
+  /** The range that both the specification and the subject claim, without the unserved versions. */
   common(api: string): VersionRange | undefined;
 }
 
@@ -69,6 +70,7 @@ export async function openSession(
   nodes: readonly NodeAddress[],
   deadlines: Deadlines,
   release: string,
+  unserved: UnservedVersions = {},
 ): Promise<Session> {
   const first = nodes[0];
   if (!first) throw new SubjectUnavailable(`${subject.name} has no nodes.`);
@@ -77,15 +79,17 @@ export async function openSession(
   for (const entry of body.apiKeys as readonly Tree[]) {
     const key = entry.apiKey as number;
     const range = { min: entry.minVersion as number, max: entry.maxVersion as number };
-    advertised.set(apiNameOf(key) ?? String(key), range);
+    // Some brokers list the APIs that they lack, with the versions −1 to −1.
+    if (range.max >= 0) advertised.set(apiNameOf(key) ?? String(key), range);
   }
-  const common = (api: string): VersionRange | undefined => usableRange(advertised, api, release);
+  const common = (api: string): VersionRange | undefined => usableRange(advertised, api, release, unserved);
   return {
     subject,
     nodes,
     deadlines,
     release,
     advertised,
+    unserved,
     common,
     learnt: subject.limits?.minSegmentBytes ? { hasLargeSegments: true } : {},
     ...(subject.limits && { limits: subject.limits }),

@@ -27,6 +27,7 @@ import { ClusterHost } from '../runner/cluster-host.ts';
 import { exchangeOf } from '../runner/exchanges.ts';
 import { type ClientCell, type ClientFeature, clientFeatures } from '../runner/result.ts';
 import type { Claims } from '../runner/verdicts.ts';
+import type { VersionProbe } from '../runner/version-probe.ts';
 import { type PlayedClient, playedClients } from './clients.ts';
 import { features, play, type TopicChange } from './features.ts';
 import { Broken, Player, unserved } from './player.ts';
@@ -35,6 +36,8 @@ export interface PlayOptions {
   readonly claims: Claims;
   readonly timeoutScale: number;
   readonly limitMs: number;
+  /** For the topics that the runner creates. The clients use the advertised versions. */
+  readonly probe?: VersionProbe | undefined;
   /** By default all cells are played. */
   readonly playsCell?: ((cell: Pick<ClientCell, 'client' | 'feature'>) => boolean) | undefined;
   readonly signal?: AbortSignal;
@@ -59,6 +62,7 @@ export async function playClients(
   const places = playedClients.flatMap((client) => clientFeatures.map((feature) => ({ client, feature })));
   try {
     await host.start({});
+    await host.probeVersions();
     const table = new Table(host, options);
     const outcomes = await table.fill(places).finally(() => table.tidyUp());
     return {

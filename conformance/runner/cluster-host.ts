@@ -16,6 +16,7 @@ import { ClusterWatch } from '../timeline/cluster-watch.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
 import type { Claims } from './verdicts.ts';
+import type { VersionProbe } from './version-probe.ts';
 
 type Config = Readonly<Record<string, string>>;
 
@@ -25,6 +26,7 @@ const [returnMs, returnStepMs] = [10_000, 500];
 interface HostOptions {
   readonly timeoutScale: number;
   readonly claims: Claims;
+  readonly probe?: VersionProbe | undefined;
 }
 
 /** A subject with at most one running cluster. */
@@ -89,6 +91,7 @@ export class ClusterHost {
         nodes,
         deadlinesOf(clock, timeoutScale, 0),
         claims.release,
+        this.#options.probe?.unserved,
       );
       const roundTripMs = await measureRoundTrip(this.subject, nodes[0]!.id);
       const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
@@ -109,6 +112,16 @@ export class ClusterHost {
         throw new SubjectUnavailable(error.message);
       throw error;
     }
+  }
+
+  /** Lets the probe find the versions that work. A simulated cluster is replaced, so that a seed always gives a case the same events. */
+  async probeVersions(): Promise<void> {
+    const { probe } = this.#options;
+    if (!probe || probe.isDone) return;
+    await probe.runOn(this.session);
+    if (probe.loss ? !this.subject.capabilities.has('lifecycle') : this.subject.clock === 'real') return;
+    await this.discard();
+    await this.start(this.#config, this.#brokers);
   }
 
   /** Makes sure that an unused cluster of this configuration runs; returns the reason where it does not start. */
@@ -196,10 +209,11 @@ export class ClusterHost {
 /** Starts a cluster for something that is no case; its session knows which nodes were stopped by order. */
 export async function startCluster(
   subject: Subject,
-  { config, brokers, release, timeoutScale = 1 }: ClusterRequest,
+  { config, brokers, release, timeoutScale = 1, probe }: ClusterRequest,
 ): Promise<Session> {
-  const host = new ClusterHost(subject, { timeoutScale, claims: { profiles: ['protocol'], release } });
+  const host = new ClusterHost(subject, { timeoutScale, probe, claims: { profiles: ['protocol'], release } });
   await host.start(config, brokers);
+  await host.probeVersions();
   const watched = new CaseSubject(subject);
   const nodes = host.session.nodes.toSorted((one, other) => one.id - other.id);
   return { ...host.session, nodes, subject: watched.subject, isStopped: watched.isStopped };
@@ -210,4 +224,5 @@ export interface ClusterRequest {
   readonly brokers: number;
   readonly release: string;
   readonly timeoutScale?: number | undefined;
+  readonly probe?: VersionProbe | undefined;
 }

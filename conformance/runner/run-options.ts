@@ -16,6 +16,7 @@ import type { CaseResult, Evidence } from './result.ts';
 import type { Round } from './rounds.ts';
 import type { OpenReference } from './unusable-answers.ts';
 import type { Claims, Judgement } from './verdicts.ts';
+import type { VersionProbe } from './version-probe.ts';
 
 /** Receives the events of a run. */
 export interface RunListener {
@@ -64,6 +65,10 @@ export interface RunOptions {
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Round[];
   /** Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is the reference. */
   readonly openReference?: OpenReference | undefined;
+  /** Without one, every advertised version is taken to work. */
+  readonly probe?: VersionProbe | undefined;
+  /** Another shard reports what the probe finds. */
+  readonly isShard?: boolean;
   /** May change an attempt before it counts. `startedMs` is its start by `performance.now()`. */
   readonly review?: (result: CaseResult, startedMs: number) => CaseResult;
   /** For the cases on the cluster of this subject. */

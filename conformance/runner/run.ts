@@ -4,6 +4,7 @@
  * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the run.
  * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
  */
+
 import type { CaseDefinition } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import { prefixOf } from '../driver/operations.ts';
@@ -31,6 +32,7 @@ import type { Round } from './rounds.ts';
 import { CaseRunner, type HandOver, type Planned } from './run-cases.ts';
 import type { RunOptions } from './run-options.ts';
 import { RunRecord } from './run-record.ts';
+import { unservedLines } from './version-probe.ts';
 
 /** The outcome of a run, from which the reports are made. */
 export interface RunOutcome {
@@ -49,6 +51,9 @@ interface PlannedGroup extends Group {
   readonly isBrief: boolean;
   readonly expectedMs: number;
 }
+
+const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
+  Object.keys(config).length === 0 && controllers === undefined && !secured;
 
 export class Run {
   readonly #options: RunOptions;
@@ -119,7 +124,12 @@ export class Run {
 
   async #runRounds(rounds: readonly (readonly PlannedGroup[])[]): Promise<void> {
     const { first } = this.#pool;
-    const [begin] = rounds.flat();
+    const { probe, failFast } = this.#options;
+    // The probe needs an ordinary cluster.
+    const begin = rounds
+      .flat()
+      .slice(0, 1)
+      .find((group) => (probe?.isDone ?? true) || isOrdinary(group));
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
       begin?.config ?? {},
@@ -133,7 +143,26 @@ export class Run {
     const tasks = rounds
       .flatMap((groups) => (isReal ? inRunningOrder(groups, this.#pool.hasSeveralClusters) : groups))
       .map((group) => this.#taskOf(group, async (host) => await this.#runGroup(host, group)));
-    await this.#orInterrupted(this.#pool.runAll(tasks, () => this.#record.mayGoOn()));
+    if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
+    const ofProbe = this.#tasksOfProbe();
+    // A small fault must not end the run before the selected cases.
+    const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
+    await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
+  }
+
+  /** Reports what the probe has found, also if its case was not selected. */
+  #tasksOfProbe(): Task[] {
+    const { probe, isShard, cases, listener } = this.#options;
+    if (!probe) return [];
+    for (const topic of probe.leftovers) this.#record.leftovers.add(topic);
+    const definition = probe.failed[0]?.definition;
+    if (!definition || !this.#record.mayGoOn()) return [];
+    for (const line of unservedLines(this.#pool.first.session)) listener.note(line);
+    if (isShard || cases.some(({ id }) => id === definition.id)) return [];
+    listener.expanded?.(definition.id, probe.failed.length);
+    return this.#groupsOf({ cases: [definition], isBrief: false }).map((group) =>
+      this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)),
+    );
   }
 
   #taskOf(group: PlannedGroup, work: Task['run']): Task {

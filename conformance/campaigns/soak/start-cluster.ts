@@ -3,9 +3,11 @@
  *
  * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start.
  */
+
 import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
 import type { Session } from '../../driver/session.ts';
 import { startCluster } from '../../runner/cluster-host.ts';
+import { unservedLines, VersionProbe } from '../../runner/version-probe.ts';
 
 export interface StartOptions {
   readonly brokers: number;
@@ -42,7 +44,9 @@ export async function startForSoak(
     brokers: subject.capabilities.has('nodes') ? brokers : 1,
     release,
     timeoutScale,
+    probe: new VersionProbe([]),
   });
+  for (const line of unservedLines(session)) progress(line);
   const lacking = neededApis.filter((api) => session.common(api) === undefined);
   if (lacking.length > 0) throw refuse(`it does not offer ${lacking.join(', ')}`);
   const { length } = session.nodes;

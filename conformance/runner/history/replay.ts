@@ -76,7 +76,7 @@ export class Replay {
       release,
       deadlines: deadlinesOf(clock, 1, 0),
       advertised: ranges,
-      common: (api) => usableRange(ranges, api, release),
+      common: (api) => usableRange(ranges, api, release, cluster.unserved),
     };
   }
 

@@ -34,6 +34,7 @@ const fixed = new Map([...Object.entries(placements), ...Object.entries(ids), ..
 
 export const limitationForms: readonly string[] = [
   ...['hides:API', 'min:API:VERSION', 'max:API:VERSION'],
+  ...['drops:API:VERSION', 'closes:API:VERSION', 'truncates:API:VERSION'],
   ...['refuses:SETTING', 'ignores:SETTING', 'clamps:SETTING:MINIMUM'],
   ...fixed.keys(),
 ];
@@ -47,6 +48,8 @@ export function limitationNamed(name: string): Limitation | undefined {
     if (form === 'hides') return within(0, -1);
     if (form === 'min number') return within(Number(number), Number.POSITIVE_INFINITY);
     if (form === 'max number') return within(0, Number(number));
+    if (kind === 'drops' || kind === 'closes' || kind === 'truncates')
+      return { apis: [what], unserved: { from: Number(number ?? 0), how: kind } };
   }
   if (configDefinition(release, 'topic', what)) {
     if (form === 'refuses') return refusedSetting(what);

@@ -9,6 +9,10 @@ export interface Limitation {
   readonly apis?: readonly string[];
   /** By API, the versions that remain. The connection is closed after a request with another one. */
   readonly versions?: Readonly<Record<string, VersionRange>>;
+  /** ApiVersions lists the APIs without a remaining version, as −1 to −1. */
+  readonly listsMissingApis?: true;
+  /** What becomes of the requests of `apis` from this version on, although it is advertised. */
+  readonly unserved?: { readonly from: number; readonly how: 'drops' | 'closes' | 'truncates' };
   /** Broker settings that override those of the runner. */
   readonly config?: Readonly<Record<string, string>>;
   /** Maps the ids that clients see to those of the broker, and back. */

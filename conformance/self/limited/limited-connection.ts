@@ -37,7 +37,8 @@ export class LimitedConnection {
       const length = this.#held.readUInt32BE(0);
       const isFrame = length <= maxRequestBytes;
       if (isFrame && this.#held.length < 4 + length) break;
-      passed.push(isFrame ? framed(this.#request(this.#held.subarray(4, 4 + length))) : this.#held);
+      const request = isFrame ? this.#request(this.#held.subarray(4, 4 + length)) : this.#held;
+      if (request) passed.push(isFrame ? framed(request) : request);
       this.#held = this.#held.subarray(4 + length);
     }
     return Buffer.concat(passed);
@@ -48,6 +49,7 @@ export class LimitedConnection {
     if (payload.length < 4 || this.#waiting[0]?.correlationId !== payload.readInt32BE(0)) return payload;
     const { correlationId, sent, version } = this.#waiting.shift()!;
     const { api } = sent;
+    if (this.#unserved(api, sent.version) === 'truncates') return payload.subarray(0, -1);
     if (writtenVersion(sent, payload) !== sent.version) return payload;
     const body = unlessInvalid(() => decodeResponse(api, version, new Uint8Array(payload)).body);
     if (!body) return payload;
@@ -59,11 +61,13 @@ export class LimitedConnection {
     return encodeResponse(api, sent.version, changed, { correlationId });
   }
 
-  #request(payload: Buffer): Uint8Array {
+  #request(payload: Buffer): Uint8Array | undefined {
     const api = payload.length < 4 ? undefined : apiName(payload.readInt16BE(0));
     if (api === undefined) return payload;
     const version = payload.readInt16BE(2);
-    if (!this.#remaining(api, { min: version, max: version })) {
+    const unserved = this.#unserved(api, version);
+    if (unserved === 'drops') return undefined;
+    if (unserved === 'closes' || !this.#remaining(api, { min: version, max: version })) {
       payload.writeInt16BE(unknownVersion, 2);
       return payload;
     }
@@ -78,6 +82,10 @@ export class LimitedConnection {
     return encodeRequest(api, changed.version, changed.body, { correlationId, clientId });
   }
 
+  #unserved(api: string, version: number): string | undefined {
+    return this.#changing(api).find(({ unserved }) => unserved && version >= unserved.from)?.unserved?.how;
+  }
+
   #changing(api: string): Limitation[] {
     return this.#limitations.filter(({ apis }) => apis?.includes(api) ?? true);
   }
@@ -90,9 +98,10 @@ export class LimitedConnection {
   }
 
   #advertised(body: Tree): Tree {
+    const missing = this.#limitations.some((each) => each.listsMissingApis) && { min: -1, max: -1 };
     const apiKeys = rowsOf(body.apiKeys).flatMap((row) => {
       const served = { min: Number(row.minVersion), max: Number(row.maxVersion) };
-      const range = this.#remaining(apiName(Number(row.apiKey)) ?? '', served);
+      const range = this.#remaining(apiName(Number(row.apiKey)) ?? '', served) ?? missing;
       return range ? [{ ...row, minVersion: range.min, maxVersion: range.max }] : [];
     });
     return { ...body, apiKeys };

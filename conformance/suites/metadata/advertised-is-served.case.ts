@@ -58,7 +58,7 @@ export default defineCase({
     const api = axis.api as (typeof apis)[number];
     const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find((entry) => entry.apiKey === apiKeys[api]);
-    if (!row) return untestable(`${api} is not advertised`);
+    if (!row || row.maxVersion < 0) return untestable(`${api} is not advertised`);
     const min = row.minVersion;
     const max = row.maxVersion;
     const request = messageOf(`${api}Request`);

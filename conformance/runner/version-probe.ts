@@ -1,0 +1,74 @@
+/**
+ * Finds out once which advertised versions get no readable response, so that no other case waits for them.
+ *
+ * Shape   it performs the case `metadata/usable-versions` without a result. If that fails, the run reports it by running the case
+ *         again. All hosts of a run share one probe.
+ */
+import type { CaseDefinition } from '../case.ts';
+import { digest } from '../driver/chance.ts';
+import { prefixOf } from '../driver/operations.ts';
+import type { Learnt } from '../driver/preconditions.ts';
+import { usableRange } from '../driver/ranges.ts';
+import type { Session } from '../driver/session.ts';
+import { execute } from './execute.ts';
+import type { AxisValues } from './plan.ts';
+import { loadCases } from './suite.ts';
+
+export const probingCase = 'metadata/usable-versions';
+const limitMs = 180_000;
+
+export class VersionProbe {
+  /** Sessions refer to this object, so they also see what is found after their start. */
+  readonly unserved: Record<string, readonly number[]> = {};
+  readonly failed: { readonly definition: CaseDefinition; readonly axis: AxisValues }[] = [];
+  readonly leftovers: string[] = [];
+  /** How the cluster has ended under the probe, if it has. */
+  loss: string | undefined;
+  readonly #open: string[];
+
+  /** The APIs of coordinators are tried only if one of the cases needs them, because that creates internal topics. */
+  constructor(cases?: readonly CaseDefinition[]) {
+    const hasCoordinators = cases?.some(({ apis = {} }) => 'FindCoordinator' in apis) ?? true;
+    this.#open = hasCoordinators ? ['topics', 'coordinators'] : ['topics'];
+  }
+
+  get isDone(): boolean {
+    return this.#open.length === 0;
+  }
+
+  async runOn(session: Session): Promise<void> {
+    const definition = (await loadCases([probingCase]))[0]!;
+    const { subject, advertised, release, deadlines } = session;
+    const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
+    for (const apis of this.#open.splice(0)) {
+      const learnt: Learnt = { unserved: this.unserved };
+      const planned = { definition, axis: { apis } };
+      const { trace, leftovers } = await execute({
+        ...planned,
+        session: {
+          ...session,
+          learnt,
+          common: (api) => usableRange(advertised, api, release, learnt.unserved),
+        },
+        seed: 1,
+        prefix: `${prefixOf(subject.limits)}${digest(`probe${salt}`).slice(0, 8)}-`,
+        tidy: subject.keepsTopics ?? !subject.capabilities.has('lifecycle'),
+        limitMs: Math.max(limitMs, deadlines.scaled(limitMs)),
+      });
+      this.leftovers.push(...leftovers);
+      const hasFailed = trace.observations.some(({ passed, isExcused }) => !passed && !isExcused);
+      if (trace.ending?.kind === 'gone') this.loss = trace.ending.message;
+      if (hasFailed || this.loss) this.failed.push(planned);
+      if (this.loss) return;
+      if (hasFailed) Object.assign(this.unserved, learnt.unserved);
+    }
+  }
+}
+
+/** One line for each API, with what the cases use instead. */
+export const unservedLines = ({ common, unserved = {} }: Session): string[] =>
+  Object.entries(unserved).map(([api, versions]) => {
+    const left = common(api);
+    const instead = left ? `use v${left.min} to v${left.max}` : 'do without this API';
+    return `${api} v${versions.join(', v')}: advertised, but without a readable response (META-002). The cases ${instead}.`;
+  });

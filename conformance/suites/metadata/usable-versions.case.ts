@@ -1,0 +1,182 @@
+/** The runner also performs this case before all others, which then avoid the versions that it has failed (runner/version-probe.ts). */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
+import { zeroTopicId } from '../../driver/topics.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { VersionTrials } from './version-trial.ts';
+
+const timeoutMs = 2_500;
+
+interface Topic {
+  readonly name: string;
+  readonly topicId: string;
+  readonly leader: number;
+}
+
+/** Does without `client.createTopic`, which depends on the versions under test. */
+async function newTopic(
+  { client, cluster, topicName }: CaseContext,
+  trials: VersionTrials,
+): Promise<Topic | undefined> {
+  const listed = await trials.send('Metadata', { body: () => ({ topics: [] }), upTo: 1, isUnusual: true });
+  let count = 0;
+  const created = await trials.send('CreateTopics', {
+    node: cluster.nodes.find((node) => node === listed?.controllerId),
+    body: () => ({
+      topics: [{ name: topicName(`${count++}`), numPartitions: 1, replicationFactor: 1 }],
+      timeoutMs,
+    }),
+  });
+  const name = created?.topics[0]?.name ?? topicName();
+  const describe = async (): Promise<Topic | 'unanswered' | undefined> => {
+    const response = await trials.send('Metadata', { usual: 9, body: () => ({ topics: [{ name }] }) });
+    if (!response) return 'unanswered';
+    const { topicId = zeroTopicId, partitions = [] } = response.topics[0] ?? {};
+    const leader = cluster.nodes.find((node) => node === partitions[0]?.leaderId);
+    return leader === undefined ? undefined : { name, topicId, leader };
+  };
+  if (created && created.topics[0]?.errorCode !== NONE) return undefined;
+  const found = await client.within(timeoutMs, describe, Boolean, {
+    intervalMs: (pauses) => 50 * 4 ** pauses,
+  });
+  return found === 'unanswered' ? undefined : found;
+}
+
+async function ofTopics(
+  { client }: CaseContext,
+  trials: VersionTrials,
+  { name, topicId, leader: node }: Topic,
+): Promise<void> {
+  const place = { topic: name, id: topicId, partition: 0 };
+  const versions = { usual: 12, upTo: topicId === zeroTopicId ? 12 : undefined };
+  const records = batch([{ key: 'a', value: 'a', timestamp: await wallClock(client) }]);
+  await trials.send('ListOffsets', {
+    node,
+    usual: 7,
+    body: (version) => listOffsetsBody(version, { ...place, timestamp: -1n }),
+  });
+  await trials.send('Produce', {
+    node,
+    ...versions,
+    body: (version) => produceBody(version, { ...place, records, timeoutMs }),
+  });
+  await trials.send('Fetch', {
+    node,
+    ...versions,
+    body: (version) => fetchBody(version, { ...place, offset: 0n, maxWaitMs: 100 }),
+  });
+  const epochs = [{ topic: name, partitions: [{ partition: 0, leaderEpoch: 0 }] }];
+  await trials.send('OffsetForLeaderEpoch', { node, body: () => ({ replicaId: -1, topics: epochs }) });
+  const resources = [{ resourceType: 2, resourceName: name, configurationKeys: null }];
+  await trials.send('DescribeConfigs', { node, body: () => ({ resources }) });
+  await trials.send('InitProducerId', {
+    body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),
+  });
+  await trials.send('DeleteTopics', {
+    usual: 5,
+    body: (version) => ({ ...(version >= 6 ? { topics: [{ name }] } : { topicNames: [name] }), timeoutMs }),
+  });
+}
+
+async function ofCoordinators(context: CaseContext, trials: VersionTrials): Promise<void> {
+  const name = context.topicName();
+  const { topicId } = await context.client.createTopic(name);
+  const groupId = context.topicName('group');
+  const found = await trials.send('FindCoordinator', {
+    usual: 3,
+    body: (version) => (version >= 4 ? { coordinatorKeys: [groupId] } : { key: groupId }),
+  });
+  const node = context.cluster.nodes.find((id) => id === (found?.coordinators?.[0] ?? found)?.nodeId);
+  const upTo = topicId === zeroTopicId ? 9 : undefined;
+  const offsets = offsetsOf(name, 0, 0n).map((row) => ({ ...row, topicId }));
+  await trials.send('OffsetCommit', {
+    node,
+    upTo,
+    usual: 8,
+    isUnusual: true,
+    body: () => ({ groupId, topics: offsets }),
+  });
+  const asked = { name, partitionIndexes: [0] };
+  await trials.send('OffsetFetch', {
+    node,
+    upTo,
+    usual: 7,
+    isUnusual: true,
+    body: (version) =>
+      version >= 8
+        ? { groups: [{ groupId, topics: [{ ...asked, topicId }] }] }
+        : { groupId, topics: [asked] },
+  });
+  await ofUnknownMember(trials, groupId, node);
+  await ofUnknownProducer(trials, groupId, name);
+}
+
+/** A known member would have to wait for rebalances. */
+async function ofUnknownMember(
+  trials: VersionTrials,
+  groupId: string,
+  node: number | undefined,
+): Promise<void> {
+  const memberId = 'unknown';
+  const unusual = { node, isUnusual: true };
+  const member = { groupId, memberId };
+  const protocols = [{ name: 'ktck', metadata: new Uint8Array(0) }];
+  const join = {
+    ...member,
+    sessionTimeoutMs: 6_000,
+    rebalanceTimeoutMs: 500,
+    protocolType: 'ktck',
+    protocols,
+  };
+  await trials.send('JoinGroup', { ...unusual, body: () => join });
+  await trials.send('SyncGroup', { ...unusual, body: () => member });
+  await trials.send('Heartbeat', { ...unusual, body: () => member });
+  await trials.send('LeaveGroup', {
+    ...unusual,
+    body: (version) => (version >= 3 ? { groupId, members: [{ memberId }] } : member),
+  });
+  await trials.send('DescribeGroups', { ...unusual, body: () => ({ groups: [groupId] }) });
+}
+
+async function ofUnknownProducer(
+  trials: VersionTrials,
+  transactionalId: string,
+  topic: string,
+): Promise<void> {
+  const producer = { transactionalId, producerId: -1n, producerEpoch: -1 };
+  const ofGroup = { ...producer, groupId: transactionalId };
+  const added = {
+    v3AndBelowTransactionalId: transactionalId,
+    v3AndBelowProducerId: -1n,
+    v3AndBelowTopics: [{ name: topic, partitions: [0] }],
+  };
+  // Later versions are for brokers.
+  await trials.send('AddPartitionsToTxn', { isUnusual: true, upTo: 3, body: () => added });
+  await trials.send('AddOffsetsToTxn', { isUnusual: true, body: () => ofGroup });
+  await trials.send('TxnOffsetCommit', { isUnusual: true, body: () => ofGroup });
+  await trials.send('EndTxn', { isUnusual: true, body: () => producer });
+}
+
+export default defineCase({
+  id: 'metadata/usable-versions',
+  why: 'A request without topics may get a response although the same version fails for a topic that exists.',
+  checks: ['META-002'],
+  apis: { Metadata: 0 },
+  axes: { apis: ['topics', 'coordinators'] },
+  minEvidence: { versions: 1 },
+
+  async run(context) {
+    const { client, axis, leaveOut } = context;
+    const trials = new VersionTrials(context, await client.call('ApiVersions', 0, {}));
+    if (axis.apis === 'coordinators') {
+      trials.require('FindCoordinator');
+      return await ofCoordinators(context, trials);
+    }
+    const topic = await newTopic(context, trials);
+    if (topic) await ofTopics(context, trials, topic);
+    else leaveOut('the requests about a topic, because it was not created');
+  },
+});

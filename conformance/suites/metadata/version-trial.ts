@@ -1,0 +1,130 @@
+/**
+ * Sends one request in the advertised versions of its API, and checks that each gets a readable response, with or without an error.
+ *
+ * Shape   if the usual versions are answered at once, no other is sent. Otherwise all are sent together, each on its own connection,
+ *         so that the answered ones show how slow the broker is.
+ * Units   milliseconds; a round lasts one second.
+ */
+import { apiName } from '../../../spec/protocol/api-keys.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Connection, Reply } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import { lowestUsedVersion, specifiedRange } from '../../driver/ranges.ts';
+import type { RecentExchanges } from '../../driver/transcript.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Tree } from '../../wire/tree.ts';
+
+const [promptMs, roundMs] = [3_000, 1_000];
+/** How long a response may take after that to another version, and while no version is answered. */
+const [furtherRounds, mostRounds] = [5, 30];
+
+export interface Trial<Name extends Api> {
+  body(version: number): RequestOf<Name>;
+  readonly node?: number | undefined;
+  /** A version that many cases use, besides the highest. */
+  readonly usual?: number;
+  readonly upTo?: number | undefined;
+  /** The request is about something unknown, so a fault in all versions says nothing about ordinary requests. */
+  readonly isUnusual?: boolean;
+}
+
+interface Attempt {
+  readonly version: number;
+  readonly connection: Connection;
+  /** A text says why the response cannot be read. */
+  reply: Reply | string;
+  body?: Tree;
+  after?: RecentExchanges;
+}
+
+export class VersionTrials {
+  readonly #context: CaseContext;
+  readonly #advertised: ResponseOf<'ApiVersions'>['apiKeys'];
+
+  constructor(context: CaseContext, { apiKeys: advertised }: ResponseOf<'ApiVersions'>) {
+    this.#context = context;
+    this.#advertised = advertised;
+  }
+
+  /** Ends the case as inapplicable if the API is not advertised. */
+  require(api: Api): void {
+    if (this.#versionsOf(api).length === 0) this.#context.client.version(api);
+  }
+
+  /** Returns the response of the highest version that has one. */
+  async send<Name extends Api>(api: Name, trial: Trial<Name>): Promise<ResponseOf<Name> | undefined> {
+    const versions = this.#versionsOf(api, trial.upTo);
+    const usual = versions.filter((version) => version === trial.usual || version === versions.at(-1));
+    let attempts = await this.#sendAll(api, trial, usual);
+    for (const attempt of attempts) await this.#receive(attempt, promptMs);
+    await closeAll(attempts);
+    if (attempts.some(({ body }) => !body)) {
+      attempts = await this.#sendAll(api, trial, versions);
+      await this.#receiveAll(attempts, trial.isUnusual ? furtherRounds : mostRounds);
+      await closeAll(attempts);
+    }
+    const response = attempts.findLast(({ body }) => body)?.body;
+    if (response || !trial.isUnusual) this.#check(api, attempts);
+    return response as ResponseOf<Name> | undefined;
+  }
+
+  #versionsOf(api: Api, upTo = Number.POSITIVE_INFINITY): number[] {
+    const row = this.#advertised.find(({ apiKey }) => apiName(apiKey) === api);
+    const known = specifiedRange(api, '4.3.1')!;
+    const from = Math.max(row?.minVersion ?? 0, known.min, lowestUsedVersion[api] ?? 0);
+    const to = Math.min(row?.maxVersion ?? -1, known.max, upTo);
+    return Array.from({ length: to - from + 1 }, (_, at) => from + at);
+  }
+
+  async #sendAll<Name extends Api>(
+    api: Name,
+    trial: Trial<Name>,
+    versions: readonly number[],
+  ): Promise<Attempt[]> {
+    const { client, cluster } = this.#context;
+    const attempts: Attempt[] = [];
+    for (const version of versions) {
+      const connection = await client.connect(trial.node ?? cluster.nodes[0]);
+      await connection.send(api, version, trial.body(version) as Tree);
+      attempts.push({ version, connection, reply: { kind: 'timeout' } });
+    }
+    return attempts;
+  }
+
+  async #receiveAll(attempts: readonly Attempt[], rounds: number): Promise<void> {
+    for (let round = 1, lastRound = rounds; round <= lastRound; round++) {
+      const open = attempts.filter(({ reply }) => typeof reply !== 'string' && reply.kind === 'timeout');
+      for (const attempt of open) await this.#receive(attempt, Math.ceil(roundMs / open.length));
+      if (open.some(({ body }) => body))
+        lastRound = Math.min(round * (1 + furtherRounds), round + mostRounds);
+    }
+  }
+
+  async #receive(attempt: Attempt, timeoutMs: number): Promise<void> {
+    try {
+      const reply = await attempt.connection.receive(timeoutMs);
+      attempt.reply = reply;
+      if (reply.kind === 'answer') attempt.body = reply.body;
+    } catch (error) {
+      if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
+      attempt.reply = error.message;
+    }
+    attempt.after = this.#context.recentExchanges().slice(0, 1);
+  }
+
+  #check(api: Api, attempts: readonly Attempt[]): void {
+    const { client, expect, evidence } = this.#context;
+    // Clients use the highest version, so reports show that one first.
+    for (const { version, reply, after = [] } of attempts.toReversed())
+      expect('META-002.2', reply, `reply to ${api} v${version}`, { consequence: 'stall', after }).isAnswer();
+    evidence('versions', attempts.length);
+    const failed = attempts.filter(({ body }) => !body).map(({ version }) => version);
+    const { preconditions } = client;
+    if (failed.length > 0)
+      preconditions.learn({ unserved: { ...preconditions.learnt.unserved, [api]: failed } });
+  }
+}
+
+async function closeAll(attempts: readonly Attempt[]): Promise<void> {
+  for (const { connection } of attempts) await connection.close();
+}
