@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { type Baseline, changed, linesOf } from '../../conformance/reports/baseline/baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
+import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
 import { isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
@@ -66,11 +67,21 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   // A list of an earlier release is taken for one of the default seed.
   const { seeds: former = before.failures.length > 0 ? [1] : [] } = before;
   const seeds = reason === undefined ? before.seeds : [...new Set([...former, header.invocation.seed])];
-  writeBaseline(flags.baseline, { schemaVersion: 1, ...(seeds && { seeds }), failures: after.failures });
+  const tested = reason === undefined ? before.tested : testedAfter(before.tested ?? [], results);
+  const { schemaVersion, ...recorded } = after;
+  writeBaseline(flags.baseline, {
+    schemaVersion,
+    ...(seeds && { seeds }),
+    ...recorded,
+    ...(tested && { tested }),
+  });
   const [old, now] = [new Set(linesOf(before)), new Set(linesOf(after))];
   const removed = [...old].filter((line) => !now.has(line)).map((line) => `- ${line}`);
   const added = [...now].filter((line) => !old.has(line)).map((line) => `+ ${line}`);
-  for (const line of [...removed, ...added]) process.stdout.write(`${harmless(line)}\n`);
+  const untested = (before.tested ?? [])
+    .filter((name) => !tested?.includes(name))
+    .map((name) => `- tested  ${name}`);
+  for (const line of [...removed, ...added, ...untested]) process.stdout.write(`${harmless(line)}\n`);
   process.stderr.write(
     `${flags.baseline}: ${added.length} added, ${removed.length} removed, ${now.size} known failures\n`,
   );

@@ -7,6 +7,7 @@
 import type { CaseFacts } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { markedIfUntested } from '../../conformance/reports/baseline/tested-cases.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import type { Progress } from '../../conformance/reports/terminal.ts';
@@ -130,7 +131,9 @@ export class RunReport {
 
   #compared(result: CaseResult): CaseResult {
     const { known } = this.#request;
-    return known ? marked(known.baseline, result) : result;
+    if (known === undefined) return result;
+    const compared = marked(known.baseline, result);
+    return this.#claims ? markedIfUntested(known.baseline, compared, this.#claims) : compared;
   }
 
   #baselineFacts(): Pick<Header, 'baseline'> {

@@ -82,6 +82,8 @@ export type Ending =
       readonly message: string;
       /** The requirement that this violates; by default the first one that the case has not checked yet. */
       readonly requirement?: RequirementId;
+      /** The promised state that did not come. */
+      readonly awaited?: string;
     } & Pick<Meaning, 'consequence' | 'after'>)
   | {
       readonly kind: 'untestable';

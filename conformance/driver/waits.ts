@@ -102,7 +102,7 @@ export function endAfterTimeout(awaited: Awaited, detail: string): never {
   throw new CaseEnded(
     requirement === undefined
       ? { kind: 'inconclusive', cause: 'not-reached', reason: message }
-      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement },
+      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement, awaited: awaited.what },
   );
 }
 
@@ -131,6 +131,7 @@ export class CaseWaits implements Waiter {
   /** Whether the verdict is certain to be a failure. */
   hasFailed = false;
   readonly ended: EndedWait[] = [];
+  readonly reached: Awaited[] = [];
   #checks = 0;
   #overdue: Overdue = {};
   #declared: readonly string[] = [];
@@ -216,6 +217,7 @@ export class CaseWaits implements Waiter {
         requirement: awaited?.promisedBy,
         checksBefore: this.#checks,
       });
+    if (!timedOut && awaited) this.reached.push({ ...awaited });
     if (!timedOut) return { value };
     const last = value === undefined ? '' : `; the last value was ${show(value)}`;
     const [ms, why] = isCut() ? [elapsedMs, ' (another case has waited in full)'] : [timeoutMs, ''];

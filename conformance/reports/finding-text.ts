@@ -3,6 +3,7 @@
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { Consequence } from '../driver/meaning.ts';
+import { topicPrefix } from '../runner/check-names.ts';
 import { asTyped } from '../runner/command-line.ts';
 import type { ClientCell } from '../runner/result.ts';
 import type { Finding } from './findings.ts';
@@ -46,7 +47,6 @@ const consequenceTexts: Readonly<Record<Consequence, string>> = {
 };
 
 const shownFollowers = 12;
-const topicPrefix = /ktck-[0-9a-f]{8}-(\d-)?([0-9a-f]{6}-)?/g;
 
 export function linesOf(finding: Finding): FindingLine[] {
   const { exchange, title, found, frequency, action, followers } = finding;

@@ -3,10 +3,16 @@
  *
  * Shape   pure functions. An entry is fixed only if its check ran again and held.
  */
+
+import { isGone } from '../runner/attempts.ts';
 import { caseName } from '../runner/case-result.ts';
+import { checkName } from '../runner/check-names.ts';
+import { isViolation } from '../runner/checks.ts';
+import { grouped } from '../runner/grouped.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
-import type { CaseResult, ClientCell } from '../runner/result.ts';
+import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
+import { failedChecksOf, progressOf, progressText } from './baseline/named-checks.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import type { Findable, Finding } from './findings.ts';
 
@@ -64,15 +70,40 @@ function ofCase(sample: NonNullable<Finding['sample']>, cases: readonly CaseResu
   const failures = failuresOf(result, () => []);
   const isSame = (each: Failure): boolean => each.key === key || each.requirement === key;
   const same = failures.find(isSame);
-  if (same) return { state: 'not fixed', detail: `${name}: ${same.found}`, account: same.account };
+  const checks = sample.result.checks.filter((check) => isViolation(check) && check.req === requirement);
+  if (same) {
+    const progress = progressOf(failedChecksOf(sample.result, checks), result);
+    const part = progress.hold.length > 0 ? `of its failed checks, ${progressText(progress)}. ` : '';
+    return { state: 'not fixed', detail: `${name}: ${part}${same.found}`, account: same.account };
+  }
   const { verdict, ending, reason = failures[0]?.found ?? 'the check was not reached' } = result;
   const hasEnded = ending === undefined && ['pass', 'warn', 'fail'].includes(verdict);
   const wasChecked =
-    key !== requirement || endedBy !== undefined || stateOf(key, [result]) === 'covered-pass';
-  if (!hasEnded || !wasChecked) return { state: 'undecided', detail: `${name} (${verdict}): ${reason}` };
+    key !== requirement ||
+    endedBy !== undefined ||
+    (verdict === 'pass' && !result.reqs.includes(key)) ||
+    stateOf(key, [result]) === 'covered-pass';
+  if (!(hasEnded && wasChecked) && !getsPast(checks, sample.result, result))
+    return { state: 'undecided', detail: `${name} (${verdict}): ${reason}` };
   const others = failures.map((each) => each.requirement ?? each.key).join(', ');
+  const rest = others
+    ? `now fails only for ${others}`
+    : hasEnded
+      ? 'passes'
+      : `gets past it, and is ${verdict}`;
   const chance = frequency ? `; it had failed only in ${frequency}, so verify it several times` : '';
-  return { state: 'fixed', detail: `${name} ${others ? `now fails only for ${others}` : 'passes'}${chance}` };
+  return { state: 'fixed', detail: `${name} ${rest}${chance}` };
+}
+
+/** Whether a case that ends early has made these checks again. A case may make a check several times. */
+function getsPast(checks: readonly CheckResult[], before: CaseResult, now: CaseResult): boolean {
+  const times = ({ held }: CaseResult, name: string): number => held?.[name] ?? 0;
+  const failed = [...grouped(checks, ({ req, path }) => checkName(req, path))];
+  return (
+    !isGone(now) &&
+    failed.length > 0 &&
+    failed.every(([name, { length }]) => times(now, name) >= times(before, name) + length)
+  );
 }
 
 function ofCell(before: ClientCell, cells: readonly ClientCell[]): Verification {

@@ -40,7 +40,7 @@ export function caseResult({
   leftOut = [],
   run,
 }: Known): CaseResult {
-  const { verdict, attribution, checks, reason, claimedNotExercised, exchange, ending } = judgement;
+  const { verdict, attribution, checks, reason, claimedNotExercised, exchange, ending, held } = judgement;
   const { address, knownAs = address } = run.subject;
   const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, knownAs);
   const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
@@ -55,6 +55,7 @@ export function caseResult({
     expectation: fine ? 'expected' : 'unexpected',
     ...timing,
     checks: checks.map((check) => (check.diag === 'held' ? check : checkWithoutSecrets(check))),
+    ...(held && { held }),
     vacuity: { need: definition.minEvidence ?? {}, got: counters },
     evidence,
     repro: { command: reproCommand(definition, axis, run), env: {} },

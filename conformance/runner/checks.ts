@@ -10,8 +10,11 @@ import type { CaseFacts } from '../case.ts';
 import { consequenceOf } from '../driver/consequences.ts';
 import type { Ending } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
-import { type Consequence, consequences } from '../driver/meaning.ts';
+import type { Consequence } from '../driver/meaning.ts';
+import type { Awaited } from '../driver/waits.ts';
+import { checkName } from './check-names.ts';
 import { exchangeOfEnding, sourceOf } from './exchanges.ts';
+import { grouped } from './grouped.ts';
 import type { CheckResult, Verdict } from './result.ts';
 
 type Unexpected = Extract<Ending, { kind: 'unexpected' }>;
@@ -47,11 +50,26 @@ export const consequenceOfObservation = ({
   requirement,
 }: Observation): Consequence => consequence ?? consequenceOf(difference, requirements[requirement].harm);
 
-/** The first twenty, and the first of each consequence among the others. */
+/** The first twenty, and the first of each name and consequence among the others. */
 function shownOf(failed: readonly Observation[]): Observation[] {
-  const all = failed.map(consequenceOfObservation);
-  const firsts = consequences.map((each) => all.indexOf(each));
-  return failed.filter((_, at) => at < shownFailures || firsts.includes(at));
+  const alike = grouped(
+    failed,
+    (each) => `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)}`,
+  );
+  const firsts = new Set([...alike.values()].map(([first]) => first));
+  return failed.filter((each, at) => at < shownFailures || firsts.has(each));
+}
+
+/** How often each check held. A promised state that is reached is such a check. */
+export function heldNames(
+  observations: readonly Observation[],
+  reached: readonly Awaited[],
+): Record<string, number> {
+  const names = [
+    ...observations.filter(({ passed }) => passed).map(({ requirement, at }) => checkName(requirement, at)),
+    ...reached.flatMap(({ promisedBy, what }) => (promisedBy ? checkName(promisedBy, what) : [])),
+  ];
+  return Object.fromEntries([...grouped(names, (name) => name)].map(([name, all]) => [name, all.length]));
 }
 
 function failedCheck(checked: Checked, observation: Observation, number: number): CheckResult {
@@ -138,6 +156,7 @@ function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
       ? 'this state within the timeout'
       : 'a response with which the case can continue',
     actual: ending.message,
+    ...(ending.awaited !== undefined && { path: ending.awaited }),
     ...(exchange && { exchange }),
     consequence: ending.consequence ?? (isTolerated ? 'detail' : 'stall'),
     trigger: triggerIn(definition, id, isAfterFault),

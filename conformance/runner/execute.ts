@@ -228,7 +228,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   await client.dispose().catch(() => undefined);
   caseSubject.close();
   return {
-    trace: { ...trace, ...atEnd },
+    trace: { ...trace, ...atEnd, reached: client.waits.reached },
     positions: trace.observations.map((observation) => positions.get(observation) ?? endPosition),
     endPosition,
     frames: transcript.frames,

@@ -171,6 +171,8 @@ export interface CaseResult {
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
+  /** Of a case that did not pass: how often each check held or a promised state came, by its name (check-names.ts). */
+  readonly held?: Readonly<Record<string, number>>;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;

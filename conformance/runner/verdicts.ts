@@ -13,8 +13,9 @@ import type { Ending } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { RecentExchanges } from '../driver/transcript.ts';
+import type { Awaited } from '../driver/waits.ts';
 import { showsWrongData } from './attempts.ts';
-import { checksOf, triggerIn } from './checks.ts';
+import { checksOf, heldNames, triggerIn } from './checks.ts';
 import { exchangeOfEnding } from './exchanges.ts';
 import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from './result.ts';
 
@@ -34,6 +35,8 @@ export interface Trace {
   readonly leftOut?: readonly string[];
   /** Declared requirements that the case could not check on this subject. */
   readonly unchecked?: readonly RequirementId[];
+  /** The awaited states that came. */
+  readonly reached?: readonly Awaited[];
   /** How the case ended early; absent if it ran to its end. */
   readonly ending?: Ending;
   /** The last requests of the case. */
@@ -49,6 +52,7 @@ export interface Judgement {
   readonly verdict: Verdict;
   readonly attribution: Attribution;
   readonly checks: readonly CheckResult[];
+  readonly held?: CaseResult['held'];
   readonly reason?: string;
   readonly claimedNotExercised?: boolean;
   readonly ending?: ResultEnding;
@@ -71,6 +75,13 @@ export function isClaimed(profile: Profile, { profiles }: Pick<Claims, 'profiles
 
 /** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
+  const judgement = verdictOf(definition, trace, claims);
+  if (judgement.verdict === 'pass') return judgement;
+  const held = heldNames(definition.isDrawn ? [] : trace.observations, trace.reached ?? []);
+  return Object.keys(held).length > 0 ? { ...judgement, held } : judgement;
+}
+
+function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
   const { fault, observations, isAfterFault } = trace;
   const ending = enforcedEnding(trace, claims);
   const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);

@@ -5,6 +5,7 @@ import type { CaseFacts } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import type { Expect } from '../driver/expect.ts';
 import { makeExpect, type Observation } from '../driver/expectations.ts';
+import type { Awaited } from '../driver/waits.ts';
 import { caseResult } from '../runner/case-result.ts';
 import type { CaseResult, Exchange } from '../runner/result.ts';
 import { type Claims, judge } from '../runner/verdicts.ts';
@@ -13,19 +14,24 @@ const claims: Claims = { profiles: ['protocol', 'apache'], release: '4.3.1' };
 
 interface Circumstances extends Partial<CaseFacts> {
   readonly ending?: Ending;
+  readonly reached?: readonly Awaited[];
   /** Of each check, and of the ending. */
   readonly exchange?: Exchange;
 }
 
 export function checked(
   act: (expect: Expect) => unknown,
-  { ending, exchange, ...facts }: Circumstances = {},
+  { ending, exchange, reached = [], ...facts }: Circumstances = {},
 ): CaseResult {
   const observations: Observation[] = [];
   act(makeExpect(requirementIds, (observation) => observations.push(observation)));
   const checks = [...new Set(observations.map(({ requirement }) => requirement))];
   const definition: CaseFacts = { id: 'a/b', why: '', checks, run: async () => undefined, ...facts };
-  const judged = judge(definition, { observations, counters: {}, ...(ending && { ending }) }, claims);
+  const judged = judge(
+    definition,
+    { observations, reached, counters: {}, ...(ending && { ending }) },
+    claims,
+  );
   const judgement = exchange
     ? { ...judged, exchange, checks: judged.checks.map((check) => ({ ...check, exchange })) }
     : judged;

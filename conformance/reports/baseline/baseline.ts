@@ -17,6 +17,17 @@ import {
   isWorseThan,
   keyOf,
 } from './diagnoses.ts';
+import {
+  type CheckProgress,
+  changedChecks,
+  type FailedChecks,
+  failedChecksOf,
+  harmsRecordsAnew,
+  hasWorsened,
+  isPartOfFix,
+  ofRequirement,
+  progressOf,
+} from './named-checks.ts';
 
 /** One known failure with its cases. */
 export interface BaselineRow extends Failure {
@@ -34,6 +45,10 @@ export interface Baseline {
   /** Of the runs that it records. */
   readonly seeds?: readonly number[];
   readonly failures: readonly BaselineRow[];
+  /** The failed checks of each listed case. Baselines of earlier releases lack this and the next field. */
+  readonly checks?: Readonly<Record<string, FailedChecks>>;
+  /** See tested-cases.ts. */
+  readonly tested?: readonly string[];
   /** Not in the file; see `forSeed`. */
   readonly isOfOtherSeeds?: true;
 }
@@ -54,7 +69,7 @@ export type Comparison =
   | {
       readonly kind: 'new' | 'changed';
       readonly rows: readonly BaselineRow[];
-      readonly failures: readonly Failure[];
+      readonly failures: readonly FoundFailure[];
     };
 
 /** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known fault. */
@@ -68,25 +83,67 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
     const isGone = gone.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
     return isGone ? { kind: 'gone', rows: gone } : undefined;
   }
-  // Of the versions of a case that all violate a requirement, the first to run may get another error.
-  const coversAsSibling = (row: BaselineRow, failure: FoundFailure): boolean =>
-    isOfCase(row, result) &&
-    covers(row, failure) &&
-    rows.some((own) => isSameRule(own, failure)) &&
-    isMinor(failure, result);
-  const covering = failures.map(
-    (failure) =>
-      rows.find((row) => covers(row, failure)) ??
-      baseline.failures.find((row) => coversAsSibling(row, failure) || coversByChance(row, failure, result)),
-  );
+  const covering = failures.map((failure) => coveringRow(baseline, failure, result));
   const unknown = failures.filter((_, at) => covering[at] === undefined);
   if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
   const ofModel =
     result.isDrawn && baseline.isOfOtherSeeds ? baseline.failures.filter((row) => isOfCase(row, result)) : [];
   if (ofModel.length > 0 && unknown.every((failure) => isMinor(failure, result)))
     return { kind: 'known', rows: ofModel, failures: unknown };
-  const replaced = result.isDrawn ? [] : rows.filter((row) => !covering.includes(row));
+  const isNew = result.isDrawn || unknown.some((failure) => isRegression(baseline, failure, result));
+  const replaced = isNew ? [] : rows.filter((row) => !covering.includes(row));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
+}
+
+/** The row that makes this failure a known one. */
+function coveringRow(baseline: Baseline, failure: FoundFailure, result: CaseResult): BaselineRow | undefined {
+  const name = caseName(result.caseId, result.axes);
+  const own = baseline.failures.filter(({ cases }) => cases.includes(name));
+  const ofRule = own.find((row) => isSameRule(row, failure));
+  const isNew = isRegression(baseline, failure, result);
+  // Of the versions of a case that all violate a requirement, the first to run may get another error.
+  const coversAsSibling = (row: BaselineRow): boolean =>
+    !isNew &&
+    ofRule !== undefined &&
+    isOfCase(row, result) &&
+    covers(row, failure) &&
+    isMinor(failure, result);
+  const coversOthers = (row: BaselineRow): boolean =>
+    coversByChance(row, failure, result) && !isMilder(baseline, row, failure);
+  return (
+    own.find((row) => !isNew && covers(row, failure)) ??
+    baseline.failures.find((row) => coversAsSibling(row) || coversOthers(row)) ??
+    (!isNew && isPartOfFix(recordedFor(baseline, result), failure.checks, result) ? ofRule : undefined)
+  );
+}
+
+const recordedFor = ({ checks }: Baseline, { caseId, axes }: CaseResult): FailedChecks =>
+  checks?.[caseName(caseId, axes)] ?? {};
+
+/** How many of the recorded checks of the case hold now. */
+export const progressSince = (baseline: Baseline, result: CaseResult): CheckProgress =>
+  progressOf(isDecided(result) ? recordedFor(baseline, result) : {}, result);
+
+/** Whether the failure is worse than the recorded checks of its case, or has a further one, whatever its diagnosis. */
+function isRegression(baseline: Baseline, failure: FoundFailure, result: CaseResult): boolean {
+  const recorded = recordedFor(baseline, result);
+  if (Object.keys(recorded).length === 0) return false;
+  const own = ofRequirement(recorded, failure.requirement);
+  const names = Object.keys(own);
+  // Its requirement may have been split from a recorded one.
+  if (harmsRecordsAnew(Object.values(names.length > 0 ? own : recorded), failure.checks)) return true;
+  if (result.isDrawn || failure.isEnding || names.length === 0) return false;
+  // If a recorded name is absent, a release of ktck may have renamed the check.
+  const made = { ...result.held, ...failedChecksOf(result) };
+  const hasFurther =
+    names.every((name) => name in made) && Object.keys(failure.checks).some((name) => !(name in own));
+  return hasFurther || hasWorsened(own, failure.checks);
+}
+
+/** Whether the failure loses or changes records, and no case of the row did. */
+function isMilder({ checks }: Baseline, { cases, requirement }: BaselineRow, failure: FoundFailure): boolean {
+  const recorded = cases.flatMap((name) => Object.values(ofRequirement(checks?.[name] ?? {}, requirement)));
+  return recorded.length > 0 && harmsRecordsAnew(recorded, failure.checks);
 }
 
 /**
@@ -113,7 +170,7 @@ const covers = (row: Failure, failure: FoundFailure): boolean =>
 const isSameRule = (row: Failure, { requirement }: Failure): boolean =>
   row.requirement === requirement || wasPartOf(requirement, row.requirement);
 
-const idOf = (name: string): string => name.split('[', 1)[0]!;
+export const idOf = (name: string): string => name.split('[', 1)[0]!;
 
 const isOfCase = ({ cases }: BaselineRow, { caseId }: CaseResult): boolean =>
   cases.some((name) => idOf(name) === caseId);
@@ -176,10 +233,29 @@ export interface Change {
 }
 
 /** Removes failures that went away, and adds new ones if there is a reason for them. Cases that did not run keep their rows. */
-export function changed(baseline: Baseline, { results, exists, reason, intermittent }: Change): Baseline {
+export function changed(baseline: Baseline, change: Change): Baseline {
   const decided = new Map(
-    results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),
+    change.results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),
   );
+  const failures = changedRows(baseline, decided, change);
+  const checks = [...new Set(failures.flatMap(({ cases }) => cases))].sort().flatMap((name) => {
+    const result = decided.get(name);
+    const mayVary = result?.isDrawn || failures.some((row) => row.intermittent && row.cases.includes(name));
+    const before = baseline.checks?.[name] ?? {};
+    const adds = change.reason !== undefined;
+    // Without its former checks, a row would cover the new failure.
+    const mayChange = result && (adds || compare(baseline, result)?.kind === 'known');
+    const after = mayChange ? changedChecks(before, result, { adds, mayVary }) : before;
+    return Object.keys(after).length > 0 ? [[name, after] as const] : [];
+  });
+  return { schemaVersion: 1, failures, ...(checks.length > 0 && { checks: Object.fromEntries(checks) }) };
+}
+
+function changedRows(
+  baseline: Baseline,
+  decided: ReadonlyMap<string, CaseResult>,
+  { exists, reason, intermittent }: Change,
+): BaselineRow[] {
   const violated = new Set([...decided.values()].flatMap(failuresOf).map(({ requirement }) => requirement));
   const stays = (row: BaselineRow, result: CaseResult): boolean =>
     mayRecur(row, result) ||
@@ -194,28 +270,35 @@ export function changed(baseline: Baseline, { results, exists, reason, intermitt
   for (const row of baseline.failures)
     for (const name of row.cases.filter((each) => exists(idOf(each)))) {
       const result = decided.get(name);
-      if (result === undefined || stays(row, result)) add(row, name);
-      else if (intermittent) add({ ...row, intermittent }, name);
+      if (intermittent && result && (!stays(row, result) || hasOtherChecks(baseline, row, result)))
+        add({ ...row, intermittent }, name);
+      else if (result === undefined || stays(row, result)) add(row, name);
     }
-  for (const [name, result] of reason === undefined ? [] : decided) {
+  for (const [name, result] of decided) {
     const own = baseline.failures.filter(({ cases }) => cases.includes(name));
     const mark = (intermittent || isIntermittent(result)) && { intermittent: true };
-    for (const failure of failuresOf(result).filter((each) => !own.some((row) => isRowOf(row, each))))
-      add(
-        {
-          requirement: failure.requirement,
-          diagnosis: failure.diagnosis,
-          reason: reason!,
-          ...mark,
-          cases: [],
-        },
-        name,
-      );
+    for (const failure of failuresOf(result).filter((each) => !own.some((row) => isRowOf(row, each)))) {
+      const { requirement, diagnosis } = failure;
+      // The rest of a partial fix keeps its reason.
+      const former = result.isDrawn
+        ? undefined
+        : coveringRow({ ...baseline, failures: own }, failure, result);
+      const known =
+        former ?? (reason === undefined ? undefined : { requirement, diagnosis, reason, cases: [] });
+      if (known) add({ ...known, requirement, diagnosis, ...mark }, name);
+    }
   }
-  const failures = [...rows.values()]
+  return [...rows.values()]
     .map((row) => ({ ...row, cases: [...new Set(row.cases)].sort() }))
     .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-  return { schemaVersion: 1, failures };
+}
+
+/** Whether checks of the row's requirement have come or gone. */
+function hasOtherChecks(baseline: Baseline, { requirement }: BaselineRow, result: CaseResult): boolean {
+  const [before, now] = [recordedFor(baseline, result), failedChecksOf(result)].map((checks) =>
+    Object.keys(ofRequirement(checks, requirement)).sort().join(),
+  );
+  return !result.isDrawn && before !== '' && before !== now;
 }
 
 const isRowOf = (row: Failure, failure: FoundFailure): boolean =>

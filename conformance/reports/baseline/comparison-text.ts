@@ -2,12 +2,15 @@
 
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult } from '../../runner/result.ts';
+import { harmless } from '../../wire/harmless.ts';
+import { someOf } from '../finding-text.ts';
 import { fixedAndNewLines, fixedRequirements } from '../fixed-and-new.ts';
-import { type Baseline, compare } from './baseline.ts';
+import { type Baseline, type Comparison, compare, progressSince } from './baseline.ts';
 import { isOfVerdict, keyOf } from './diagnoses.ts';
+import { progressLines, progressText, totalProgress } from './named-checks.ts';
+import { isNoLongerTested } from './tested-cases.ts';
 
 const shownLines = 20;
-const words = { new: 'new', changed: 'changed', gone: 'gone', known: 'also' } as const;
 
 /** The requirements that are fixed, and those with a new failure. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {
@@ -22,7 +25,14 @@ export function baselineChanges(baseline: Baseline, results: readonly CaseResult
       .map(({ requirement }) => requirement)
       .filter((id) => !comparison.rows.some((row) => row.requirement === id));
   });
-  return fixedAndNewLines(fixedRequirements(known, results), added);
+  const untested = [...new Set(results.filter(isNoLongerTested).map(({ caseId }) => caseId))];
+  return [
+    ...fixedAndNewLines(fixedRequirements(known, results), added),
+    ...progressLines(totalProgress(results.map((result) => progressSince(baseline, result)))),
+    ...(untested.length > 0
+      ? [`No longer tested: ${someOf(untested)}. If that is intended, update the baseline.`]
+      : []),
+  ];
 }
 
 /** What is fixed and new, counts, then one line for each difference. */
@@ -30,17 +40,19 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
   const compared = results.map((result) => ({ result, comparison: compare(baseline, result) }));
   const count = (kind: string): number =>
     compared.filter(({ comparison }) => comparison?.kind === kind).length;
-  const lines = compared.flatMap(({ result, comparison }) => {
-    if (comparison === undefined || (comparison.kind === 'known' && !comparison.failures)) return [];
-    const was = comparison.rows.map(keyOf).join(', ');
-    const name = caseName(result.caseId, result.axes);
-    const head = `  ${words[comparison.kind].padEnd(8)}${name}: `;
-    if (comparison.kind === 'gone') return [`${head}${was}`];
-    const now = comparison.failures?.map(keyOf).join(', ');
-    if (comparison.kind === 'known')
-      return [`${head}${now}; not counted, because this model also fails with other seeds`];
-    return [comparison.kind === 'new' ? `${head}${now}` : `${head}now ${now}, before ${was}`];
-  });
+  const lines = [
+    ...compared.flatMap(({ result, comparison }) => differenceLines(baseline, result, comparison)),
+    ...results
+      .filter(isNoLongerTested)
+      .map((result) => lineOf('skipped', result, result.reason ?? result.verdict)),
+    ...compared.flatMap(({ result, comparison }) => {
+      const progress = progressSince(baseline, result);
+      const isBetter = comparison?.kind === 'known' && progress.hold.length > 0;
+      return isBetter
+        ? [lineOf('better', result, `${progressText(progress)}: ${someOf(progress.hold, 2)}`)]
+        : [];
+    }),
+  ];
   const more = lines.length > shownLines ? [`  … and ${lines.length - shownLines} more in the report`] : [];
   const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone`;
   return [
@@ -50,4 +62,28 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
     ...more,
     '',
   ].join('\n');
+}
+
+const lineOf = (word: string, { caseId, axes }: CaseResult, text: string): string =>
+  harmless(`  ${word.padEnd(8)}${caseName(caseId, axes)}: ${text}`);
+
+function differenceLines(
+  baseline: Baseline,
+  result: CaseResult,
+  comparison: Comparison | undefined,
+): string[] {
+  if (comparison === undefined) return [];
+  const was = comparison.rows.map(keyOf).join(', ');
+  if (comparison.kind === 'gone') return [lineOf('gone', result, was)];
+  const now = comparison.failures?.map(keyOf).join(', ');
+  if (comparison.kind === 'known')
+    return now
+      ? [lineOf('also', result, `${now}; not counted, because this model also fails with other seeds`)]
+      : [];
+  if (comparison.kind === 'changed') return [lineOf('changed', result, `now ${now}, before ${was}`)];
+  const recorded = result.isDrawn ? undefined : baseline.checks?.[caseName(result.caseId, result.axes)];
+  const further = comparison.failures
+    .flatMap(({ checks }) => Object.entries(checks))
+    .flatMap(([name, found]) => (recorded && recorded[name] !== found ? name : []));
+  return [lineOf('new', result, `${now}${further.length > 0 ? ` (${someOf(further, 2)})` : ''}`)];
 }

@@ -8,7 +8,9 @@
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
 import { isAboutData } from '../../driver/consequences.ts';
 import { isCutShort } from '../../runner/checks.ts';
+import { grouped } from '../../runner/grouped.ts';
 import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
+import { type FailedChecks, failedChecksOf } from './named-checks.ts';
 
 export interface Failure {
   readonly requirement: string;
@@ -21,6 +23,7 @@ export interface FoundFailure extends Failure {
   readonly formerDiagnosis: string;
   /** The case ended early, so any of its requirements may stand here. */
   readonly isEnding: boolean;
+  readonly checks: FailedChecks;
 }
 
 /** One text for a failure. */
@@ -38,21 +41,25 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
       ? check.verdict === verdict
       : endings.includes(verdict) && check.verdict === 'fail' && isAboutData(check.consequence),
   );
-  const found = [...new Map(failed.map(failureOf).map((failure) => [keyOf(failure), failure])).values()];
+  const found = [...grouped(failed, (check) => keyOf(failureOf(check))).values()].map((alike) => ({
+    ...failureOf(alike.at(-1)!),
+    checks: failedChecksOf(result, alike),
+  }));
   if ((isOfChecks && found.length > 0) || !(endings.includes(verdict) || lacksEvidence(result))) return found;
   const diagnosis = verdict === 'inconclusive' && ending ? `${verdict} ${ending.cause}` : verdict;
-  const whole = { requirement: reqs[0]!, diagnosis, formerDiagnosis: verdict, isEnding: true };
+  const whole = { requirement: reqs[0]!, diagnosis, formerDiagnosis: verdict, isEnding: true, checks: {} };
   return [whole, ...found];
 }
 
 /** Reports of earlier releases have no cause, but the counters. */
-function lacksEvidence({ ending, claimedNotExercised, durationMs, vacuity }: CaseResult): boolean {
+function lacksEvidence({ verdict, ending, claimedNotExercised, durationMs, vacuity }: CaseResult): boolean {
+  if (verdict !== 'untestable') return false;
   if (ending !== undefined) return ending.cause === 'too-little-evidence';
   const isLacking = ([name, need]: [string, number]): boolean => (vacuity.got[name] ?? 0) < need;
   return claimedNotExercised === true && durationMs > 0 && Object.entries(vacuity.need).some(isLacking);
 }
 
-function failureOf(check: CheckResult): FoundFailure {
+function failureOf(check: CheckResult): Omit<FoundFailure, 'checks'> {
   const { req: requirement, diag, actual, consequence, difference } = check;
   const hasCode =
     (diag === 'is-error' || diag === 'is-one-of-errors') &&

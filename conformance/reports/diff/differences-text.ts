@@ -1,12 +1,14 @@
 /** The differences between two reports for the terminal, grouped by requirement. */
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
+import { harmless } from '../../wire/harmless.ts';
+import { progressLines, progressText } from '../baseline/named-checks.ts';
 import { someOf } from '../finding-text.ts';
 import { fixedAndNewLines } from '../fixed-and-new.ts';
 import type { Difference, DifferenceKind, Differences, LoneCase } from './differences.ts';
 
 /** `paths` are the names of the two reports. */
 export function differencesText(
-  { notes, fixed, failures, onlyOld, onlyNew }: Differences,
+  { notes, fixed, failures, progress, onlyOld, onlyNew }: Differences,
   paths: readonly [string, string],
 ): string {
   const count = (kind: DifferenceKind): number => failures.filter((each) => each.kind === kind).length;
@@ -15,6 +17,7 @@ export function differencesText(
     `${count('new')} new`,
     `${count('changed')} with a changed cause`,
     `${count('gone')} gone`,
+    ...(count('better') > 0 ? [`${count('better')} partly fixed`] : []),
     ...(undecided > 0 ? [`${undecided} undecided`] : []),
   ];
   const ids: readonly string[] = requirementIds;
@@ -24,6 +27,7 @@ export function differencesText(
   broken.sort((a, b) => ids.indexOf(a) - ids.indexOf(b));
   return [
     ...fixedAndNewLines(fixed, added),
+    ...progressLines(progress),
     ...notes.map((note) => `${note}.`),
     `Failures: ${counts.join(', ')}`,
     ...broken.flatMap((id) => [
@@ -39,12 +43,23 @@ export function differencesText(
 /** Cases that differ in the same way share a line. */
 function linesOf(failures: readonly Difference[]): string[] {
   const groups = new Map<string, string[]>();
-  for (const { kind, before, now, case: name } of failures) {
-    const how = kind === 'changed' ? `now ${now}, before ${before}` : (now ?? before);
-    const head = `  ${kind.padEnd(10)}${how}: `;
+  for (const difference of failures) {
+    const { kind, case: name } = difference;
+    const head = `  ${kind.padEnd(10)}${harmless(howText(difference))}: `;
     groups.set(head, [...(groups.get(head) ?? []), name]);
   }
   return [...groups].map(([head, names]) => `${head}${someOf(names)}`);
+}
+
+function howText({ kind, requirement, before, now, progress, broken }: Difference): string {
+  const labels = (names: readonly string[]): string =>
+    someOf(
+      names.map((name) => `"${name.slice(requirement.length + 1)}"`),
+      2,
+    );
+  if (broken) return `${labels(broken)} held before`;
+  if (kind === 'better' && progress) return `${progressText(progress)} (${labels(progress.hold)})`;
+  return before && now ? `now ${now}, before ${before}` : (now ?? before ?? '');
 }
 
 function onlyIn(path: string, cases: readonly LoneCase[]): string[] {

@@ -6,10 +6,26 @@
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
 import { type FoundFailure, failuresOf, hasDiagnosis, isOfVerdict } from '../baseline/diagnoses.ts';
+import {
+  type CheckProgress,
+  type FailedChecks,
+  failedChecksOf,
+  harmsRecordsAnew,
+  hasWorsened,
+  holding,
+  isPartOfFix,
+  isRated,
+  ofRequirement,
+  progressOf,
+  totalProgress,
+} from '../baseline/named-checks.ts';
 import { fixedRequirements } from '../fixed-and-new.ts';
 
-/** `undecided`: the case failed before and has no result now, so the failure may still be there. */
-export type DifferenceKind = 'new' | 'changed' | 'gone' | 'undecided';
+/**
+ * `better`: some failed checks hold now, and none is worse. `alike`: the same checks fail in another way that is no worse.
+ * `undecided`: the case has no result now or ends before the checks, so the failure may still be there.
+ */
+export type DifferenceKind = 'new' | 'changed' | 'better' | 'alike' | 'gone' | 'undecided';
 
 /** How one case differs for one requirement. */
 export interface Difference {
@@ -19,6 +35,10 @@ export interface Difference {
   /** Stable codes of how it failed. */
   readonly before?: string;
   readonly now?: string;
+  /** The checks that had failed, if some hold now. */
+  readonly progress?: CheckProgress;
+  /** The names of checks that had held beside failed ones, and fail now. */
+  readonly broken?: readonly string[];
 }
 
 /** Everything that differs between two reports. */
@@ -28,6 +48,8 @@ export interface Differences {
   /** Requirements that were violated, and hold now in the cases that ran. */
   readonly fixed: readonly string[];
   readonly failures: readonly Difference[];
+  /** Of the failed checks of all cases that ran again. */
+  readonly progress: CheckProgress;
   /** Cases that had a result in only one of the reports. */
   readonly onlyOld: readonly LoneCase[];
   readonly onlyNew: readonly LoneCase[];
@@ -56,6 +78,11 @@ export function differencesOf(before: Report, now: Report): Differences {
     fixed: fixedRequirements(violations, now.cases),
     notes: notesOf(before, now, [old, recent]),
     failures: names.flatMap((name) => compared(name, old.get(name), recent.get(name))),
+    progress: totalProgress(
+      [...old].flatMap(([name, result]) =>
+        hasResult(recent.get(name)) ? progressOf(failedChecksOf(result), recent.get(name)!) : [],
+      ),
+    ),
     onlyOld: onlyIn(old, recent),
     onlyNew: onlyIn(recent, old),
   };
@@ -77,15 +104,51 @@ const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
 
 function compared(name: string, before?: CaseResult, now?: CaseResult): Difference[] {
   const [old, recent] = [causesOf(before), causesOf(now)];
-  return requirementsOf(old, recent).flatMap((requirement) => {
+  return requirementsOf(old, recent).flatMap((requirement): Difference[] => {
     const [some, others] = [old.of(requirement), recent.of(requirement)];
-    if (areAlike(some, others)) return [];
     const [was, is] = [codesOf(some), codesOf(others)];
     const texts = { ...(was === '' ? {} : { before: was }), ...(is === '' ? {} : { now: is }) };
-    const lost = hasResult(now) ? 'gone' : 'undecided';
-    const kind = was === '' ? 'new' : is === '' ? lost : 'changed';
-    return [{ kind, requirement, case: name, ...texts }];
+    const common = { requirement, case: name, ...texts };
+    if (before === undefined || was === '') return [{ kind: 'new', ...common }];
+    if (now === undefined || !hasResult(now))
+      return areAlike(some, others) ? [] : [{ kind: 'undecided', ...common }];
+    const change = changeOf(
+      requirement,
+      { result: before, failures: some },
+      { result: now, failures: others },
+    );
+    return change ? [{ ...change, ...common }] : [];
   });
+}
+
+interface Side {
+  readonly result: CaseResult;
+  readonly failures: readonly FoundFailure[];
+}
+
+/** What has become of a violated requirement in a case that ran again; `undefined` if nothing has changed. */
+function changeOf(
+  requirement: string,
+  before: Side,
+  now: Side,
+): Pick<Difference, 'kind' | 'progress' | 'broken'> | undefined {
+  const checksOf = ({ result }: Side): FailedChecks => ofRequirement(failedChecksOf(result), requirement);
+  const [was, is] = [checksOf(before), checksOf(now)];
+  const progress = progressOf(was, now.result);
+  const fixed = progress.hold.length > 0 && { progress };
+  const isUnreached = !fixed && now.result.ending !== undefined && before.result.ending === undefined;
+  if (now.failures.length === 0) return { kind: isUnreached ? 'undecided' : 'gone', ...fixed };
+  const broken = holding(Object.keys(is), before.result);
+  if (broken.length > 0) return { kind: 'new', ...fixed, broken };
+  if (isRated(before.result) && (harmsRecordsAnew(Object.values(was), is) || hasWorsened(was, is)))
+    return { kind: 'new', ...fixed };
+  // After a fix the case may reach further checks.
+  if (fixed && now.result.verdict === 'fail') return { kind: 'better', ...fixed };
+  if (areAlike(before.failures, now.failures)) return undefined;
+  const isNoWorse = (failure: FoundFailure): boolean =>
+    before.failures.some((each) => hasDiagnosis(each, failure)) ||
+    isPartOfFix(failedChecksOf(before.result), failure.checks, now.result);
+  return { kind: isRated(before.result) && now.failures.every(isNoWorse) ? 'alike' : 'changed', ...fixed };
 }
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */
@@ -112,7 +175,7 @@ function causesOf(result: CaseResult | undefined): Causes {
   if (result === undefined) return { requirements: [], isEnding: false, of: () => [] };
   const { verdict, reqs } = result;
   const failures = faults.includes(verdict)
-    ? [{ requirement: reqs[0]!, diagnosis: verdict, formerDiagnosis: verdict, isEnding: true }]
+    ? [{ requirement: reqs[0]!, diagnosis: verdict, formerDiagnosis: verdict, isEnding: true, checks: {} }]
     : failuresOf(result);
   const isEnding = verdict !== 'fail' && failures.length > 0;
   const of = (requirement: string): FoundFailure[] =>
@@ -123,7 +186,8 @@ function causesOf(result: CaseResult | undefined): Causes {
 function requirementsOf(before: Causes, now: Causes): string[] {
   const [some, others] = [before.requirements, now.requirements];
   if (before.isEnding && others.length > 0) return [...new Set(others)];
-  if (now.isEnding && some.length > 0) return [...new Set(some)];
+  // The first one stands for the ending; further ones have wrong records.
+  if (now.isEnding && some.length > 0) return [...new Set([...some, ...others.slice(1)])];
   return [...new Set([...some, ...others])];
 }
 

@@ -1,0 +1,94 @@
+/** Tests that a baseline, `diff` and `verify` agree on partial fixes, and on failures that a known one could hide. */
+import { expect, test } from 'vitest';
+import { promised } from '../../driver/waits.ts';
+import { exitCodeOf } from '../../runner/verdicts.ts';
+import { checked, ended } from '../../self/made-results.ts';
+import { differencesOf, exitCodeOfDifferences } from '../diff/differences.ts';
+import { differencesText } from '../diff/differences-text.ts';
+import { findingsOf } from '../findings.ts';
+import { verificationOf } from '../verification.ts';
+import { changed, marked } from './baseline.ts';
+import { comparisonText } from './comparison-text.ts';
+import { markedIfUntested, testedAfter } from './tested-cases.ts';
+
+const claims = { release: '4.3.1', profiles: ['protocol'] };
+const exists = () => true;
+const record = (...results) => changed({ schemaVersion: 1, failures: [] }, { results, exists, reason: 'r' });
+const exitCode = (baseline, now) => exitCodeOf([marked(baseline, now)], false);
+const report = (result) => ({ header: { subject: { claims }, suite: {} }, cases: [result] });
+const verified = (before, now) => verificationOf(findingsOf({ cases: [before] })[0], { cases: [now] });
+
+/** 90 is the right code. */
+const codes = (found, consequence?, more?) =>
+  checked(
+    (check) =>
+      Object.entries(found).map(([label, code]) =>
+        check('PRD-009', code, label, { consequence }).isError('PRODUCER_FENCED'),
+      ),
+    more,
+  );
+const drawn = { isDrawn: true };
+const many = (fixed) =>
+  codes(Object.fromEntries(Array.from({ length: 30 }, (_, at) => [`v${at}`, at < fixed ? 90 : 0])));
+
+test.each([
+  ['one of two holds', codes({ a: 0, b: 0 }), codes({ a: 90, b: 0 }), '1 of 2 now holds'],
+  ['the other has another code', codes({ a: 35, b: 35 }), codes({ a: 90, b: 0 }), '1 of 2 now holds'],
+  ['labels have other numbers', codes({ 'at 1': 0, b: 0 }), codes({ 'at 2': 90, b: 0 }), '1 of 2 now holds'],
+  ['more than twenty failed', many(0), many(6), '6 of 30 now hold'],
+])('a partial fix is progress: %s', (_, before, now, text) => {
+  const differences = differencesOf(report(before), report(now));
+  expect([exitCode(record(before), now), exitCodeOfDifferences(differences)]).toEqual([0, 0]);
+  expect(differencesText(differences, ['a', 'b'])).toContain(`better    ${text}`);
+  expect(comparisonText(record(before), [now], 'f')).toContain(`better  a/b: ${text}`);
+  expect(verified(before, now)).toMatchObject({ state: 'not fixed', detail: expect.stringContaining(text) });
+  const pruned = changed(record(before), { results: [now], exists });
+  expect([exitCode(pruned, now), exitCode(pruned, before)]).toEqual([0, 1]);
+});
+
+test.each([
+  ['another check fails alike', codes({ a: 0, b: 90 }), codes({ a: 0, b: 0 })],
+  ['one is fixed and another breaks', codes({ a: 0, b: 90 }), codes({ a: 90, b: 0 })],
+  ['the same error now means a loss', codes({ a: 3 }), codes({ a: 3 }, 'lost')],
+  ['the same in a history', codes({ a: 3 }, undefined, drawn), codes({ b: 3 }, 'lost', drawn)],
+  ['a wrong detail becomes a wrong offset', codes({ a: 3 }, 'detail'), codes({ a: 3 }, 'offset')],
+  ['a fix uncovers a loss', codes({ a: 3 }), codes({ a: 90, b: 3 }, 'lost')],
+])('a known failure hides no other: %s', (_, before, now) => {
+  expect(marked(record(before), now).expectation).toBe('new');
+  expect(marked(changed(record(before), { results: [now], exists }), now).expectation).toBe('new');
+  expect(differencesOf(report(before), report(now)).failures).toMatchObject([{ kind: 'new' }]);
+  expect(exitCode(changed(record(before), { results: [now], exists, reason: 'r' }), now)).toBe(0);
+});
+
+test.each([
+  ['a renamed check', codes({ a: 0 }), codes({ b: 0 })],
+  ['another wrong error code', codes({ a: 35 }), codes({ a: 47 })],
+])('%s is neither progress nor a regression', (_, before, now) => {
+  const differences = differencesOf(report(before), report(now));
+  expect([exitCode(record(before), now), exitCodeOfDifferences(differences)]).toEqual([0, 0]);
+  expect(differences.progress.hold).toEqual([]);
+});
+
+test('a promised state that is reached is fixed, although the case then meets another fault', () => {
+  const waited = (requirement, times) =>
+    ended(
+      { kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement, awaited: 'a full ISR' },
+      { reached: Array(times).fill(promised('GUA-064', 'a full ISR')) },
+    );
+  expect(verified(waited('GUA-064', 0), waited('GUA-009', 1)).state).toBe('fixed');
+  expect(verified(waited('GUA-064', 1), waited('GUA-009', 1)).state).toBe('undecided');
+});
+
+test('a case that had a verdict and can no longer run makes the run undecided', () => {
+  const skipped = ended({ kind: 'inapplicable', reason: 'the subject does not offer Produce v3' });
+  const at = (result, version) => ({ ...result, axes: { version } });
+  const tested = testedAfter([], [at(codes({ a: 90 }), 3), at(skipped, 4)]);
+  const exitCodes = (baseline, claimed = claims) =>
+    [skipped, at(skipped, 3), at(skipped, 4)].map((each) =>
+      exitCodeOf([markedIfUntested(baseline, each, claimed)], false),
+    );
+  expect(exitCodes({ ...record(), tested })).toEqual([2, 2, 0]);
+  expect(exitCodes(record(at(codes({ a: 0 }), 3)))).toEqual([2, 2, 0]);
+  expect(exitCodes({ ...record(), tested }, { ...claims, profiles: ['disk'] })).toEqual([0, 0, 0]);
+  expect(exitCodes({ ...record(), tested: testedAfter(tested, [skipped]) })).toEqual([0, 0, 0]);
+});

@@ -1,0 +1,98 @@
+/**
+ * Compares the failed checks of a case with those of an earlier run, by their names (runner/check-names.ts).
+ *
+ * Shape   pure functions. A check that was not reached neither holds nor fails. The labels of a drawn case
+ *         depend on its steps, so its checks are named by their requirements alone.
+ */
+import { isAboutData, isHarmless } from '../../driver/consequences.ts';
+import { type Consequence, consequences } from '../../driver/meaning.ts';
+import { checkName, requirementIn } from '../../runner/check-names.ts';
+import { consequenceOfCheck, isCutShort, isViolation } from '../../runner/checks.ts';
+import type { CaseResult, CheckResult } from '../../runner/result.ts';
+
+/** The worst consequence of each failed check, by its name. */
+export type FailedChecks = Readonly<Record<string, Consequence>>;
+
+/** Of checks that had failed: how many they were, and the names of those that hold now. */
+export interface CheckProgress {
+  readonly failed: number;
+  readonly hold: readonly string[];
+}
+
+const rankOf = (consequence: Consequence): number => consequences.indexOf(consequence);
+
+export function failedChecksOf(
+  { checks, isDrawn }: CaseResult,
+  some: readonly CheckResult[] = checks.filter(({ verdict }) => verdict === 'fail'),
+): FailedChecks {
+  const named = some.map((check): [string, Consequence] => {
+    const isUnnamed = isDrawn || (isCutShort(check) && check.path === undefined);
+    return [isUnnamed ? check.req : checkName(check.req, check.path), consequenceOfCheck(check)];
+  });
+  return worstOfEach(named);
+}
+
+/** Reports of earlier releases have no consequences. */
+export const isRated = ({ checks }: CaseResult): boolean =>
+  checks.every(({ verdict, consequence }) => verdict !== 'fail' || consequence !== undefined);
+
+const worstOfEach = (named: [string, Consequence][]): FailedChecks =>
+  Object.fromEntries(named.toSorted(([, a], [, b]) => rankOf(b) - rankOf(a)));
+
+/** The checks that a baseline records after this result. Failures that depend on chance stay. */
+export function changedChecks(
+  before: FailedChecks,
+  result: CaseResult,
+  { adds, mayVary }: Record<'adds' | 'mayVary', boolean>,
+): FailedChecks {
+  const gone = mayVary ? [] : adds ? Object.keys(before) : progressOf(before, result).hold;
+  const kept = Object.entries(before).filter(([name]) => !gone.includes(name));
+  return worstOfEach([...kept, ...Object.entries(adds && isRated(result) ? failedChecksOf(result) : {})]);
+}
+
+export const ofRequirement = (checks: FailedChecks, id: string): FailedChecks =>
+  Object.fromEntries(Object.entries(checks).filter(([name]) => requirementIn(name) === id));
+
+const hasPassed = ({ verdict }: CaseResult): boolean => verdict === 'pass' || verdict === 'warn';
+
+/** The names that hold in this result. */
+export function holding(names: readonly string[], result: CaseResult): string[] {
+  const failed = failedChecksOf(result, result.checks.filter(isViolation));
+  return names.filter((name) => !(name in failed) && (hasPassed(result) || name in (result.held ?? {})));
+}
+
+export function progressOf(before: FailedChecks, now: CaseResult): CheckProgress {
+  const names = now.isDrawn ? [] : Object.keys(before);
+  return { failed: names.length, hold: holding(names, now) };
+}
+
+export const progressText = ({ failed, hold }: CheckProgress): string =>
+  `${hold.length} of ${failed} now ${hold.length === 1 ? 'holds' : 'hold'}`;
+
+export const totalProgress = (all: readonly CheckProgress[]): CheckProgress => ({
+  failed: all.reduce((sum, { failed }) => sum + failed, 0),
+  hold: all.flatMap(({ hold }) => hold),
+});
+
+export const progressLines = (progress: CheckProgress): string[] =>
+  progress.hold.length > 0 ? [`Failed checks: ${progressText(progress)}`] : [];
+
+/** Whether records are lost or wrong now, and all earlier failures were milder. */
+export function harmsRecordsAnew(before: readonly Consequence[], now: FailedChecks): boolean {
+  return Object.values(now).some(
+    (found) => rankOf(found) <= rankOf('records') && before.every((each) => rankOf(found) < rankOf(each)),
+  );
+}
+
+/** Whether a check that had failed harms records or offsets more now. */
+export const hasWorsened = (before: FailedChecks, now: FailedChecks): boolean =>
+  Object.entries(now).some(
+    ([name, found]) => isAboutData(found) && rankOf(found) < rankOf(before[name] ?? found),
+  );
+
+/** Whether another diagnosis is part of a fix: the checks had failed before, and others hold now or these harm no application. */
+export function isPartOfFix(before: FailedChecks, now: FailedChecks, result: CaseResult): boolean {
+  const names = Object.keys(now);
+  if (result.isDrawn || names.length === 0 || !names.every((name) => name in before)) return false;
+  return progressOf(before, result).hold.length > 0 || Object.values(now).every(isHarmless);
+}

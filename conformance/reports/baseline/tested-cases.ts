@@ -1,0 +1,54 @@
+/**
+ * The cases that had a verdict when a baseline was recorded, so that a run notices when they have none.
+ *
+ * Shape   pure functions. An id stands for all values of the case's axes.
+ */
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { caseName } from '../../runner/case-result.ts';
+import { grouped } from '../../runner/grouped.ts';
+import type { CaseResult } from '../../runner/result.ts';
+import { type Claims, isEnforced } from '../../runner/verdicts.ts';
+import { type Baseline, idOf } from './baseline.ts';
+
+const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
+const isSkipped = ({ verdict }: CaseResult): boolean =>
+  verdict === 'inapplicable' || verdict === 'untestable';
+
+/** A case that could not start has no axis values. */
+const standsFor = (name: string, result: CaseResult): boolean =>
+  name === result.caseId || name === nameOf(result) || idOf(name) === nameOf(result);
+
+/** The list after these results. Cases that did not run, or whose subject was gone, stay as they are. */
+export function testedAfter(before: readonly string[], results: readonly CaseResult[]): string[] {
+  const telling = results.filter(({ ending }) => ending?.cause !== 'subject-gone');
+  const listed = grouped(before, idOf);
+  for (const [id, own] of grouped(telling, ({ caseId }) => caseId)) {
+    const skipped = own.filter(isSkipped);
+    const kept = (listed.get(id) ?? []).filter((name) => !skipped.some((each) => standsFor(name, each)));
+    const isWhole = skipped.length === 0 && kept.every((name) => name === id);
+    listed.set(id, isWhole ? [id] : [...kept, ...own.filter((each) => !isSkipped(each)).map(nameOf)]);
+  }
+  return [...new Set([...listed.values()].flat())].sort();
+}
+
+/** Marks the result of a listed case that the subject no longer lets run, which makes the run undecided. */
+export function markedIfUntested(
+  { tested, failures }: Baseline,
+  result: CaseResult,
+  claims: Claims,
+): CaseResult {
+  const { verdict, reqs, ending, claimedNotExercised } = result;
+  if (!isSkipped(result) || claimedNotExercised) return result;
+  // A baseline of an earlier release names only the cases that failed.
+  const listed = tested ?? (verdict === 'inapplicable' ? failures.flatMap(({ cases }) => cases) : []);
+  const isClaimed = reqs.some((id) => isEnforced(requirements[id as RequirementId], claims));
+  if (!isClaimed || !listed.some((name) => idOf(name) === result.caseId && standsFor(name, result)))
+    return result;
+  // A flag of the run decides the first, and often chance the second, such as the choice of a leader.
+  const counts = ending?.cause !== 'permission' && ending?.cause !== 'declined';
+  return { ...result, expectation: 'new', ...(counts && { claimedNotExercised: true }) };
+}
+
+export const isNoLongerTested = (result: CaseResult): boolean =>
+  isSkipped(result) && result.expectation === 'new' && result.ending?.cause !== 'too-little-evidence';

@@ -1,0 +1,15 @@
+/**
+ * The name by which a check is recognized in another run of its case, such as `TXN-009 error code of EndTxn v3`.
+ *
+ * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every run.
+ */
+import { withoutSecrets } from '../driver/secrets.ts';
+
+export const topicPrefix = /ktck-[0-9a-f]{8}-(\d-|b-)*([0-9a-f]{6}-)?/g;
+
+export const checkName = (requirement: string, label = 'the value'): string =>
+  `${requirement} ${withoutSecrets(label)
+    .replace(topicPrefix, '…')
+    .replace(/\b\d+\b/g, 'N')}`;
+
+export const requirementIn = (name: string): string => name.split(' ', 1)[0]!;
