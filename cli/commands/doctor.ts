@@ -183,7 +183,7 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   for (const [api, why] of needed) if (!session.advertised.has(api)) row('lacks', `${api}: ${why}`);
   for (const line of unservedLines(session)) row('wrong', line);
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
-  if (probe.leftovers.length > 0)
+  if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);
   await describeCases(session, stated);
   return true;

@@ -83,6 +83,7 @@ export class KafkaClient implements Client {
   readonly waits: CaseWaits;
   readonly call = typedCall(this.request.bind(this), (api) => this.version(api));
   readonly waitFor: Client['waitFor'] = (...args) => this.waits.waitFor(...args);
+  readonly waitOrReport: Client['waitOrReport'] = (...args) => this.waits.waitOrReport(...args);
   readonly eventually: Client['eventually'] = (...args) => this.waits.eventually(...args);
   readonly within: Client['within'] = (...args) => this.waits.within(...args);
 

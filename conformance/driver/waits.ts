@@ -6,9 +6,12 @@
  * Errors  a promised state that does not come fails its requirement, unless the subject has stopped answering; a preparation that does not
  *         finish makes the case inconclusive.
  */
+
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import { CaseEnded, type Ending } from './endings.ts';
+import type { Expect } from './expect.ts';
+import type { Meaning } from './meaning.ts';
 import { show } from './values.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
@@ -39,6 +42,13 @@ export interface WaitLimits {
 
 type Read<Value> = () => Promise<Value>;
 
+/** A promised state that a case can do without. */
+export interface Dispensable<Value> extends WaitLimits {
+  /** Whether the case can go on from this value. By default it can. */
+  readonly isEnough?: (value: Value) => boolean;
+  readonly meaning?: Meaning;
+}
+
 export interface Waiter {
   /** Reads until there is a value that `isDone` accepts, by default any but `undefined`. A timeout ends the case as `awaited` says. */
   waitFor<Value>(
@@ -46,6 +56,13 @@ export interface Waiter {
     read: Read<Value | undefined>,
     isDone?: (value: Value) => boolean,
     limits?: WaitLimits,
+  ): Promise<Value>;
+  /** Like `waitFor`, but a timeout only fails the requirement, once in a case. Returns the last value, with which the case goes on. */
+  waitOrReport<Value>(
+    awaited: Awaited,
+    read: Read<Value | undefined>,
+    isDone: (value: Value) => boolean,
+    options?: Dispensable<Value>,
   ): Promise<Value>;
   /** Returns the last value after a timeout, for a check that must then fail. If none fails, the case is inconclusive. */
   eventually<Value>(
@@ -68,6 +85,8 @@ const defaultIntervalMs = 100;
 const mostReadsMs = 45_000;
 /** The limit of further waits in a case that has failed after a timeout. */
 const impatientMs = 10_000;
+/** The limit of a wait for a state whose absence the case has already reported. */
+const reportedMs = 1_000;
 
 /** The loop of all waits. */
 export async function poll<Value>(
@@ -132,6 +151,9 @@ export class CaseWaits implements Waiter {
   hasFailed = false;
   readonly ended: EndedWait[] = [];
   readonly reached: Awaited[] = [];
+  /** `expect.undeclared` of the case. Outside a case, every timeout ends the work. */
+  report: Expect | undefined;
+  readonly #reported = new Set<string | undefined>();
   #checks = 0;
   #overdue: Overdue = {};
   #declared: readonly string[] = [];
@@ -160,6 +182,29 @@ export class CaseWaits implements Waiter {
       awaited,
     );
     return timeout === undefined ? value! : endAfterTimeout(awaited, timeout);
+  };
+
+  readonly waitOrReport: Waiter['waitOrReport'] = async (awaited, read, isDone, options = {}) => {
+    const { isEnough = () => true, meaning, ...limits } = options;
+    const isReached = (seen: Parameters<typeof isDone>[0] | undefined): boolean =>
+      seen !== undefined && isDone(seen);
+    if (this.#reported.has(awaited.promisedBy)) {
+      await this.within(reportedMs, read, isReached);
+      return await this.waitFor(preparation(awaited.what), read, isEnough, limits);
+    }
+    const { value, timeout } = await this.#poll(read, isReached, limits, awaited);
+    if (timeout === undefined) return value!;
+    const { what, promisedBy } = awaited;
+    if (!this.report || !promisedBy || value === undefined || !isEnough(value))
+      endAfterTimeout(awaited, timeout);
+    // The case no longer relies on the state, so a shortened wait explains none of its later failures.
+    if (this.ended.at(-1)?.outcome === 'shortened') this.ended.pop();
+    this.#reported.add(promisedBy);
+    this.report(promisedBy as RequirementId, value, what, meaning).holds(
+      () => false,
+      'this state within the timeout',
+    );
+    return value;
   };
 
   readonly eventually: Waiter['eventually'] = async (read, isDone, limits = {}) => {

@@ -179,6 +179,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
     untestable: (reason) =>
       untestable('declined', isOwnCase(definition.id) ? withErrorNames(reason) : reason),
   };
+  client.waits.report = context.expect.undeclared;
   const probed = { session: watched, caseSubject, restrictions: client.restrictions };
   const outcome = await bounded(started(definition, context), execution.limitMs, probed, () => conclude());
   if (outcome.ending?.kind === 'unexpected' && outcome.ending.requirement)

@@ -14,9 +14,9 @@ import type { RecentExchanges } from '../../driver/transcript.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-const [promptMs, roundMs] = [3_000, 1_000];
+const [promptMs, roundMs] = [1_500, 1_000];
 /** How long a response may take after that to another version, and while no version is answered. */
-const [furtherRounds, mostRounds] = [5, 30];
+const [furtherRounds, mostRounds] = [4, 30];
 
 export interface Trial<Name extends Api> {
   body(version: number): RequestOf<Name>;

@@ -22,6 +22,8 @@ export class Brokers extends FailoverClient {
   readonly replicatedTopics = new Set<string>();
   /** The topics for which the cluster has accepted three replicas. Metadata may list fewer, as on shared storage. */
   readonly durableTopics = new Set<string>();
+  /** Metadata has not shown all replicas in sync, and the case has gone on. No failover is promised then, but no record may be lost. */
+  hasIncompleteIsr = false;
   readonly #cluster: Cluster;
   readonly #lost = new Set<number>();
   /** The broker that had each role when all brokers ran. */
@@ -92,9 +94,36 @@ export class Brokers extends FailoverClient {
     this.#lastReturn = 'resume';
   }
 
+  /** Waits for replicas in sync. If they never are, it reports that once, and from then on waits only until `isLed`. */
+  async waitForIsr<Value>(
+    awaited: Awaited,
+    read: () => Promise<Value | undefined>,
+    isInSync: (value: Value) => boolean,
+    isLed: (value: Value) => boolean,
+  ): Promise<Value> {
+    if (this.hasIncompleteIsr)
+      return await this.waitFor(preparation('a leader of each partition'), read, isLed);
+    const [next, limits] = this.polling(read);
+    const meaning = { consequence: 'state', trigger: this.lastReturn ? 'node-loss' : 'ordinary' } as const;
+    const value = await this.client.waitOrReport(awaited, next, isInSync, {
+      ...limits,
+      isEnough: isLed,
+      meaning,
+    });
+    this.hasIncompleteIsr = !isInSync(value);
+    return value;
+  }
+
+  /** Like `eventually`, for a check of a failover that is promised only with replicas in sync. */
+  async afterFailover<Value>(read: () => Promise<Value | undefined>): Promise<Value | undefined> {
+    return await (this.hasIncompleteIsr
+      ? this.waitFor(preparation('a failover'), read)
+      : this.eventually(read));
+  }
+
   /** Remembers the leader or coordinator that has a role; `undefined` while its replicas are not in sync. */
   noteHolder(role: string, node: number | undefined): void {
-    if (this.#lost.size === 0) this.#holders.set(role, node);
+    if (this.#lost.size === 0) this.#holders.set(role, this.hasIncompleteIsr ? undefined : node);
   }
 
   /** A failover is promised if the holder of the role is the only lost broker, and its replicas were in sync. */

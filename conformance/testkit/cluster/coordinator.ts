@@ -12,7 +12,7 @@ import { type Awaited, endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { BROKER } from '../admin/configs.ts';
 import type { Brokers } from './brokers.ts';
-import { isInSync, replicasInSync, survivesOneLoss, viewOf } from './durable-topics.ts';
+import { isInSync, isLed, replicasInSync, survivesOneLoss, viewOf } from './durable-topics.ts';
 
 const kinds = {
   group: { topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
@@ -101,10 +101,11 @@ export class Coordinator {
   async untilReplicated(): Promise<void> {
     const { brokers } = this;
     const { topic } = kinds[this.#kind];
-    const { partitions } = await brokers.waitFor(
+    const { partitions } = await brokers.waitForIsr(
       replicasInSync(brokers, topic),
       async () => await viewOf(brokers, topic),
       (view) => view.partitions.length === 0 || isInSync(view),
+      (view) => view.partitions.length === 0 || isLed(view),
     );
     if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }
@@ -117,7 +118,7 @@ export class Coordinator {
 
   /** The same for a case that checks the result. It also waits with one replica, which is enough on shared storage. */
   async trySuccessor(): Promise<number | undefined> {
-    const node = await this.brokers.eventually(async () => await this.find());
+    const node = await this.brokers.afterFailover(async () => await this.find());
     if (node !== undefined) return node;
     const { topic, setting } = kinds[this.#kind];
     const view = await viewOf(this.brokers, topic);

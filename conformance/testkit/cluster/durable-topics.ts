@@ -90,10 +90,11 @@ export const replicasInSync = ({ lastReturn, isWhole }: Brokers, topic: string):
 
 export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
 
+export const isLed = ({ partitions }: View): boolean =>
+  partitions.length > 0 && partitions.every(({ leader }) => leader >= 0);
+
 /** Every partition has a leader, and all of its replicas are in sync. */
-export const isInSync = ({ partitions }: View): boolean =>
-  partitions.length > 0 &&
-  partitions.every(({ leader, replicas, isr }) => leader >= 0 && replicas.every((id) => isr.includes(id)));
+export const isInSync = (view: View): boolean => isLed(view) && view.partitions.every(hasWholeIsr);
 
 /** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
 export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
@@ -102,7 +103,7 @@ export async function untilInSync(brokers: Brokers, topic: string): Promise<View
     isInSync(view) && brokers.running.every((id) => isListed(view, id));
   for (const node of brokers.running) {
     const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
-    views.push(await brokers.waitFor(replicasInSync(brokers, topic), read, isComplete));
+    views.push(await brokers.waitForIsr(replicasInSync(brokers, topic), read, isComplete, isLed));
   }
   return views[0]!;
 }
