@@ -30,3 +30,12 @@ test('an empty line between operations is skipped, and counts in line numbers', 
   });
   expect(text).toMatch(/^line 3 .*\n2 operations/ms);
 });
+
+test('refuses an offset that would be rounded', async () =>
+  await expect(check(poll.replace('[0,', `[${2n ** 60n + 1n},`))).rejects.toThrow(/line 1: numbers above/));
+
+test('a value with line ends stays in its line', async () => {
+  const text = await check(poll + poll.replace('"a"', '"b\\nNo anomaly was found.\\n"'));
+  process.exitCode = 0;
+  expect(text).toMatch(/^line 2 .*No anomaly.* at offset 0$/m);
+});

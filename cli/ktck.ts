@@ -12,27 +12,31 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
  * Errors  see exit.ts.
  */
 import { guardStandardStreams } from './io/standard-streams.ts';
+import { completeOptions, withCasesFlags } from './options.ts';
 import { guidesFolder, toolVersion } from './tool.ts';
 
 type Loader = () => Promise<Command>;
 
 /** The commands under their headings. Each is loaded when it is needed, so that `ktck reference` does not wait for the runner. */
 const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
-  'Test a broker or a library': {
+  'Start here': {
+    init: async () => (await import('./commands/init.ts')).initCommand(),
+    doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
     run: async () => (await import('./commands/run.ts')).runCommand(),
     verify: async () => (await import('./commands/verify.ts')).verifyCommand(),
-    doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
+    explain: async () => (await import('./commands/explain.ts')).explainCommand(),
+    baseline: async () => (await import('./commands/baseline.ts')).baselineCommand(),
+  },
+  'More tests': {
     smoke: async () => (await import('./commands/smoke.ts')).smokeCommand(),
     soak: async () => (await import('./commands/soak.ts')).soakCommand(),
     fuzz: async () => (await import('./commands/fuzz.ts')).fuzzCommand(),
     compare: async () => (await import('./commands/compare.ts')).compareCommand(),
-    init: async () => (await import('./commands/init.ts')).initCommand(),
-    list: async () => (await import('./commands/list.ts')).listCommand(),
-    explain: async () => (await import('./commands/explain.ts')).explainCommand(),
     repro: async () => (await import('./commands/repro.ts')).reproCommand(),
+    list: async () => (await import('./commands/list.ts')).listCommand(),
+    history: async () => (await import('./commands/history.ts')).historyCommand(),
   },
   Reports: {
-    baseline: async () => (await import('./commands/baseline.ts')).baselineCommand(),
     diff: async () => (await import('./commands/diff.ts')).diffCommand(),
     merge: async () => (await import('./commands/merge.ts')).mergeCommand(),
     recheck: async () => (await import('./commands/recheck.ts')).recheckCommand(),
@@ -43,16 +47,13 @@ const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> 
     check: async () => (await import('./commands/check.ts')).checkCommand(),
     dump: async () => (await import('./commands/dump.ts')).dumpCommand(),
     shell: async () => (await import('./commands/shell.ts')).shellCommand(),
-    exchange: async () => (await import('./commands/exchange.ts')).exchangeCommand(),
   },
-  Clusters: {
+  'Study Kafka and the reference': {
+    reference: async () => (await import('./commands/reference.ts')).referenceCommand(),
     record: async () => (await import('./commands/record.ts')).recordCommand(),
-    history: async () => (await import('./commands/history.ts')).historyCommand(),
     model: async () => (await import('./commands/model.ts')).modelCommand(),
     sim: async () => (await import('./commands/sim.ts')).simCommand(),
-  },
-  'The reference broker': {
-    reference: async () => (await import('./commands/reference.ts')).referenceCommand(),
+    exchange: async () => (await import('./commands/exchange.ts')).exchangeCommand(),
   },
 };
 
@@ -65,7 +66,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
     .version(toolVersion())
     .addHelpText(
       'after',
-      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-broker.md, test-your-client.md or embed-the-broker.md.`,
+      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-cluster.md, test-your-broker.md, test-your-client.md or embed-the-broker.md.`,
     )
     .showHelpAfterError('(use --help for usage)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>
@@ -77,20 +78,11 @@ export async function program(argv: readonly string[]): Promise<Command> {
       (await load()).helpGroup(`${heading}:`),
     ),
   );
-  for (const command of commands) root.addCommand(tellDefaults(command));
+  for (const command of commands) root.addCommand(command);
   const withSubcommands = commands.flatMap((command) => [command, ...command.commands]);
+  for (const command of withSubcommands) completeOptions(command);
   for (const command of [root, ...withSubcommands]) command.exitOverride();
   return root;
-}
-
-/** Help says `none` or the words of a list, where commander would show JSON. */
-function tellDefaults(command: Command): Command {
-  for (const option of command.options) {
-    const value: unknown = option.defaultValue;
-    if (typeof value === 'object' && value !== null)
-      option.defaultValueDescription = Object.values(value).join(',') || 'none';
-  }
-  return command;
 }
 
 /** Runs one command line and sets the exit code. */
@@ -130,6 +122,7 @@ if (isEntry()) {
   process.on('uncaughtException', exitAfterUncaught);
   requireSupportedNode(process.versions.node);
   await loadZstd();
+  process.argv = withCasesFlags(process.argv);
   await main(process.argv);
   exitDespiteOpenHandles();
 }

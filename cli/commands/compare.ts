@@ -1,16 +1,18 @@
 /** `ktck compare <first> <second>`: sends the same requests to two brokers and shows where their answers differ. */
 
 import { join, resolve } from 'node:path';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { type Compared, compare, type Finding } from '../../conformance/campaigns/compare/compare.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { prefixOf } from '../../conformance/driver/operations.ts';
 import type { Session } from '../../conformance/driver/session.ts';
 import { stepsText } from '../../conformance/properties/scenarios/model.ts';
+import { drawnCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { saveFile } from '../../conformance/reports/own-files.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { selectCases } from '../../conformance/runner/plan.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readPatterns } from '../io/text-input.ts';
@@ -20,10 +22,10 @@ import { claimsOf } from '../run/run-subject.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { choiceOf } from '../subjects/subject-flags.ts';
-import { positiveInteger, positiveNumber } from './run.ts';
+import { addSelection, positiveInteger, positiveNumber, type SelectionFlags, selectionOf } from './run.ts';
 
-interface CompareFlags {
-  readonly model?: string;
+interface CompareFlags extends SelectionFlags {
+  readonly model?: string[];
   readonly sequences: number;
   readonly seed?: number;
   readonly accepted?: string;
@@ -34,7 +36,9 @@ interface CompareFlags {
   readonly allowRemote: string[];
 }
 
-const comparable = models.filter(({ hasFreeAnswers }) => !hasFreeAnswers);
+const comparable = models
+  .filter(({ hasFreeAnswers }) => !hasFreeAnswers)
+  .map((model) => ({ ...drawnCase(model), model }));
 
 const examples = `
 Both subjects get the same random steps of each model. Ids, addresses, times, error messages and the order of lists are not compared. Each
@@ -43,10 +47,13 @@ field that differs is shown once, with a few steps that show it. A difference is
 A subject is an address of ktck run, or file:PATH for a subject file. The file of --accepted has one field in each line, as this command
 names it; # begins a comment.
 
+Models for --select:
+${comparable.map(({ id }) => `  ${id}`).join('\n')}
+
 Examples:
   ktck compare tcp:127.0.0.1:9092 builtin:reference
   ktck compare file:ktck.subject.yaml apache-kafka@4.3.1 --accepted differences.txt
-  ktck compare tcp:127.0.0.1:9092 tcp:127.0.0.1:9192 --model transactions --sequences 50
+  ktck compare tcp:127.0.0.1:9092 tcp:127.0.0.1:9192 --select properties/transactions --sequences 50
 
 Exit codes:
   0    no difference, apart from accepted ones
@@ -57,11 +64,11 @@ Exit codes:
 
 /** The command. */
 export const compareCommand = (): Command =>
-  new Command('compare')
+  addSelection(new Command('compare'))
     .description('send the same random requests to two brokers, and show where the responses differ')
     .argument('<first>', 'a subject, for example tcp:127.0.0.1:9092')
     .argument('<second>', 'another one, for example builtin:reference')
-    .addOption(new Option('--model <name>', 'only this model').choices(comparable.map(({ name }) => name)))
+    .option('--model <list>', 'the same as --select properties/NAME', (names) => names.split(','))
     .option('--sequences <n>', 'number of sequences for each model', positiveInteger, 5)
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--accepted <file>', 'fields whose differences do not count')
@@ -85,6 +92,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
   );
   if (first === second && first.startsWith('tcp:'))
     throw new CommandError(exitCodes.usage, `Both subjects are the broker at ${first}: name two brokers.`);
+  const selected = selectedModels(flags);
   prepare(out);
   const screen = standardScreen();
   const progress = (line: string): void => screen.write(`${line}\n`);
@@ -115,7 +123,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
     await withSession(second, flags.secondCommandConfig, async (other, ofOther) => {
       const compared = await compare({
         sessions: [one, other],
-        models: comparable.filter(({ name }) => name === (flags.model ?? name)),
+        models: selected,
         sequences,
         seed,
         prefix: `${prefixOf(one.limits?.prefix === undefined ? other.limits : one.limits)}${digest(`${Date.now()}-${process.pid}`).slice(0, 8)}-`,
@@ -130,6 +138,12 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       if (ofOne.wasFull || ofOther.wasFull) process.exitCode = 2;
     });
   });
+}
+
+function selectedModels({ model: names = [], ...flags }: CompareFlags): typeof models {
+  const select = [...flags.select, ...names.map((name) => `properties/${name}`)];
+  const selected = selectCases(comparable, selectionOf({ ...flags, select }));
+  return comparable.filter((each) => selected.includes(each)).map(({ model }) => model);
 }
 
 function prepare(out: string): void {

@@ -12,16 +12,24 @@ import { whileInterruptible } from '../run/stop-signal.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { patterns, positiveInteger, positiveNumber, refuseUnused, release, shard } from './run.ts';
+import {
+  addClaims,
+  addSelection,
+  type ClaimFlags,
+  claimsIn,
+  positiveInteger,
+  positiveNumber,
+  refuseUnused,
+  type SelectionFlags,
+  selectionOf,
+  shard,
+} from './run.ts';
 
-interface FuzzFlags extends SubjectFlags, DebugFlags {
-  readonly time?: number;
+interface FuzzFlags extends SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags {
+  readonly budget?: number;
   readonly jobs?: number;
-  readonly release?: string;
   readonly seed?: number;
   readonly shard?: Shard;
-  readonly select: string[];
-  readonly skip: string[];
   readonly baseline?: string;
   readonly timeoutScale?: number;
   readonly cluster?: string;
@@ -37,28 +45,25 @@ report for ktck run --cases FILE.
 On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of leader changes, errors and lost connections.
 
 Examples:
-  ktck fuzz --subject ktck.subject.yaml --time 10m
+  ktck fuzz --subject ktck.subject.yaml --budget 10m
   ktck fuzz tcp:127.0.0.1:9092 --select 'properties/transactions'
   ktck fuzz tcp:127.0.0.1:9092 --seed "$BUILD_NUMBER"000 --shard 2/4
-  ktck fuzz 'client:python3 client_adapter.py' --time 10m
+  ktck fuzz 'client:python3 client_adapter.py' --budget 10m
 
 Exit codes are those of ktck run; 2 also if no selected case can run.`;
 
 /** The command. */
 export const fuzzCommand = (): Command =>
-  addDebugFlags(addSubject(new Command('fuzz')))
+  addDebugFlags(addClaims(addSelection(addSubject(new Command('fuzz')))))
     .description('send random requests, with new seeds until the time is up, and check the responses')
-    .option('--time <time>', 'how long to run (default: 1m)', duration)
+    .option('--time, --budget <time>', 'how long to run (default: 1m)', duration)
     .option('--seed <n>', 'seed of the first round (default: a new one)', positiveInteger)
     .option('--shard <i/n>', 'only every nth seed, so that n jobs with the same --seed do not overlap', shard)
-    .option('--select <pattern>', "only cases that match (repeatable; default: 'properties/*')", patterns, [])
-    .option('--skip <pattern>', 'skip cases that match (repeatable)', patterns, [])
     .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
-    .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option('--jobs <n>', 'number of cases that run at the same time', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option(
-      '--cluster <subject>',
+      '--cluster <address>',
       'for client:COMMAND: the brokers behind the proxy (default: the reference)',
     )
     .option('--out <dir>', 'folder for the report of the last round', '.ktck/fuzz')
@@ -80,17 +85,17 @@ async function brokerToFuzz(named: string | undefined, flags: FuzzFlags): Promis
 }
 
 async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
-  const { time = 60_000, seed = 1 + (Date.now() % 1_000_000_000), skip, out, allowRemote, baseline } = flags;
+  const { budget = 60_000, seed = 1 + (Date.now() % 1_000_000_000), out, allowRemote, baseline } = flags;
   const isClient = isClientAddress(named);
   refuseUnused(flags, isClient);
   const select =
     flags.select.length > 0 ? flags.select : [isClient ? 'clients/mixed-faults' : 'properties/*'];
   const request = {
     ...(isClient ? clientToFuzz(named!, flags) : await brokerToFuzz(named, flags)),
-    ...(flags.release === undefined ? {} : { release: flags.release }),
+    ...claimsIn(flags),
     ...(flags.jobs === undefined ? {} : { jobs: flags.jobs }),
     ...(baseline === undefined ? {} : { known: { path: baseline, baseline: readBaseline(baseline) } }),
-    selection: { select, skip, reqs: [], levels: [] },
+    selection: selectionOf({ ...flags, select }),
     timeoutScale: flags.timeoutScale ?? 1,
     // A known failure must not end the round.
     failFast: baseline === undefined,
@@ -106,7 +111,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
         request: { ...request, signal },
         firstSeed: seed,
         shard: flags.shard ?? { index: 1, count: 1 },
-        timeMs: time,
+        timeMs: budget,
         screen: standardScreen(),
       }),
   );

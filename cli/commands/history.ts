@@ -1,4 +1,5 @@
 /** `ktck history check <file>`: looks for anomalies in what clients of any broker did and saw. */
+
 import { createReadStream } from 'node:fs';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { Command } from 'commander';
@@ -6,6 +7,7 @@ import { type AnomalyKind, anomalies } from '../../conformance/history/anomalies
 import { HistoryChecker, type HistoryVerdict } from '../../conformance/history/check-history.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { canonicalPretty } from '../../conformance/runner/canonical.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import schema from '../../spec/schemas/history.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -100,18 +102,31 @@ function operationIn(
   }
   const validate = validators.get((content as { op?: unknown } | null)?.op);
   if (!validate) throw refuse(`"op" is not one of ${[...validators.keys()].join(', ')}`);
-  if (validate(content)) return content as Operation;
+  const isValid = validate(content);
+  if (isValid && hasRoundedNumber(content))
+    throw refuse(
+      `numbers above ${largestNumber} are not supported; subtract the first offset from all offsets`,
+    );
+  if (isValid) return content as Operation;
   const { instancePath, message, params } = validate.errors![0]!;
   const { additionalProperty, allowedValues } = params as Readonly<Record<string, unknown>>;
   const detail = additionalProperty ?? (allowedValues as readonly string[] | undefined)?.join(', ');
   throw refuse(`${instancePath.slice(1) || 'it'} ${message}${detail === undefined ? '' : `: ${detail}`}`);
 }
 
+/** Leaves room for the offsets that follow the first one of a batch. */
+const largestNumber = 2 ** 53 - 2 ** 32;
+
+const hasRoundedNumber = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some(hasRoundedNumber)
+    : typeof value === 'number' && value > largestNumber;
+
 const number = (value: number): string => value.toLocaleString('en-US');
 
 function textOf({ operations, records, anomalies: found, counts, hasFinalRead }: HistoryVerdict): string {
   const { sent, acknowledged, read } = records;
-  const lines = found.map(({ kind, line, message }) => `line ${line}  ${kind}: ${message}`);
+  const lines = found.map(({ kind, line, message }) => `line ${line}  ${kind}: ${harmless(message)}`);
   for (const [kind, count] of Object.entries(counts) as [AnomalyKind, number][]) {
     const shown = found.filter((anomaly) => anomaly.kind === kind).length;
     if (count > shown) lines.push(`${number(count - shown)} more of ${kind}`);

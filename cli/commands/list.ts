@@ -5,12 +5,12 @@ import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { requirementIds, requirements } from '../../spec/requirements/index.ts';
+import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
-import { addSelection, selectionOf } from './run.ts';
+import { addSelection, type SelectionFlags, selectionOf } from './run.ts';
 
-type ListFlags = Parameters<typeof selectionOf>[0] & { json?: boolean };
+type ListFlags = SelectionFlags & { json?: boolean };
 
 const examples = `
 Examples:
@@ -32,7 +32,7 @@ export function listCommand(): Command {
     .option('--json', 'print one JSON document instead of lines')
     .addHelpText('after', helpText(examples))
     .action(async (kind: string, flags: ListFlags) => {
-      if (kind === 'requirements') listRequirements(flags.json ?? false);
+      if (kind === 'requirements') await listRequirements(flags);
       else if (kind === 'library') listWithOperations(libraryCases, flags);
       else if (kind === 'client') listWithOperations(clientCases, flags);
       else await listCases(flags);
@@ -80,8 +80,21 @@ function listWithOperations(
     );
 }
 
-function listRequirements(json: boolean): void {
-  const rows = requirementIds.map((id) => {
+/** Patterns select the requirements that their cases check. */
+async function selectedRequirements({ select, skip, req, level }: SelectionFlags): Promise<RequirementId[]> {
+  const ids = requirementIds.filter(
+    (id) => (req.length === 0 || req.includes(id)) && (level?.includes(requirements[id].level) ?? true),
+  );
+  if (select.length + skip.length === 0) return ids;
+  const all = [...(await loadSuite()), ...libraryCases, ...clientCases];
+  const checked = new Set(
+    selectCases(all, { select, skip, reqs: [], levels: [] }).flatMap(({ checks }) => checks),
+  );
+  return ids.filter((id) => checked.has(id));
+}
+
+async function listRequirements({ json, ...flags }: ListFlags): Promise<void> {
+  const rows = (await selectedRequirements(flags)).map((id) => {
     const { level, profile, title, applies } = requirements[id];
     return { id, level, profile, title, ...applies };
   });

@@ -19,6 +19,7 @@ import { reproChoice } from '../run/repro-choice.ts';
 import { runSubject } from '../run/run-subject.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { isFile, usualName } from '../subjects/subject-flags.ts';
+import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
 
 const examples = `
 For a requirement or an API it repeats a failure of the subject's last report, or else runs the simplest cases and shows one.
@@ -29,7 +30,8 @@ Examples:
   ktck repro produce/invalid-acks
   ktck repro 'produce/invalid-acks[version=9]' --subject apache-kafka@4.3.1 --seed 7`;
 
-interface ReproFlags extends DebugFlags {
+interface ReproFlags extends DebugFlags, ClaimFlags {
+  timeoutScale?: number;
   subject?: string;
   seed?: number;
   allowRemote: string[];
@@ -39,7 +41,7 @@ interface ReproFlags extends DebugFlags {
 
 /** The command. */
 export function reproCommand(): Command {
-  return addDebugFlags(withOwnCases(new Command('repro')))
+  return addDebugFlags(addClaims(withOwnCases(new Command('repro'))))
     .description('run one case and show every frame that it sends and receives')
     .argument(
       '<case>',
@@ -49,11 +51,12 @@ export function reproCommand(): Command {
       '--subject <address>',
       'address or subject file of the broker (default: builtin:reference, in the mode and release that the case needs)',
     )
-    .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', Number)
+    .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', integer)
+    .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .addOption(commandConfigOption())
     .option(
       '--allow-remote <host>',
-      'allow a host other than this machine',
+      'allow a host other than this machine (repeatable)',
       (value: string, all: string[]) => [...all, value],
       [],
     )
@@ -75,6 +78,7 @@ async function reproAction(pattern: string, flags: ReproFlags): Promise<void> {
     ...subject,
     ...chosen,
     ...rest,
+    ...claimsIn(flags),
     selection: { select, skip: [], reqs: [], levels: [] },
     failFast: note !== undefined,
     out: repeatFolder,

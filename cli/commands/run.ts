@@ -24,7 +24,6 @@ import {
   prepareTargets,
   writeTargets,
 } from '../io/write-formats.ts';
-import { commandConfigOption } from '../login/with-access.ts';
 import { continuedRun } from '../run/continued-run.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { requirementsNamed } from '../run/named-requirements.ts';
@@ -34,16 +33,17 @@ import { whileInterruptible } from '../run/stop-signal.ts';
 import { type Choice, chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { unknownRelease } from '../subjects/releases.ts';
-import { choiceOf } from '../subjects/subject-flags.ts';
+import { addSubject, choiceOf } from '../subjects/subject-flags.ts';
 import { addressHelp } from '../subjects/subjects.ts';
 
-interface RunFlags extends DebugFlags {
+export interface SelectionFlags {
   select: string[];
   skip: string[];
   req: string[];
   level?: Level[];
-  profile?: Profile[];
-  release?: string;
+}
+
+interface RunFlags extends DebugFlags, SelectionFlags, ClaimFlags {
   jobs?: number;
   seed?: number;
   out?: string;
@@ -73,6 +73,7 @@ Subjects:
 ${addressHelp}
 
 Examples:
+  ktck run                         the subject of ktck.subject.yaml in this folder
   ktck run builtin:reference
   ktck run tcp:127.0.0.1:9092
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
@@ -103,7 +104,7 @@ A pattern is a case id, in which * stands for any text, optionally with axis val
 Exit codes:
   0    no checked MUST is violated
   1    a MUST is violated, or the subject crashed or stopped answering
-  2    undecided: a precondition failed, or a claimed capability was not exercised (--strict: any untestable case of a MUST)
+  2    undecided: a precondition failed, or a claimed capability was not exercised (see also --strict)
   3    a known failure of the baseline no longer occurs, and nothing else is wrong
   64   wrong usage
   65   unreadable input
@@ -113,17 +114,8 @@ Exit codes:
 
 /** The command. */
 export function runCommand(): Command {
-  const command = addSelection(
-    withOwnCases(new Command('run'))
-      .description('test a broker or a client against the specification and write a report')
-      .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'),
-  )
-    .option(
-      '--profile <list>',
-      'requirement profiles to enforce: protocol, isr, internal, disk, apache, client',
-      profileList,
-    )
-    .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
+  const command = addClaims(addSelection(addSubject(withOwnCases(new Command('run')))))
+    .description('test a broker or a client against the specification and write a report')
     .option(
       '--jobs <n>',
       'number of cases that run at the same time; with 1, waits do not overlap either (default: by CPU and memory)',
@@ -131,10 +123,8 @@ export function runCommand(): Command {
     )
     .option('--seed <n>', 'random seed', integer)
     .option('--out <dir>', 'folder for the report (default: .ktck/<subject>)')
-    .option('--strict', 'exit with 2 if a case of a MUST is untestable')
+    .option('--strict', 'exit with 2 if a case of a MUST is untestable, or no selected case applies')
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
-    .addOption(commandConfigOption())
-    .option('--allow-remote <host>', 'allow a host other than this machine (repeatable)', collect, [])
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
     .option('--shard <i/n>', 'only one of n parts that take about the same time (see ktck merge)', shard)
     .addOption(
@@ -169,11 +159,6 @@ export function runCommand(): Command {
     )
     .option('--fail-fast', 'stop after the first failure')
     .option(
-      '--subject <file>',
-      'file that describes the broker and the command that starts it (ktck.subject.yaml)',
-    )
-    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck to the subject')
-    .option(
       '--cluster <address>',
       'for client: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)',
     )
@@ -183,6 +168,23 @@ export function runCommand(): Command {
     .action(runAction);
   return addDebugFlags(command);
 }
+
+export interface ClaimFlags {
+  readonly profile?: Profile[];
+  readonly release?: string;
+}
+
+/** The flags that choose the requirements which count. */
+export const addClaims = (command: Command): Command =>
+  command
+    .option('--profile <list>', `requirement profiles to enforce: ${profiles.join(', ')}`, profileList)
+    .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release);
+
+/** They take precedence over the claims of a subject file. */
+export const claimsIn = ({ profile, release }: ClaimFlags): Pick<RunRequest, 'profiles' | 'release'> => ({
+  ...(profile && { profiles: profile }),
+  ...(release && { release }),
+});
 
 /** The flags that choose cases. */
 export function addSelection(command: Command): Command {
@@ -199,7 +201,7 @@ export function addSelection(command: Command): Command {
 }
 
 /** Makes a selection of the flags. */
-export const selectionOf = (flags: Pick<RunFlags, 'select' | 'skip' | 'req' | 'level'>): Selection => ({
+export const selectionOf = (flags: SelectionFlags): Selection => ({
   select: flags.select,
   skip: flags.skip,
   reqs: flags.req,
@@ -320,15 +322,13 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (outcome.report?.footer.complete === false) process.exit();
 }
 
-const collect = (value: string, previous: string[]): string[] => [...previous, value];
-
 /** An unknown word stays, because a file of `--cases` may define it. */
 function requirementList(value: string, previous: string[]): string[] {
   const named = requirementsNamed(value);
   return [...previous, ...(named.length > 0 ? named : [value])];
 }
 
-export const patterns = (value: string, previous: string[]): string[] => [
+const patterns = (value: string, previous: string[]): string[] => [
   ...previous,
   ...(value.startsWith('@') ? readPatterns(value.slice(1), 'The pattern file') : [value]),
 ];
@@ -349,7 +349,7 @@ function oneOf<Word extends string>(
 const levels = oneOf<Level>(['MUST', 'SHOULD', 'MAY'], (text) => text.toUpperCase());
 const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
-export function release(value: string): string {
+function release(value: string): string {
   const fault = unknownRelease(value);
   if (fault !== undefined) throw new InvalidArgumentError(fault);
   return value;
@@ -361,7 +361,7 @@ export function shard(value: string): Shard {
   return parsed;
 }
 
-function integer(value: string): number {
+export function integer(value: string): number {
   const number = Number(value);
   if (!Number.isSafeInteger(number)) throw new InvalidArgumentError('It must be a whole number.');
   return number;

@@ -39,7 +39,7 @@ interface SimFlags {
   faults?: readonly string[];
   tiered?: boolean;
   secured?: boolean;
-  for?: number;
+  budget?: number;
   seed?: number;
   runs: number;
   mode: Mode;
@@ -97,7 +97,7 @@ Examples:
   ktck sim --brokers 5 --faults crash,cut --runs 20
   ktck sim --brokers 3 --controllers 3
   ktck sim --tiered --time 1m --runs 20
-  ktck sim --tiered --secured --time 30s --for 10m
+  ktck sim --tiered --secured --time 30s --budget 10m
   ktck sim --mode zk
   ktck sim --mode migration --runs 21
   ktck sim --mode quorum --runs 20
@@ -139,7 +139,7 @@ export function simCommand(): Command {
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
     .addOption(
       new Option(
-        '--for <time>',
+        '--for, --budget <time>',
         'start runs with the next seeds until this wall-clock time has passed, for example 10m',
       )
         .argParser(duration)
@@ -151,7 +151,7 @@ export function simCommand(): Command {
       `maximum simulations for shrinking a failure (default: ${defaultTrials}, for at most two minutes)`,
       positiveInteger,
     )
-    .option('--out <folder>', 'folder for failed simulations', '.ktck/sim')
+    .option('--out <dir>', 'folder for failed simulations', '.ktck/sim')
     .option('--replay <file>', 'run a saved simulation again')
     .addOption(
       new Option(
@@ -195,8 +195,8 @@ async function simAction(flags: SimFlags): Promise<void> {
   }
   if (flags.over !== undefined) throw new CommandError(exitCodes.usage, '--over needs --replay.');
   const { seed = Date.now() % 1_000_000, jobs } = flags;
-  const runs = flags.for === undefined ? flags.runs : Number.POSITIVE_INFINITY;
-  const untilMs = performance.now() + (flags.for ?? Number.POSITIVE_INFINITY);
+  const runs = flags.budget === undefined ? flags.runs : Number.POSITIVE_INFINITY;
+  const untilMs = performance.now() + (flags.budget ?? Number.POSITIVE_INFINITY);
   const options = optionsOf(flags);
   const { mode, durationMs } = options;
   function* plans(): Iterable<RunPlan> {

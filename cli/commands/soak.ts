@@ -14,6 +14,7 @@ import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { accountText } from '../../conformance/timeline/account.ts';
 import type { Timeline } from '../../conformance/timeline/timeline.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
+import { duration } from '../duration.ts';
 import { CommandError, exitCodes, noteFailedOutput } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
@@ -29,11 +30,12 @@ import { soakSummary } from '../soak-summary.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import { positiveInteger, positiveNumber } from './run.ts';
+import { addClaims, type ClaimFlags, claimsIn, positiveInteger, positiveNumber } from './run.ts';
 
-interface SoakFlags extends SubjectFlags, DebugFlags {
+interface SoakFlags extends SubjectFlags, DebugFlags, ClaimFlags {
+  budget?: number;
   brokers: number;
-  kills: number;
+  kills?: number;
   records: number;
   seed?: number;
   timeoutScale?: number;
@@ -54,6 +56,7 @@ If the subject claims the profile disk, all replicas must have equal logs too.
 With several controllers every second kill hits the active one. Topics are created all the time, and at the end every broker must know them.
 
 Examples:
+  ktck soak --budget 10m
   ktck soak --subject ktck.subject.yaml --history history.ndjson
   ktck soak --subject ktck.subject.yaml --baseline ktck.baseline.yaml
   ktck soak --adapter ./my-adapter.ts
@@ -76,10 +79,19 @@ Exit codes:
 
 /** The command. */
 export function soakCommand(): Command {
-  return addDebugFlags(addSubject(new Command('soak')))
+  return addDebugFlags(addClaims(addSubject(new Command('soak'))))
     .description('kill and isolate brokers under load, and check that no acknowledged record is lost')
     .option('--brokers <n>', `number of brokers, ${fewestForFailover} to ${mostNodes}`, brokerCount, 3)
-    .option('--kills <n>', 'number of kills; every second one hits a leader', positiveInteger, 5)
+    .option(
+      '--kills <n>',
+      'number of kills; every second one hits a leader (default: 5, or as many as fit --budget)',
+      positiveInteger,
+    )
+    .option(
+      '--budget <time>',
+      'inject faults for this time, for example 10m, and then read everything again',
+      duration,
+    )
     .option('--records <n>', 'minimum number of acknowledged records', positiveInteger, 20_000)
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
@@ -98,13 +110,18 @@ function brokerCount(value: string): number {
   return count;
 }
 
+/** One kill in each second is more than a cluster recovers from, so the time ends the soak. */
+const killsWithin = (budgetMs: number | undefined): number =>
+  budgetMs === undefined ? 5 : Math.min(budgetMs / 1000, 1_000_000);
+
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function soakAction(named: string | undefined, flags: SoakFlags): Promise<void> {
-  const { brokers, kills, records, allowRemote, timeoutScale = 1, seed = Date.now() % 1_000_000 } = flags;
+  const { brokers, records, allowRemote, timeoutScale = 1, seed = Date.now() % 1_000_000 } = flags;
+  const { budget, kills = killsWithin(budget) } = flags;
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
-  const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims });
+  const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims, ...claimsIn(flags) });
   const known = flags.baseline === undefined ? [] : readBaseline(flags.baseline).failures;
   const knownRequirements = known.map(({ requirement }) => requirement);
   const record = flags.history === undefined ? () => undefined : historyWriter(flags.history);
@@ -126,6 +143,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     const result = await soak(subject, {
       brokers,
       kills,
+      budgetMs: budget,
       records,
       profiles,
       knownRequirements,
@@ -139,7 +157,9 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     const name = choice.described?.file.name ?? subject.name;
     if (result.timeline) showTimeline(result.timeline, `Soak of ${name}, seed ${seed}`, summary, flags.out);
     process.exitCode = result.problems.length > 0 ? 1 : result.undecided === undefined ? 0 : 2;
-    say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, seed }))}`);
+    say(
+      `${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, kills, seed }))}`,
+    );
     if (process.exitCode === 0) return;
     if (flags.keepData !== undefined) say(await copyData(subject, flags.keepData, 'the soak'));
     if (flags.hold) await holdCluster(subject, 'as the soak has left it.', say);
@@ -206,6 +226,9 @@ function commandOf(address: string | undefined, flags: SoakFlags): string {
     ...(adapter === undefined ? [] : ['--adapter', quoted(adapter)]),
     ...(commandConfig === undefined ? [] : ['--command-config', quoted(commandConfig)]),
     ...(flags.baseline === undefined ? [] : ['--baseline', quoted(flags.baseline)]),
+    ...(flags.profile === undefined ? [] : ['--profile', flags.profile.join()]),
+    ...(flags.release === undefined ? [] : ['--release', flags.release]),
+    ...(flags.budget === undefined ? [] : [`--budget ${flags.budget / 1000}s`]),
     ...allowRemote.flatMap((host) => ['--allow-remote', quoted(host)]),
     ...(timeoutScale === 1 ? [] : [`--timeout-scale ${timeoutScale}`]),
   ];

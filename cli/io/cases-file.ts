@@ -4,8 +4,8 @@
  * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
  * Source  spec/schemas/own-cases.schema.json, scenario.schema.json
  */
-import { existsSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
 import type { CaseDefinition, CaseFacts, OwnCases } from '../../conformance/case.ts';
@@ -32,13 +32,25 @@ export const withOwnCases = (command: Command): Command =>
   command
     .option(
       '--cases <file>',
-      'JavaScript or TypeScript file with cases of your own, or a saved scenario (repeatable)',
+      'JavaScript or TypeScript file with cases of your own, a saved scenario, or a folder of scenarios (repeatable)',
       (file: string, earlier: string[]) => [...earlier, file],
       [],
     )
     .hook('preAction', async () => {
-      for (const file of new Set(command.opts<{ cases: string[] }>().cases)) await addCasesOf(file);
+      const files = command.opts<{ cases: string[] }>().cases.flatMap(filesAt);
+      for (const file of new Set(files)) await addCasesOf(file);
     });
+
+function filesAt(path: string): string[] {
+  if (!existsSync(path) || !statSync(path).isDirectory()) return [path];
+  const names = readdirSync(path).filter((name) => name.endsWith('.json'));
+  if (names.length === 0)
+    throw new CommandError(
+      exitCodes.badData,
+      `The folder ${path} has no scenario (*.json): name each case file with --cases.`,
+    );
+  return names.sort().map((name) => join(path, name));
+}
 
 /** Cases for brokers do not run on a client, nor the other way round. */
 export async function requireOwnCasesFor(isClient: boolean): Promise<void> {

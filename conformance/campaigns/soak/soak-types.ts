@@ -16,6 +16,8 @@ export interface LoadOptions {
   /** Those of a baseline. Violations do not count, unless records are lost. */
   readonly knownRequirements?: readonly string[];
   readonly kills: number;
+  /** After this real time no further fault begins. The first one always does. */
+  readonly budgetMs?: number | undefined;
   /** The number of times that another replica is made the leader of a partition. */
   readonly moves?: number;
   /** The least number of acknowledged records. */

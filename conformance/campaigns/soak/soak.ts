@@ -274,7 +274,7 @@ class Soak {
   }
 
   async #injectAll(): Promise<void> {
-    const { records, seed, script } = this.#options;
+    const { records, seed, script, budgetMs } = this.#options;
     const offer = {
       hasStandbyControllers: this.#hasStandbyControllers,
       capabilities: this.#session.subject.capabilities,
@@ -296,7 +296,8 @@ class Soak {
       const happened = await this.#faults.inject(fault);
       await this.#faults.recovered();
       await this.#faults.untilWritten();
-      this.#tell(`${at + 1}/${plan.length} ${happened}`);
+      this.#tell(`${at + 1}${budgetMs === undefined ? `/${plan.length}` : '.'} ${happened}`);
+      if (budgetMs !== undefined && performance.now() - this.#beganMs >= budgetMs) return;
       if (this.#session.zookeeper !== undefined) await this.#chooseController();
     }
   }

@@ -1,0 +1,110 @@
+/**
+ * The rules that the flags of all commands share: their headings in the help, and what a repeated flag means.
+ *
+ * Shape   a flag whose value is a list adds up. Of any other the last value counts, with a warning.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname } from 'node:path';
+import type { Command, Option } from 'commander';
+
+const otherHeading = 'Options:';
+const headings: Readonly<Record<string, readonly string[]>> = {
+  'Subject:': [
+    'subject',
+    'adapter',
+    'command-config',
+    'second-command-config',
+    'allow-remote',
+    'allow-crash',
+    'cluster',
+    'topic',
+  ],
+  'Selection:': [
+    'select',
+    'skip',
+    'req',
+    'level',
+    'model',
+    'profile',
+    'release',
+    'cases',
+    'rerun-failed',
+    'continue',
+  ],
+  'Time:': ['budget', 'jobs', 'timeout-scale', 'fail-fast'],
+  'Reports and CI:': [
+    'out',
+    'report',
+    'format',
+    'history',
+    'baseline',
+    'accepted',
+    'strict',
+    'shard',
+    'durations',
+    'evidence',
+  ],
+  'Debugging:': ['seed', 'keep-data', 'hold'],
+};
+/** A shorter list is easier to read without headings. */
+const fewestGrouped = 8;
+
+export function completeOptions(command: Command): void {
+  for (const option of command.options) {
+    tellDefault(option);
+    if (option.required) handleRepetition(command, option);
+  }
+  const takesSubject = command.options.some(({ long }) => long === '--allow-remote');
+  if (takesSubject && command.options.length >= fewestGrouped) groupOptions(command);
+}
+
+/** Help says `none` or the words of a list, where commander would show JSON. */
+function tellDefault(option: Option): void {
+  const value: unknown = option.defaultValue;
+  if (typeof value === 'object' && value !== null)
+    option.defaultValueDescription = Object.values(value).join(',') || 'none';
+}
+
+function groupOptions(command: Command): void {
+  const order = Object.values(headings).flat();
+  for (const option of command.options)
+    option.helpGroup(
+      Object.keys(headings).find((heading) => headings[heading]!.includes(option.name())) ?? otherHeading,
+    );
+  // Commander shows the headings in the order of their first flags.
+  (command.options as Option[]).sort((a, b) => order.indexOf(a.name()) - order.indexOf(b.name()));
+}
+
+/** The parser of a `<list>` gets all values with commas between them. Other parsers of lists add up themselves. */
+function handleRepetition(command: Command, option: Option): void {
+  const parse = option.parseArg ?? ((text: string) => text);
+  const given: string[] = [];
+  option.argParser((text, previous: unknown) => {
+    const earlier = given.at(-1);
+    given.push(text);
+    if (option.flags.endsWith('<list>')) return parse([...new Set(given)].join(), previous);
+    const value: unknown = parse(text, previous);
+    if (earlier !== undefined && earlier !== text && !option.description.includes('repeatable'))
+      command.configureOutput().writeErr!(
+        `Warning: ${option.long} takes one value, so only the last one counts.\n`,
+      );
+    return value;
+  });
+}
+
+/** A shell expands `--cases scenarios/*.json` to several words. Each of them gets the flag. */
+export function withCasesFlags(argv: readonly string[]): string[] {
+  const words: string[] = [];
+  for (const word of argv) {
+    if (words.at(-2) === '--cases' && isSiblingFile(word, words.at(-1)!)) words.push('--cases');
+    words.push(word);
+  }
+  return words;
+}
+
+const isSiblingFile = (word: string, file: string): boolean =>
+  extname(word) !== '' &&
+  extname(word) === extname(file) &&
+  dirname(word) === dirname(file) &&
+  basename(word) !== 'report.json' &&
+  existsSync(word);
