@@ -280,4 +280,12 @@ export const directoriesMutants: readonly Mutant[] = [
     to: ': [];',
     killedBy: 'directories/assigned-replicas',
   },
+  {
+    id: 'DIR-031-a',
+    requirement: 'DIR-031',
+    file: 'reference/cluster/controller/log-directories.ts',
+    from: '? [] : [broker];',
+    to: '? [] : [];',
+    killedBy: 'directories/removed-disk',
+  },
 ];

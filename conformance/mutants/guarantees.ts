@@ -94,7 +94,7 @@ export const guaranteeMutants: readonly Mutant[] = [
     id: 'GUA-012-a',
     requirement: 'GUA-012',
     file: 'reference/cluster/controller/log-directories.ts',
-    from: '? partitionChange(view, assigned, {})',
+    from: '? partitionChange(view, assigned, { unclean })',
     to: '? partitionChange(view, assigned, { isr: [broker] }, { isAcceptableLeader: (id) => id === broker })',
     killedBy: 'guarantees/empty-disk',
   },

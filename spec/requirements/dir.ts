@@ -371,4 +371,17 @@ export const dir = area('DIR', {
     seenBy: ['wire'],
     source: [`${controller}#handleDirectoriesOffline`, `${controller}#handleAssignReplicasToDirs`, 'KIP-858'],
   }),
+  'DIR-031': must({
+    title: 'A broker that returns without a failed log directory causes no loss of records',
+    text: `If a broker stops cleanly and starts without one of its log directories, a partition with min.insync.replicas=2
+      that had a replica there MUST keep the records that were acknowledged with acks=all, even if its other replica was
+      stopped cleanly before and returns later.`,
+    why: 'Operators remove a dead disk from log.dirs. The broker then creates its replicas again, and they are empty although it has stopped cleanly.',
+    profile: 'apache',
+    harm: 'data',
+    trigger: 'fault',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: ['KIP-858', 'KIP-966'],
+  }),
 });

@@ -1,7 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { type CaseContext, defineCase } from '../../case.ts';
-import { preparation } from '../../driver/waits.ts';
-import { describe, directoryNumber, move } from '../../testkit/admin/log-dirs.ts';
+import { defineCase } from '../../case.ts';
 import {
   eventualPartition,
   partitionState,
@@ -11,46 +8,7 @@ import {
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
-
-/** Entries of log.dirs. The first one has the metadata log. */
-const [working, failing] = [0, 1];
-
-/** Creates a topic with one partition, whose replica on the broker is in this directory, and writes to it. */
-async function topicIn(
-  { client, topicName }: CaseContext,
-  name: string,
-  replicas: readonly number[],
-  { broker, directory }: { readonly broker: number; readonly directory: number },
-): Promise<{ readonly topic: string; readonly producer: IdempotentProducer }> {
-  const topic = topicName(name);
-  await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '1' } });
-  await untilInSync(client, topic, replicas);
-  const producer = await IdempotentProducer.open(client, topic);
-  await producer.write(3, 'before-');
-  const atBroker = { call: (await client.connect(broker)).call, version: client.version.bind(client) };
-  const moveUnlessThere = async (): Promise<boolean> => {
-    const described = await describe(atBroker, [{ topic, partitions: [0] }]);
-    const target = described.find(({ path }) => directoryNumber(path) === directory);
-    if (target?.replicas.length === 0) await move(atBroker, target.path, topic, [0]);
-    return target?.replicas[0]?.isFuture === false;
-  };
-  await client.waitFor(preparation(`${topic}-0 in log directory ${directory}`), moveUnlessThere, Boolean);
-  return { topic, producer };
-}
-
-/** Writes until the broker notices the failure; writes to open files can still succeed. */
-async function untilOffline({ client }: CaseContext, broker: number, topic: string): Promise<void> {
-  const connection = await client.connect(broker);
-  const bytes = batch(records(1, await wallClock(client)));
-  await client.waitFor(
-    preparation('an error for a write to the failed directory'),
-    async () => await client.produce(topic, 0, bytes, { acks: 1, connection }),
-    ({ errorCode }) => errorCode !== NONE,
-  );
-}
+import { failing, topicIn, twoDirectories, untilOffline, working } from './failing-disk.ts';
 
 export default defineCase({
   id: 'directories/failover',
@@ -60,10 +18,7 @@ export default defineCase({
   needs: ['disk', 'lifecycle'],
   apis: { Metadata: 7, DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: {
-    'log.dirs': 'data,data-2',
-    // The broker notices a lost disk at the next write, which comes soon in this case.
-    'replica.high.watermark.checkpoint.interval.ms': '500',
-    'log.flush.offset.checkpoint.interval.ms': '500',
+    ...twoDirectories,
     // No follower leaves the ISR because it lags.
     'replica.lag.time.max.ms': '300000',
   },

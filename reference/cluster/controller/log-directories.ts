@@ -85,9 +85,11 @@ function assignmentRecords(
   const unchanged = { leader: SAME_LEADER, isr: null, replicas: null };
   const value = { topicId: topic.id, partitionId: partition.partition, ...unchanged, directories };
   const assigned = { topic, partition: { ...partition, directories } };
+  // OURS: a replica that leaves an offline directory was created again, so it is no eligible leader.
+  const unclean = isInOnlineDirectory(view.image, partition, broker) ? [] : [broker]; // DIR-031
   // OURS: a replica that is online again can be elected at once. Kafka decides by its former directory.
   const election = isInOnlineDirectory(view.image, assigned.partition, broker)
-    ? partitionChange(view, assigned, {}) // GUA-012
+    ? partitionChange(view, assigned, { unclean }) // GUA-012
     : withoutReplica(view, assigned, broker); // DIR-030
   return [{ type: 'PartitionChangeRecord', version: partitionRecordVersion(view.image), value }, ...election];
 }

@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { failing, topicIn, twoDirectories, untilOffline } from './failing-disk.ts';
+
+/** For the election of the empty replica, which must not happen. */
+const aloneMs = 3_000;
+
+export default defineCase({
+  id: 'directories/removed-disk',
+  why: 'If the empty replica is elected, the intact one truncates its log when it returns.',
+  checks: ['DIR-031'],
+  since: '4.1',
+  nodes: 2,
+  down: 2,
+  needs: ['disk', 'lifecycle'],
+  apis: { Metadata: 7, DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
+  config: twoDirectories,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const [other, broker] = cluster.nodes as [number, number];
+    const lost = { broker, directory: failing };
+    const { topic, producer } = await topicIn(context, 'replicated', [broker, other], { ...lost, minIsr: 2 });
+    const alone = await topicIn(context, 'alone', [broker], lost);
+    await cluster.stop(other, 'clean');
+    await untilInSync(client, topic, [broker]);
+    await cluster.failDirectory(broker, failing);
+    await untilOffline(context, broker, alone.topic);
+    await untilPartition(client, topic, ({ leader }) => leader === -1);
+
+    await cluster.stop(broker, 'clean');
+    await cluster.start(broker, { 'log.dirs': 'data' });
+    await client.sleep(aloneMs);
+    await cluster.start(other);
+    await untilInSync(client, topic, [broker, other]);
+
+    const later = await IdempotentProducer.open(client, topic);
+    const { baseOffset } = await later.write(1, 'after-');
+    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    expect('DIR-031', read, 'records after both replicas have returned', {
+      key: 'kept',
+      compares: 'log',
+    }).equals([...producer.acknowledged, ...later.acknowledged]);
+  },
+});
