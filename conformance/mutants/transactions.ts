@@ -185,6 +185,14 @@ export const transactionMutants: readonly Mutant[] = [
     killedBy: 'transactions/lost-leader',
   },
   {
+    id: 'TXN-049-a',
+    requirement: 'TXN-049',
+    file: state,
+    from: 'isRaised: false, // TXN-049',
+    to: 'isRaised: false, producerEpoch: before.producerEpoch + 1,',
+    killedBy: 'transactions/same-epoch',
+  },
+  {
     id: 'TXN-013-b',
     requirement: 'TXN-013',
     file: 'reference/coordinators/consumer-groups/offset-rules.ts',

@@ -32,14 +32,19 @@ test.each([
   ['situations/pairs', 'FAULT-13'],
   ['properties/mixed-with-faults', 'FAULT-13'],
   ['properties/mixed', undefined],
+  ['situations/admin', undefined],
   ['guarantees/killed-leader', undefined],
 ])('in %s, the fault of a situation is recognized as %s', (caseId, id) => {
-  const checks = [{ req: 'GUA-019', verdict: 'fail', difference: { kind: 'lost-records' } }];
+  const checks = [
+    { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },
+  ];
   expect(knownFaultOf({ caseId, verdict: 'fail', checks }, 'apache-kafka@2.8.2')?.id).toBe(id);
 });
 
 test('a finished result gets a fault that was recorded later, only on a release that has it', () => {
-  const checks = [{ req: 'GUA-019', verdict: 'fail', difference: { kind: 'lost-records' } }];
+  const checks = [
+    { req: 'GUA-019', key: 'read-at-returned-leader', verdict: 'fail', difference: { kind: 'lost-records' } },
+  ];
   const result = { caseId: 'situations/pause', verdict: 'fail', expectation: 'unexpected', checks };
   expect(withKnownFault(result, 'apache-kafka@2.8.2')).toMatchObject({
     verdict: 'fail',

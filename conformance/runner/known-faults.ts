@@ -22,7 +22,7 @@ export function knownFaultOf(
   const failed = checks.filter((check) => check.verdict === 'fail');
   return faults.find(
     (fault) =>
-      isSameCase(fault.case, caseId) &&
+      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
       appliesTo(release, fault.since, fault.until) &&
       failed.every((check) => causes(fault, check)),
   );
@@ -33,13 +33,6 @@ export function withKnownFault(result: CaseResult, address: string): CaseResult 
   const knownFault = knownFaultOf(result, address);
   return knownFault === undefined ? result : { ...result, knownFault, expectation: 'expected' };
 }
-
-const playsSituations = (id: string): boolean =>
-  id.startsWith('situations/') || id === 'properties/mixed-with-faults';
-
-/** The cases that play situations on a cluster ask the same questions. */
-const isSameCase = (one: string, other: string): boolean =>
-  one === other || [one, other].every(playsSituations);
 
 /** A mixed cluster also has nodes of the reference, whose failures must count. */
 const releaseAt = (address: string): string | undefined =>

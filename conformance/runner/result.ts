@@ -130,6 +130,8 @@ export interface KnownFault {
   readonly until: string;
   readonly reproducedOn: readonly string[];
   readonly case: string;
+  /** Further cases that make the same checks. */
+  readonly alsoIn?: readonly string[];
   /** The failed checks that it causes. `path` and `actual` are only shown; reports of earlier releases have nothing else. */
   readonly failures: readonly {
     readonly req: string;

@@ -4,7 +4,7 @@
  * Shape   spliced by id into `spec/text/35-transactions.md`. What a marker does in a partition is in area MARK.
  * Units   offsets count records; timeouts are milliseconds.
  */
-import { area, must, should } from './define.ts';
+import { area, must } from './define.ts';
 
 const KAFKA = 'kafka@1eb7644:core/src/main/scala/kafka';
 const COORDINATOR = `${KAFKA}/coordinator/transaction/TransactionCoordinator.scala`;
@@ -267,10 +267,10 @@ export const txn = area('TXN', {
     seenBy: ['wire', 'time'],
     source: [`${STATE}#removeExpiredTransactionalIds`],
   }),
-  'TXN-020': should({
+  'TXN-020': must({
     title: 'A marker waits until its partition has a leader',
-    text: `If a partition of a transaction has no leader when EndTxn is answered, its marker SHOULD be written when it has one again, and the
-      transaction SHOULD NOT be completed before.`,
+    text: `If a partition of a transaction has no leader when EndTxn is answered, its marker MUST be written when it has one again,
+      before any marker of a later transaction of the producer.`,
     why: `Without the marker the records are neither committed nor aborted. The marker of the next transaction of the
       producer then applies to them: committed records are lost if that one is aborted.`,
     profile: 'protocol',
@@ -647,5 +647,17 @@ export const txn = area('TXN', {
     applies: always,
     seenBy: ['wire'],
     source: [`${METADATA}#prepareTransitionTo`],
+  }),
+  'TXN-049': must({
+    title: 'A producer uses one epoch for many transactions',
+    text: `Until a producer is fenced or its transaction times out, its valid AddPartitionsToTxn, AddOffsetsToTxn, TxnOffsetCommit and EndTxn
+      with the epoch from InitProducerId MUST eventually succeed, also after it has ended transactions with EndTxn up to version 4.`,
+    why: 'These versions of EndTxn cannot return a new epoch. A coordinator that raises it fences the producer after its first transaction.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${METADATA}#prepareAbortOrCommit`, 'KIP-890'],
   }),
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { transactionErrors } from '../../driver/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
@@ -14,8 +15,8 @@ export default defineCase({
   why: 'A partition that misses its marker holds back its READ_COMMITTED consumers, and may lose committed records.',
   checks: ['TXN-020'],
   since: '3.0',
-  apis: { ...transactionApis, DescribeTransactions: 0 },
-  needs: ['lifecycle', 'crash'],
+  apis: transactionApis,
+  needs: ['lifecycle'],
   optionalConfig: fixedCoordinator,
   nodes: 3, // A coordinator that replicates its state needs two of them.
   destructive: true,
@@ -29,7 +30,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [leader] });
     await producer.add(topic);
     await producer.write(topic, 'a');
-    await cluster.stop(leader, 'kill');
+    await cluster.stop(leader, 'clean');
     await untilPartition(
       client,
       topic,
@@ -45,16 +46,25 @@ export default defineCase({
       promised('GUA-003', 'the leader after its return'),
     );
 
-    const stateNow = async (): Promise<unknown> => {
-      const body = { transactionalIds: [producer.transactionalId] };
-      const answer = await client.call('DescribeTransactions', 0, body);
-      return answer.transactionStates[0]!.transactionState;
-    };
-    const state = await client.eventually(stateNow, (now) => now === 'CompleteCommit');
-    expect('TXN-020', state, 'state of the transaction').equals('CompleteCommit');
-    const values = (await committedIn(client, topic)).map(({ value }) => value);
-    expect('TXN-020', values, 'committed records once the partition had a leader again', 'log').equals([
-      'a0',
-    ]);
+    await client.waitFor(
+      promised('TXN-020', 'the completion of the transaction'),
+      async () => await producer.tryEnd(true),
+      ({ errorCode }) => !transactionErrors.has(errorCode),
+    );
+    // A missing marker shows without a wait: the next abort then applies to the first record too.
+    await producer.add(topic);
+    await producer.write(topic, 'b');
+    await producer.end(false);
+    await producer.add(topic);
+    await producer.write(topic, 'c');
+    await producer.end(true);
+    const values = await client.eventually(
+      async () => (await committedIn(client, topic)).map(({ value }) => value),
+      (found) => found.includes('c0'),
+    );
+    expect('TXN-020', values, 'committed records once the partition had a leader again', {
+      compares: 'log',
+      key: 'committed-without-leader',
+    }).equals(['a0', 'c0']);
   },
 });

@@ -138,7 +138,7 @@ export const ending = (before: Transaction, committed: boolean, nowMs: number): 
   previousProducerId: before.producerId,
   startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs, // TXN-047
   updatedAtMs: nowMs,
-  isRaised: false,
+  isRaised: false, // TXN-049
 });
 
 /** No producer is given the greatest epoch, but a client can read it from DescribeTransactions and begin a transaction with it. */

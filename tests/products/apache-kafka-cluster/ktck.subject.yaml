@@ -19,5 +19,5 @@ waits:
   retentionMs: 10000
   compactionMs: 10000
 claims:
-  profiles: [protocol]
+  profiles: [protocol, isr]
   release: 4.3.1
