@@ -2,7 +2,13 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { followerFetchMs } from '../../testkit/cluster/held-followers.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import {
+  Partition,
+  type ProducedRow,
+  partitionApis,
+  producedRow,
+  succeeded,
+} from '../../testkit/cluster/partition-requests.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
@@ -20,10 +26,22 @@ async function firstBatchOf(partition: Partition, node: number): Promise<Uint8Ar
   return batch([await partition.recordOf(retriedValue)], { producerId, producerEpoch, baseSequence: 0 });
 }
 
+/** A leader that ignores timeout_ms must get the retry before it has noticed the loss of the others. */
+async function produceBriefly(
+  partition: Partition,
+  node: number,
+  bytes: Uint8Array,
+): Promise<ProducedRow | undefined> {
+  const connection = await partition.brokers.connect(node);
+  if (connection === undefined) return undefined;
+  await connection.send(...partition.produceRequest(bytes, { timeoutMs }));
+  return succeeded(producedRow(await partition.brokers.answerOn(connection, 2 * timeoutMs)));
+}
+
 export default defineCase({
   id: 'guarantees/lone-leader',
   why: 'A leader that acknowledges or exposes unreplicated records can be detected only while no other broker can fetch them.',
-  checks: ['GUA-016', 'GUA-015', 'GUA-022'],
+  checks: ['GUA-016', 'GUA-015', 'GUA-022', 'IDM-001'],
   nodes: 3,
   needs: ['crash', 'pause'],
   apis: partitionApis,
@@ -41,7 +59,8 @@ export default defineCase({
     const connections = await brokers.acceptedConnections(leader, writes);
     const latestAt = async (node: number): Promise<bigint | undefined> =>
       succeeded(await partition.listLatest(node))?.offset;
-    const retried = client.versions('InitProducerId') && (await firstBatchOf(partition, leader));
+    const retried =
+      context.canCheck({ InitProducerId: 0 }, 'IDM-001') && (await firstBatchOf(partition, leader));
     const safeEnd = (await traffic.write()).offset + 1n;
     if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
 
@@ -55,7 +74,7 @@ export default defineCase({
     evidence('writesAlone', writes);
     await traffic.collect(2 * timeoutMs);
     for (const bytes of retried ? [retried, retried] : []) {
-      const row = succeeded(await partition.produce(leader, bytes, { timeoutMs }));
+      const row = await produceBriefly(partition, leader, bytes);
       if (row) traffic.acknowledged.push({ offset: row.baseOffset, value: retriedValue });
     }
     await traffic.readAt(leader);
@@ -84,5 +103,12 @@ export default defineCase({
     const log = await traffic.finalLog();
     expect('GUA-016', log, 'acknowledged records').containsRecords(traffic.acknowledged);
     expect('GUA-015', log, 'records that were read').containsRecords(traffic.read);
+    const copies = [...log.values()].filter((value) => value === retriedValue).length;
+    expect(
+      'IDM-001',
+      copies,
+      'copies of a batch that was sent again before it was replicated',
+      'records',
+    ).atMost(1);
   },
 });

@@ -1,0 +1,63 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
+import { Commits, commitApis } from '../../testkit/groups/commits.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
+
+/** How long a new cluster may take to serve a group. */
+const firstCommitMs = 5_000;
+
+/** One commit, if the cluster acknowledges and returns it. */
+async function workingCommits({ brokers, topic }: Partition): Promise<Commits | undefined> {
+  if (!Object.keys(commitApis).every((api) => brokers.client.versions(api))) return undefined;
+  const commits = new Commits(new Coordinator(brokers, 'group', topic), topic, 1);
+  return await brokers.within(firstCommitMs, async () => {
+    const response = (await commits.tryCommit()) !== undefined && (await commits.tryFetch());
+    return response && commits.wrongIn(response).length === 0 ? commits : undefined;
+  });
+}
+
+export default defineCase({
+  id: 'guarantees/whole-restart',
+  why: 'State that is replicated only in memory survives every failover, and is lost when all nodes restart.',
+  checks: ['GUA-010', 'GUA-014'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: partitionApis,
+  destructive: true,
+
+  async run(context) {
+    const { cluster, expect, leaveOut, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    // All nodes return, so it does not matter which replicas are in sync.
+    const shape = { partitions: 1, replicationFactor: 3 };
+    await createTopic(brokers, { name: partition.topic, ...shape, optionalConfigs: durability });
+    const traffic = await Traffic.begin(partition);
+    const commits = await workingCommits(partition);
+    if (!commits) leaveOut('committed offsets, which the subject does not serve');
+    await traffic.write();
+
+    await brokers.kill(...cluster.nodes, ...cluster.controllers);
+    await brokers.start(...cluster.controllers);
+    await brokers.start(...cluster.nodes);
+
+    const isLed = (await brokers.eventually(async () => await partition.led())) !== undefined;
+    const isKnown = isLed || (await vanishedAmong(brokers, [partition])).length === 0;
+    const what = 'whether any broker knows the topic after the restart of all nodes';
+    expect('GUA-010.1', isKnown, what, 'lost-records').equals(true).orStop();
+    expect('GUA-014', await traffic.finalLog(), 'acknowledged records').containsRecords(traffic.acknowledged);
+    if (commits)
+      expect
+        .undeclared(
+          'GUA-030',
+          await commits.wrongAtCoordinator(),
+          'wrong offsets after the restart',
+          'offset',
+        )
+        .equals([]);
+  },
+});
