@@ -1,5 +1,5 @@
 /**
- * The driver: makes a situation or a pair, and asks the questions during it and after it.
+ * The driver: makes a situation or a pair, and asks the questions before, during and after it.
  *
  * Shape   afterwards the questions go to the current leaders, and again with the disturbed broker as the leader.
  * Errors  a part that would end the case is noted in `workload.endings`; see `throwFirstEnding`.
@@ -10,7 +10,7 @@ import { durableLogs, untilFailedOver } from './steps/failover.ts';
 import { moveLeaders } from './steps/moves.ts';
 import { endTransactions, openTransactions } from './workload/progress.ts';
 import { describe, ledBy } from './workload/requests.ts';
-import { afterLoss } from './workload/rules.ts';
+import { afterLoss, undisturbed } from './workload/rules.ts';
 import type { Workload } from './workload/workload.ts';
 
 const [writeAttempts, attemptMs] = [6, 500];
@@ -30,9 +30,13 @@ export async function play(
   try {
     await workload.untilInSync();
     await awaitStalled(workload);
-    for (const [name, { open, needsReplicas }] of Object.entries(questions))
+    for (const [name, { open, checks, needsReplicas }] of Object.entries(questions))
       if (!needsReplicas || durableLogs(scene).length > 0)
-        await workload.attempt(name, async () => scene.questions.set(name, await open(scene)));
+        await workload.attempt(name, async () =>
+          scene.questions.set(name, { ...(await open(scene)), checks }),
+        );
+    if (scene.options.asksBefore && workload.rules === undisturbed) await askBefore(scene);
+    if (workload.hasLostRecords) return;
     await makeAndRecover(scene, first);
     if (scene.next && isHealthy(workload)) {
       scene.next = undefined;
@@ -56,13 +60,27 @@ export async function play(
   }
 }
 
-/** Otherwise a further fault would promise nothing. */
+/** What fails without a fault is not blamed on it. The simplest partition and the one with most features show that. */
+async function askBefore(scene: Scene): Promise<void> {
+  const { workload } = scene;
+  const [simplest, ...others] = workload.intact;
+  const transactional = others.filter(({ state }) => state.producers === 'transactional');
+  const richest =
+    transactional.find(({ startAtMost }) => startAtMost > 0n) ?? transactional[0] ?? others.at(-1);
+  const logs = [simplest, richest].filter((log) => log !== undefined);
+  await workload.attemptOrKeepPlain('before the fault', () => scene.askSettled(logs));
+  for (const log of logs) log.wasAsked = false;
+  // Such a loss says nothing about plain records.
+  for (const log of others) log.hasLostRecords = false;
+}
+
+/** Whether the cluster has recovered. The guarantees cover one fault at a time. */
 export const isHealthy = ({ endings, intact }: Workload): boolean =>
   !endings.has('failover') && !endings.has('recovery') && intact.length > 0;
 
-/** A violated requirement comes before a preparation that did not succeed. */
+/** A cluster that does not recover comes first, and a preparation that did not succeed last. */
 export function throwFirstEnding({ endings }: Workload): void {
-  const all = [...endings.values()];
+  const all = [endings.get('failover') ?? [], endings.get('recovery') ?? [], ...endings.values()].flat();
   const first = all.find(({ ending }) => ending.kind === 'unexpected') ?? all[0];
   if (first) throw first;
 }
@@ -92,7 +110,8 @@ async function makeAndRecover(scene: Scene, { needs, make }: Situation): Promise
   await openTransactions(workload, scene.options.open);
   await prepare(scene);
   await scene.ask('anyTime');
-  if (needs.length > 0) workload.rules = afterLoss();
+  scene.hasBegun = true;
+  if (needs.length > 0 && workload.logs[0]!.state.replicas > 1) workload.rules = afterLoss();
   await make(scene);
   await recover(scene);
 }

@@ -3,6 +3,7 @@
  *
  * Units   milliseconds.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause, type WithClause } from '../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -13,6 +14,7 @@ import type { Derivation } from './questions/derived-answers.ts';
 import type { Judge } from './workload/judge.ts';
 import type { ByLog, Logs } from './workload/requests.ts';
 import type { Workload } from './workload/workload.ts';
+import { isUnanswered } from './workload/writers.ts';
 
 /** A row of `situations.ts`. */
 export interface Situation {
@@ -57,6 +59,8 @@ export interface SceneOptions {
   readonly open?: number;
   /** While the situation is held, each partition gets only one batch. */
   readonly isShort?: boolean;
+  /** The questions are also asked before the first fault of the workload. */
+  readonly asksBefore?: boolean;
   /** No broker is killed only to make another one the leader. */
   readonly keepsLeaders?: boolean;
 }
@@ -73,7 +77,10 @@ export class Scene {
   readonly judge: Judge;
   readonly options: SceneOptions;
   victim: number;
-  readonly questions = new Map<string, Moments>();
+  readonly questions = new Map<string, Moments & Pick<Question, 'checks'>>();
+  /** The questions that have compared a response since the situation began. */
+  readonly answered = new Set<string>();
+  hasBegun = false;
   /** The second situation of a pair, until it begins. */
   next: Situation | undefined;
   missed: string | undefined;
@@ -120,6 +127,7 @@ export class Scene {
       if (how === 'kill') this.killed.add(node);
       else this.killed.delete(node);
     }
+    this.workload.isAfterKill ||= how === 'kill';
     for (const log of this.workload.logs) log.wasAsked = false;
     await this.brokers[how](...nodes);
   }
@@ -153,46 +161,78 @@ export class Scene {
   }
 
   async ask(moment: 'anyTime' | 'atEnd'): Promise<void> {
-    for (const [name, moments] of this.questions)
-      await this.workload.attempt(name, () => moments[moment]?.());
+    for (const [name, moments] of this.questions) await this.#askOne(name, () => moments[moment]?.());
   }
 
   /** The records come first, whichever questions are selected. */
   async askSettled(logs: Logs = this.workload.available): Promise<void> {
-    const { workload } = this;
     await this.audit(
       logs,
       [...this.questions.values()].flatMap(({ atLeader = [] }) => atLeader),
     );
     await this.ask('anyTime');
     for (const [name, { settled }] of this.questions)
-      await workload.attempt(name, () =>
+      await this.#askOne(name, () =>
         settled?.(logs.filter(({ isRetired, isStalled }) => !isRetired && !isStalled)),
       );
   }
 
   async audit(logs: Logs, derivations: readonly Derivation[] = []): Promise<void> {
     this.workload.audits += 1;
-    for (const log of logs) if (!log.isRetired) await auditLog(this.workload, log, derivations);
+    for (const log of logs) {
+      const compared = log.isRetired ? [] : await auditLog(this.workload, log, derivations);
+      for (const [name, { atLeader }] of this.questions)
+        if (this.hasBegun && atLeader?.some((each) => compared.includes(each))) this.answered.add(name);
+    }
   }
 
-  /** Reads until each log that is in the result has the expected value. */
+  /** Returns the last value after this time, in which unanswered requests count. */
+  async lastWithin<Value>(
+    timeoutMs: number,
+    read: () => Promise<Value>,
+    isDone: (value: Value) => boolean,
+  ): Promise<Value> {
+    let last!: Value;
+    await this.brokers.within(timeoutMs, async () => {
+      last = await read();
+      return isDone(last) || undefined;
+    });
+    return last;
+  }
+
+  /** Reads until each log that is in the result has the expected value. An answer may take as long as a failover. */
   async expectSoon(
     named: WithClause<RequirementId>,
     what: string,
     read: () => Promise<ByLog<unknown>>,
     expected: unknown,
+    timeoutMs = soonMs,
   ): Promise<void> {
     const { violated } = this.workload;
     const { requirement } = splitClause<RequirementId>(named);
     if (!this.judge.enforces(requirement) || violated.has(requirement)) return;
     const wrongIn = (values: ByLog<unknown>) =>
       [...values].find(([log, value]) => !log.isRetired && !isDeepStrictEqual(value, expected));
-    const values = await this.judge.client.within(soonMs, read, (found) => !wrongIn(found), {
-      intervalMs: 200,
-    });
+    const isAnswered = (found: ByLog<unknown>): boolean => !isUnanswered(wrongIn(found)?.[1]);
+    const soon = await this.lastWithin(timeoutMs, read, (found) => !wrongIn(found));
+    const values = isAnswered(soon) ? soon : await this.lastWithin(this.brokers.failoverMs, read, isAnswered);
     if (wrongIn(values)) violated.add(requirement);
     const [log, value] = wrongIn(values) ?? [...values][0] ?? [];
-    log?.advise(named, `${what} for ${log.name}`, value, expected);
+    log?.advise(
+      named,
+      `${what} for ${log.name}`,
+      value,
+      expected,
+      isAnswered(values) ? {} : { consequence: 'stall' },
+    );
+  }
+
+  async #askOne(name: string, ask: () => Promise<void> | undefined): Promise<void> {
+    const { compared } = this.workload;
+    const { checks } = this.questions.get(name)!;
+    compared.clear();
+    await this.workload.attempt(name, ask);
+    const hasCompared = checks.length > 0 ? checks.some((id) => compared.has(id)) : compared.size > 0;
+    if (this.hasBegun && hasCompared) this.answered.add(name);
   }
 }

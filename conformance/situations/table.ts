@@ -6,9 +6,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { splitClause } from '../../spec/requirements/clauses.ts';
-import type { RequirementId } from '../../spec/requirements/index.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../case.ts';
+import { consequenceOf } from '../driver/consequences.ts';
+import { differenceOf } from '../driver/difference.ts';
 import { CaseEnded } from '../driver/endings.ts';
+import { meaningOf } from '../driver/meaning.ts';
 import type { PartitionView } from '../testkit/cluster/durable-topics.ts';
 import { partitionApis } from '../testkit/cluster/partition-requests.ts';
 import { play, throwFirstEnding } from './play.ts';
@@ -31,7 +34,7 @@ const checksOfQuestions = (needsReplicas: boolean): RequirementId[] =>
 export const brokerChecks: readonly RequirementId[] = [
   ...new Set<RequirementId>([
     ...idsOf(undisturbed),
-    ...(['PRD-007', 'MARK-007', 'TXN-002', 'TXN-042', 'DRC-001', 'DRC-004', 'LOF-002'] as const),
+    ...(['PRD-007', 'MARK-007', 'TXN-002', 'DRC-001', 'DRC-004', 'LOF-002'] as const),
     ...(['RET-002', 'RET-005', 'CMP-001', 'CMP-002'] as const),
     ...checksOfQuestions(false),
   ]),
@@ -86,25 +89,43 @@ export const tableOf = (
 });
 
 export async function runCells(context: CaseContext, names: readonly SituationName[]): Promise<void> {
-  const { state, question } = context.axis;
   const rows: Situation[] = names.map((name) => situations[name]);
   const [api] = rows.flatMap((row) => missingApis(context.client, row));
   if (api) throw new CaseEnded({ kind: 'inapplicable', reason: `the subject does not offer ${api}` });
+  await playCells(context, rows, states);
+}
+
+export async function playCells(
+  context: CaseContext,
+  rows: readonly Situation[],
+  offered: readonly State[],
+): Promise<void> {
+  const { state, question } = context.axis;
   const failed = new Set<string>();
-  const workload = new Workload(judgeOf(context, failed));
+  const workload: Workload = new Workload(judgeOf(context, failed, () => workload.rules === undisturbed));
   for (const requirement of context.violated) workload.violated.add(requirement);
   if (tableFacts.checks.some((id) => workload.violated.has(id)))
     context.leaveOut('questions about requirements that other cases have already failed');
   // The first state shows when the cluster has failed over.
-  const wanted = states.filter(({ name }, at) => at === 0 || name === (state ?? name));
-  const scene = new Scene(workload, await fillStates(workload, wanted));
+  const wanted = offered.filter(({ name }, at) => at === 0 || name === (state ?? name));
+  const scene = new Scene(workload, { ...(await fillStates(workload, wanted)), asksBefore: true });
   const asked = Object.entries(questions).filter(([name]) => name === (question ?? name));
   await workload.attempt('situation', () => play(scene, Object.fromEntries(asked), rows[0]!, rows[1]));
   context.evidence('partitions', workload.logs.length);
+  nameUnanswered(scene);
   throwFirstEnding(workload);
   // The files of a failure stay, for --keep-data.
   if (failed.size === 0) await workload.topics.delete();
   if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
+}
+
+function nameUnanswered({ questions: asked, answered, judge }: Scene): void {
+  const names = [...asked]
+    .filter(
+      ([name, { checks }]) => !answered.has(name) && (checks.length === 0 || checks.some(judge.enforces)),
+    )
+    .map(([name]) => name);
+  if (names.length > 0) judge.leaveOut(`the questions without an answer to compare: ${names.join(', ')}`);
 }
 
 /** Creates the topics, and writes to one partition of each that a broker leads, and to one that it follows. */
@@ -113,10 +134,11 @@ export async function fillStates(
   wanted: readonly State[],
   withClients = true,
 ): Promise<SceneOptions> {
+  const isReplicated = wanted[0]!.replicas > 1;
   const topics = await workload.topics.create(wanted, ({ replicas }) => ({
     // Enough for each order of two brokers.
-    partitions: replicas === 2 ? 6 : 3,
-    replicationFactor: replicas,
+    partitions: isReplicated ? (replicas === 2 ? 6 : 3) : 1,
+    replicationFactor: isReplicated ? replicas : workload.judge.client.replicationFactor,
   }));
   const leaders = topics[0]!.partitions.map(({ leader }) => leader);
   const [victim, other] = [...new Set([...leaders, ...workload.brokers.running])] as [number, number];
@@ -126,10 +148,13 @@ export async function fillStates(
     const led = find(victim, other) ?? find(victim, victim) ?? topic.partitions[0]!;
     for (const view of new Set([led, find(other, victim) ?? led])) workload.add(topic, view);
   }
-  await fitToSpeed(workload);
-  if (withClients) await workload.openClients(victim);
-  await openTransactions(workload);
-  await advance(workload, workload.intact, true);
+  await workload.plain.write(workload.logs[0]!, 1);
+  await workload.attemptOrKeepPlain('first records', async () => {
+    await fitToSpeed(workload);
+    if (withClients) await workload.openClients(victim);
+    await openTransactions(workload);
+    await advance(workload, workload.intact, true);
+  });
   return { victim, other };
 }
 
@@ -149,13 +174,17 @@ async function fitToSpeed({ judge, plain, logs }: Workload): Promise<void> {
     judge.leaveOut(`${dropped.length} of ${length} partitions, because writes are slow`);
 }
 
-/** Each requirement fails once for each kind of value, however many cells show it. */
-function judgeOf(context: CaseContext, failed: Set<string>): Judge {
-  const check: Check = (requirement, what, actual, expected, meaning) => {
-    if (isDeepStrictEqual(actual, expected)) return void context.expect(requirement, true, what).equals(true);
-    const cause = `${requirement} ${typeof actual}`;
-    if (!failed.has(cause)) context.expect(requirement, actual, what, meaning).equals(expected);
-    if (context.enforces(splitClause<RequirementId>(requirement).requirement)) failed.add(cause);
+/** Each requirement fails once for each consequence, however many cells show it. */
+function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () => boolean): Judge {
+  const check: Check = (named, what, actual, expected, stated) => {
+    if (isDeepStrictEqual(actual, expected)) return void context.expect(named, true, what).equals(true);
+    const { requirement } = splitClause<RequirementId>(named);
+    const { harm, trigger } = requirements[requirement];
+    const meaning = { ...(isUndisturbed() && { trigger }), ...meaningOf(stated) };
+    const difference = differenceOf(actual, { values: [expected], text: '' }, meaning.compares);
+    const cause = `${named} ${meaning.consequence ?? consequenceOf(difference, harm)}`;
+    if (!failed.has(cause)) context.expect(named, actual, what, meaning).equals(expected);
+    if (context.enforces(requirement)) failed.add(cause);
   };
   const advise: Check = (named, ...rest) => {
     if (!context.violated.includes(splitClause(named).requirement)) check(named, ...rest);

@@ -6,7 +6,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { endAfterTimeout, promised } from '../../driver/waits.ts';
@@ -14,42 +13,55 @@ import type { KnownLog } from '../workload/known-log.ts';
 import { undisturbed } from '../workload/rules.ts';
 import { type Snapshot, snapshotOf } from '../workload/snapshot.ts';
 import type { Workload } from '../workload/workload.ts';
-import { type Comparison, type Derivation, derivedAnswers } from './derived-answers.ts';
+import { type Comparison, type Derivation, derivedAnswers, requirementOf } from './derived-answers.ts';
 
 /** After this time a write decides whether records are lost, or whether the high watermark is late. */
 const quietMs = 2_000;
 
+/** Returns the derivations that have compared something. */
 export async function auditLog(
   workload: Workload,
   log: KnownLog,
   derivations: readonly Derivation[],
-): Promise<void> {
+): Promise<Derivation[]> {
   const stableFrom = workload.stableFrom(log);
   const snapshot = await caughtUp(workload, log, stableFrom);
-  if (log.isRetired) return;
-  if (typeof snapshot === 'string')
+  if (log.isRetired) return [];
+  if (typeof snapshot === 'string') {
+    await workload.requireTopics();
     endAfterTimeout(
       promised(log.rules.keepsAcknowledged, `the records of ${log.name}`),
       `because ${snapshot}`,
     );
+  }
   checkStart(log, snapshot);
   checkRecords(log, snapshot);
   checkAppendTimes(log, snapshot);
   checkTransactions(log, snapshot, stableFrom);
   // The other partitions would each wait as long.
   if (!hasCaughtUp(log, snapshot, stableFrom) && log.isRetired) throw new CaseEnded({ kind: 'stopped' });
+  return await checkDerived(workload, log, snapshot, derivations);
+}
+
+async function checkDerived(
+  workload: Workload,
+  log: KnownLog,
+  snapshot: Snapshot,
+  derivations: readonly Derivation[],
+): Promise<Derivation[]> {
   const { leader, leaderEpoch } = snapshot;
   const wasAsked = log.wasAsked && isDeepStrictEqual(log.lastLeader, { leader, leaderEpoch });
-  if (log.isRetired || wasAsked || derivations.length === 0) return;
-  const idOf = ([named]: Comparison): string => splitClause(named).requirement;
-  const all = await derivedAnswers(workload, log, snapshot, derivations);
-  const comparisons = all.filter((each) => !workload.violated.has(idOf(each)));
+  if (log.isRetired || wasAsked || derivations.length === 0) return [];
+  const answers: Comparison[][] = [];
+  for (const each of derivations) answers.push(await derivedAnswers(workload, log, snapshot, each));
+  const comparisons = answers.flat();
   const differences = comparisons.filter(([, , actual, expected]) => !isDeepStrictEqual(actual, expected));
-  if (differences.length > 0 && !(await staysTheSame(log, snapshot))) return;
+  if (differences.length > 0 && !(await staysTheSame(log, snapshot))) return [];
   for (const comparison of comparisons) log.advise(...comparison);
-  for (const difference of differences) workload.violated.add(idOf(difference));
+  for (const difference of differences) workload.violated.add(requirementOf(difference));
   log.lastLeader = { leader, leaderEpoch };
   log.wasAsked = true;
+  return derivations.filter((_, at) => answers[at]!.length > 0);
 }
 
 /** `stableFrom` is the lowest last stable offset that the open transactions explain, if there are any. */

@@ -2,10 +2,10 @@ import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { snapshotOf } from '../workload/snapshot.ts';
 
-/** The offsets below `end` that are due for removal. */
-async function dueIn(log: KnownLog, end: bigint): Promise<bigint[]> {
+/** The offsets below `end` that are due for removal, if the leader serves the partition. */
+async function dueIn(log: KnownLog, end: bigint): Promise<bigint[] | undefined> {
   const snapshot = await snapshotOf(log);
-  if (typeof snapshot === 'string') return [];
+  if (typeof snapshot === 'string') return undefined;
   const old = snapshot.records.filter(
     ({ offset, value }) => offset < end && log.outcomeOf(value) === 'committed',
   );
@@ -34,8 +34,9 @@ export function cleaning({ workload, judge }: Scene): Moments {
         if (log.isStalled) continue;
         const due = await judge.eventually(
           async () => await dueIn(log, ends[at]!),
-          ({ length }) => length === 0,
+          (offsets) => offsets?.length === 0,
         );
+        if (due === undefined) return; // The last audit reports that.
         const what = `the offsets of ${log.name} that ${log.state.cleanup} has not removed`;
         log.advise(log.state.cleanup === 'compaction' ? 'CMP-019' : 'RET-002', what, due, [], {
           consequence: 'kept',

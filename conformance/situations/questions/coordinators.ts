@@ -1,44 +1,54 @@
 /** Groups, their offsets, and producer ids. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { producerIdRequest, tryProducerId } from '../../testkit/producers/producer-ids.ts';
 import type { Moments, Scene } from '../scene.ts';
 import { committedOffset } from '../workload/group.ts';
+import { undisturbed } from '../workload/rules.ts';
+import { noResponse } from '../workload/writers.ts';
 
 export function groups(scene: Scene): Moments {
-  const { workload, judge } = scene;
-  const reaches = async (coordinator: Coordinator, partition: Partition, allowed: readonly bigint[]) => {
+  const { workload, brokers, judge } = scene;
+  const reaches = async (
+    requirement: RequirementId,
+    what: string,
+    [coordinator, partition]: readonly [Coordinator, Partition],
+    allowed: readonly bigint[],
+  ): Promise<boolean> => {
     const isAllowed = (offset: bigint | undefined): boolean => allowed.some((each) => each === offset);
-    const found = await judge.eventually(
-      async () => await committedOffset(coordinator, partition),
-      isAllowed,
-    );
-    // The next question would wait as long.
-    if (!isAllowed(found)) workload.group = undefined;
-    return [found, isAllowed(found) ? found : allowed[0]] as const;
+    const read = async (): Promise<bigint | undefined> => await committedOffset(coordinator, partition);
+    const isPatient = workload.rules !== undisturbed && !workload.violated.has(requirement);
+    const found = await (isPatient
+      ? judge.eventually(read, isAllowed)
+      : scene.lastWithin(brokers.failoverMs, read, isAllowed));
+    const meaning = found === undefined ? ({ consequence: 'stall' } as const) : {};
+    judge.check(requirement, what, found ?? noResponse, isAllowed(found) ? found : allowed[0], meaning);
+    return isAllowed(found);
   };
+  // After a wrong offset the next question would wait as long.
+  let keepsTransactionalOffsets = true;
   return {
     async settled() {
       const { group, logs, transactional } = workload;
       if (group === undefined || !scene.hasCoordinators) return;
       const { rules, partition: first } = logs[0]!;
-      if (workload.violated.has(rules.keepsOffset)) return;
       if (group.offsets.size > 0) await group.heartbeat(rules);
-      for (const [partition, { last, repeated }] of group.offsets)
-        judge.check(
-          rules.keepsOffset,
-          'the committed offset',
-          ...(await reaches(group.coordinator, partition, [last, ...repeated])),
-        );
-      for (const writer of workload.endings.has('transactions') ? [] : transactional) {
-        const what = 'the offset of the committed transactions';
-        judge.check(
-          rules.keepsTransactionalOffset,
-          what,
-          ...(await reaches(writer.group, first, writer.offsets)),
-        );
+      for (const [partition, { last, repeated }] of group.offsets) {
+        const place = [group.coordinator, partition] as const;
+        if (await reaches(rules.keepsOffset, 'the committed offset', place, [last, ...repeated])) continue;
+        workload.group = undefined;
+        return;
       }
+      for (const writer of workload.endings.has('transactions') ? [] : transactional)
+        if (keepsTransactionalOffsets)
+          keepsTransactionalOffsets = await reaches(
+            rules.keepsTransactionalOffset,
+            'the offset of the committed transactions',
+            [writer.group, first],
+            writer.offsets,
+          );
     },
   };
 }

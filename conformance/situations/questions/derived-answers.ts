@@ -2,18 +2,19 @@
  * Asks a leader for all that follows from the batches which it has just returned.
  *
  * Shape   a difference is only noted: it counts if the partition has not changed meanwhile. Each call takes other samples of the log.
+ *         A question without an answer is repeated for as long as a failover takes, and is a difference then.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import type { WithClause } from '../../../spec/requirements/clauses.ts';
+import { splitClause, type WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Meaning } from '../../driver/meaning.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import type { Snapshot } from '../workload/snapshot.ts';
 import type { Workload } from '../workload/workload.ts';
-import { nameOf } from '../workload/writers.ts';
+import { nameOf, noResponse } from '../workload/writers.ts';
 
 export type Comparison = readonly [
   requirement: WithClause<RequirementId>,
@@ -25,42 +26,65 @@ export type Comparison = readonly [
 
 export interface Asked extends Snapshot {
   readonly log: KnownLog;
+  /** Deleted records may have returned (DRC-002). */
+  readonly isAfterKill: boolean;
   /** A few of the items, spread over the list. */
   sample<Item>(items: readonly Item[], count: number): Item[];
-  /** Leaves out a response that a client would ask for again. */
+  /** An error or a missing response takes the place of the actual value. */
   compare(row: { readonly errorCode: number } | undefined, ...comparison: Comparison): void;
 }
 
 export type Derivation = (asked: Asked) => Promise<void>;
 
+export const requirementOf = ([named]: Comparison): string => splitClause(named).requirement;
+
+/** Without the requirements that are violated already. */
 export async function derivedAnswers(
   workload: Workload,
   log: KnownLog,
   snapshot: Snapshot,
-  derivations: readonly Derivation[],
+  derivation: Derivation,
+): Promise<Comparison[]> {
+  const { brokers, violated } = workload;
+  let comparisons: Comparison[] = [];
+  await brokers.within(brokers.failoverMs, async () => {
+    const all = await askOnce(workload, log, snapshot, derivation);
+    comparisons = all.filter((each) => !violated.has(requirementOf(each)));
+    if (!comparisons.some(([, , , , meaning]) => meaning?.consequence === 'stall')) return true;
+    const view = await log.partition.led(snapshot.leader);
+    return view?.leader !== snapshot.leader || view.leaderEpoch !== snapshot.leaderEpoch || undefined;
+  });
+  return comparisons;
+}
+
+async function askOnce(
+  workload: Workload,
+  log: KnownLog,
+  snapshot: Snapshot,
+  derivation: Derivation,
 ): Promise<Comparison[]> {
   const turn = workload.audits + workload.logs.indexOf(log);
   const comparisons: Comparison[] = [];
   const asked: Asked = {
     ...snapshot,
     log,
+    isAfterKill: workload.isAfterKill,
     sample(items, count) {
       const stride = Math.ceil(items.length / count);
       return items.filter((_, at) => (at + turn) % stride === 0);
     },
     compare(row, requirement, what, actual, expected) {
-      if (row === undefined || isRetriable(row.errorCode)) return;
-      const found = row.errorCode === errorCodes.NONE ? actual : nameOf(row.errorCode);
-      comparisons.push([
-        requirement,
-        `${what} in ${log.name}`,
-        found,
-        expected,
-        isDeepStrictEqual(found, expected) ? {} : { after: workload.judge.recentExchanges() },
-      ]);
+      const isUnanswered = row === undefined || isRetriable(row.errorCode);
+      if (isUnanswered && log.isStalled) return; // The driver reports that.
+      const error = row ? nameOf(row.errorCode) : noResponse;
+      const found = error === 'NONE' ? actual : error;
+      const meaning: Meaning = isDeepStrictEqual(found, expected)
+        ? {}
+        : { after: workload.judge.recentExchanges(), ...(isUnanswered && { consequence: 'stall' }) };
+      comparisons.push([requirement, `${what} in ${log.name}`, found, expected, meaning]);
     },
   };
-  for (const ask of derivations) await ask(asked);
+  await derivation(asked);
   return comparisons;
 }
 

@@ -97,6 +97,7 @@ export async function currentEpoch({
   leader,
   leaderEpoch,
   start,
+  isAfterKill,
   batches,
   compare,
 }: Asked): Promise<void> {
@@ -109,7 +110,7 @@ export async function currentEpoch({
   const [oldest] = batches;
   if (oldest === undefined || oldest.baseOffset > start || oldest.partitionLeaderEpoch < 0) return;
   const first = await listOffset(log, leader, earliest);
-  if (start < log.startAtMost && first?.leaderEpoch === -1) return; // Deleted records have returned after a kill.
+  if (isAfterKill && start < log.startAtMost && first?.leaderEpoch === -1) return;
   compare(
     first,
     'LOF-017',

@@ -13,12 +13,9 @@ import {
   mapped,
 } from '../workload/requests.ts';
 import { latest } from '../workload/snapshot.ts';
-import { nameOf, sendAll } from '../workload/writers.ts';
+import { errorsOf, sendAll } from '../workload/writers.ts';
 
 const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - b);
-
-export const errorsOf = (rows: ByLog<{ readonly errorCode: number }>): ByLog<string> =>
-  mapped(rows, ({ errorCode }) => nameOf(errorCode));
 
 /** Those that another running broker leads, according to this one. */
 export const ledElsewhere = async (
@@ -111,23 +108,21 @@ export function followers(scene: Scene): Moments {
     async settled(logs) {
       if (brokers.client.version('Fetch', 12) < 11) return;
       for (const node of brokers.running) {
-        const read = async () =>
-          await fetchAll(node, await ledElsewhere(scene, logs, node), ({ end }) => end);
+        const followed = async (): Promise<Logs> => await ledElsewhere(scene, logs, node);
+        const errors = async (): Promise<ByLog<string>> => {
+          const asked = await followed();
+          return errorsOf(asked, await fetchAll(node, asked, ({ end }) => end));
+        };
         const knowsOffsets = async (): Promise<ByLog<boolean>> =>
           mapped(
-            await read(),
+            await fetchAll(node, await followed(), ({ end }) => end),
             ({ errorCode, highWatermark, logStartOffset = 0n }, log) =>
               errorCode !== errorCodes.NONE ||
               // After a truncation, a follower of Apache Kafka learns the high watermark only with the next record.
               log.state.isIdle ||
               (highWatermark >= log.end && logStartOffset >= log.startAtLeast),
           );
-        await scene.expectSoon(
-          'FET-033',
-          `the error of a Fetch at the follower ${node}`,
-          async () => errorsOf(await read()),
-          'NONE',
-        );
+        await scene.expectSoon('FET-033', `the error of a Fetch at the follower ${node}`, errors, 'NONE');
         const what = `whether the follower ${node} has the high watermark and the log start offset`;
         await scene.expectSoon('REP-012', what, knowsOffsets, true);
       }
@@ -144,10 +139,12 @@ export function nonLeaders(scene: Scene): Moments {
       for (const node of brokers.running) {
         const produce = (hasReplica: boolean) => async (): Promise<ByLog<string>> => {
           const batches = await workload.plain.nextAll(await ledElsewhere(scene, logs, node, hasReplica), 1);
-          return mapped(await sendAll(node, batches, 200, 'GUA-004'), nameOf);
+          return errorsOf([...batches.keys()], await sendAll(node, batches, 200, 'GUA-004'));
         };
-        const list = async (): Promise<ByLog<string>> =>
-          errorsOf(await listAll(node, await ledElsewhere(scene, logs, node), latest));
+        const list = async (): Promise<ByLog<string>> => {
+          const asked = await ledElsewhere(scene, logs, node);
+          return errorsOf(asked, await listAll(node, asked, latest));
+        };
         if (!judge.enforces('ISR-022')) await produce(true)();
         await scene.expectSoon(
           'ISR-022',

@@ -58,13 +58,16 @@ export async function oldConnections(scene: Scene): Promise<Moments> {
   };
 }
 
-/** A consumer waits at the end of the partition while `work` appends to it. Returns whether it was answered early. */
+/**
+ * A consumer waits at the end of the partition while `work` appends to it. Returns whether it was answered early,
+ * and `undefined` if it was refused.
+ */
 export async function readDuring(
   log: KnownLog,
   isolationLevel: number,
   work: () => Promise<void>,
   follower?: number,
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   const { brokers } = log.partition;
   const { leader } = await log.partition.untilLed();
   const node = follower ?? leader;
@@ -74,8 +77,9 @@ export async function readDuring(
   await work();
   const reply = await connection?.receive(longWaitMs / 3);
   await connection?.close();
-  if (reply?.kind === 'answer') log.observe(fetchedRow(reply.body), isolationLevel);
-  if (reply?.kind !== 'timeout') return true;
+  const row = reply?.kind === 'answer' ? succeeded(fetchedRow(reply.body)) : undefined;
+  if (row) log.observe(row, isolationLevel);
+  if (reply?.kind !== 'timeout') return row && true;
   // The time decides only if the same broker has records for a new request.
   return log.observe(await fetchAt(log, node, offset!, { isolationLevel }), 0).length === 0;
 }
@@ -103,15 +107,16 @@ export async function waitingRequests(scene: Scene): Promise<Moments> {
         brokers.running.includes(victim) &&
         (await ledElsewhere(scene, [watched!], victim)).length > 0
       ) {
-        const isAnswered = (await connection.receive(longWaitMs / 3)).kind !== 'timeout';
+        const { kind } = await connection.receive(longWaitMs / 3);
         await connection.close();
         connection = undefined;
-        watched!.advise(
-          'PURG-009.1',
-          `whether the former leader of ${watched!.name} answers a waiting Fetch`,
-          isAnswered,
-          true,
-        );
+        if (kind !== 'closed')
+          watched!.advise(
+            'PURG-009.1',
+            `whether the former leader of ${watched!.name} answers a waiting Fetch`,
+            kind !== 'timeout',
+            true,
+          );
       }
       if (log) await expectWoken(scene, log);
     },
@@ -130,6 +135,7 @@ async function expectWoken({ workload, brokers, judge, victim }: Scene, log: Kno
   ] as const) {
     if (node === undefined || !judge.enforces(requirement) || workload.violated.has(requirement)) continue;
     const isWoken = await readDuring(log, 0, async () => await workload.plain.write(log, 1), node);
+    if (isWoken === undefined) continue;
     if (!isWoken) workload.violated.add(requirement);
     log.advise(
       requirement,
@@ -186,6 +192,7 @@ async function continueSession(
   const [api, version, body] = fetchAllRequest(all, () => 0n, { maxBytes: 1 });
   const listed = new Set<KnownLog>();
   const served = new Set<KnownLog>();
+  const refused = new Set<KnownLog>();
   for (let count = 0; count < 3 * all.length && growing.some((log) => !served.has(log)); count++) {
     await workload.plain.writeAll(growing, 1);
     const response = await brokers.ask(node, api, version, {
@@ -199,10 +206,11 @@ async function continueSession(
     for (const [log, row] of fetchedRows(all, response)) {
       log.observe(row, 0);
       listed.add(log);
+      if (row.errorCode !== errorCodes.NONE) refused.add(log);
       if (row.errorCode !== errorCodes.NONE || batchesOf(row).length > 0) served.add(log);
     }
   }
-  for (const log of growing.filter(({ isStalled }) => !isStalled)) {
+  for (const log of growing.filter((each) => !each.isStalled && !refused.has(each))) {
     log.advise(
       'FSN-005',
       `whether a fetch session lists ${log.name}, which has grown`,

@@ -1,6 +1,5 @@
 /** What a leader returns to consumers and tools follows from its batches. */
-import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { batchesOf } from '../../testkit/cluster/partition-requests.ts';
+import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { recordsIn } from '../workload/known-log.ts';
@@ -22,8 +21,10 @@ export async function ends({ log, leader, start, stable, end, compare }: Asked):
       expected,
     );
   }
-  const row = start > 0n ? await fetchAt(log, leader, start - 1n) : undefined;
-  compare(row, 'FET-001', 'the error of a Fetch below the log start offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
+  if (start > 0n) {
+    const row = await fetchAt(log, leader, start - 1n);
+    compare(row, 'FET-001', 'the error of a Fetch below the log start offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
+  }
   const beyond = await fetchAt(log, leader, end + 100n);
   compare(beyond, 'FET-001', 'the error of a Fetch above the log end offset', 'NONE', 'OFFSET_OUT_OF_RANGE');
   const atEnd = await fetchAt(log, leader, end);
@@ -49,6 +50,7 @@ export async function singleBatches({
     const [first] = batchesOf(row);
     const rule = offset < one.baseOffset ? 'CMP-009' : 'FET-016';
     compare(row, rule, `the first batch of a Fetch at offset ${offset}`, first?.baseOffset, one.baseOffset);
+    if (!succeeded(row)) return;
     compare(
       row,
       'FET-005',
@@ -79,14 +81,20 @@ export async function committedRecords({
 }: Asked): Promise<void> {
   if (!records.some(({ value }) => log.sent.get(value ?? '')?.transaction)) return;
   const { records: read, stoppedAt, stoppedBy } = await readFrom(log, leader, start, 1);
-  if (stoppedAt !== undefined && stoppedBy !== errorCodes.NONE) return;
+  const lastRow = stoppedBy === undefined ? undefined : { errorCode: stoppedBy };
   const found = new Set(read.map(({ offset }) => offset));
   const missing = records
     .filter(({ offset, value }) => offset < stable && log.outcomeOf(value) === 'committed')
     .map(({ offset }) => offset)
     .filter((offset) => !found.has(offset));
   const rule = stoppedAt === undefined ? 'MARK-008' : 'MARK-003';
-  compare(served, rule, 'the committed offsets that read_committed does not show', missing, []);
+  compare(
+    stoppedAt === undefined ? served : lastRow,
+    rule,
+    'the committed offsets that read_committed does not show',
+    missing,
+    [],
+  );
 }
 
 /**
@@ -107,7 +115,7 @@ export async function times({ log, leader, start, batches, records, sample, comp
   for (const time of new Set([0n, ...sampled, larger(newest, 0n), newest + 1n])) {
     const row = await listOffset(log, leader, time);
     const expected = records.find(({ timestamp }) => timestamp >= time);
-    if (hasRemoved && time <= removedUpTo && row?.offset === -1n) continue;
+    if (hasRemoved && time <= removedUpTo && succeeded(row)?.offset === -1n) continue;
     const marker = markers.find(({ offset, timestamp }) => offset >= start && timestamp >= time);
     if (marker && marker.offset === row?.offset && marker.offset < (expected?.offset ?? marker.offset + 1n))
       continue;

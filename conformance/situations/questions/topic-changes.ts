@@ -38,7 +38,7 @@ export async function topicChanges(scene: Scene): Promise<Moments> {
   let isChanged = logs.length < 3;
   return {
     async settled() {
-      if (isChanged) return;
+      if (isChanged || !scene.hasBegun) return;
       isChanged = true;
       await change(scene, logs as [KnownLog, KnownLog, KnownLog], expected);
     },

@@ -1,11 +1,10 @@
 /** Each kind of write, also those that a leader must refuse. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { Moments, Scene } from '../scene.ts';
 import type { KnownLog } from '../workload/known-log.ts';
 import { loweredLimit } from '../workload/progress.ts';
-import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere, mapped } from '../workload/requests.ts';
-import { nameOf, sendAll, type Writer } from '../workload/writers.ts';
+import { type ByLog, describe, fetchAll, type Logs, ledBy, logsWhere } from '../workload/requests.ts';
+import { errorsOf, sendAll, type Writer } from '../workload/writers.ts';
 
 const mostTruncatedRecords = 32;
 
@@ -51,16 +50,20 @@ export async function writes(scene: Scene): Promise<Moments> {
   };
 }
 
-async function sendFlawed({ brokers, workload }: Scene, writer: Writer, logs: Logs): Promise<void> {
-  for (const node of brokers.running) {
-    const led = await ledBy(brokers, logs, node);
-    for (const [flaw, requirement, what, expected] of flaws.filter(([, id]) => !workload.violated.has(id)))
-      for (const [log, errorCode] of await sendAll(node, await writer.nextAll(led, 1, { flaw }))) {
-        if (isRetriable(errorCode)) continue;
-        const judge = errorCode === errorCodes.NONE ? log.check : log.advise;
-        judge(requirement, `the error of a batch with ${what} in ${log.name}`, nameOf(errorCode), expected);
-      }
-  }
+async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<void> {
+  const { brokers } = scene;
+  for (const node of brokers.running)
+    for (const [flaw, requirement, which, expected] of flaws) {
+      const what = `the error of a batch with ${which}`;
+      const write = async (): Promise<ByLog<string>> => {
+        const led = await ledBy(brokers, logs, node);
+        const errors = errorsOf(led, await sendAll(node, await writer.nextAll(led, 1, { flaw })));
+        for (const log of logsWhere(errors, (error) => error === 'NONE'))
+          log.check(requirement, `${what} in ${log.name}`, 'NONE', expected);
+        return errors;
+      };
+      await scene.expectSoon(requirement, what, write, expected, 0);
+    }
 }
 
 /** A setting that one leader applies holds at each later one, also if it was away during the change. */
@@ -73,9 +76,9 @@ export function sizeLimit(scene: Scene): Moments {
       for (const node of limited.length > 0 ? brokers.running : []) {
         const write = async (): Promise<ByLog<string>> => {
           const led = await ledBy(brokers, limited, node);
-          return mapped(
+          return errorsOf(
+            led,
             await sendAll(node, await workload.plain.nextAll(led, 1, { paddingBytes: loweredLimit })),
-            nameOf,
           );
         };
         isApplied ||= [...(await write()).values()].includes('MESSAGE_TOO_LARGE');
@@ -102,12 +105,13 @@ export function belowMinimum(scene: Scene): Moments {
         const weak = new Set<string | null>();
         const write = (acks: number) => async (): Promise<ByLog<string>> => {
           const batches = await plain.nextAll(await led(), 1, { acks });
-          return mapped(await sendAll(node, batches, 200), (errorCode, log) => {
+          const errors = await sendAll(node, batches, 200);
+          for (const [log, errorCode] of errors) {
             const sent = batches.get(log)!;
             if (errorCode === errorCodes.NOT_ENOUGH_REPLICAS) sent.refusedBy = 'ISR-021';
             if (acks === 1) weak.add(sent.records[0]!.value);
-            return nameOf(errorCode);
-          });
+          }
+          return errorsOf([...batches.keys()], errors);
         };
         const below = 'below min.insync.replicas';
         await scene.expectSoon(
@@ -118,6 +122,7 @@ export function belowMinimum(scene: Scene): Moments {
         );
         await scene.expectSoon('ISR-021.2', `the error of acks=1 ${below}`, write(1), 'NONE');
         for (const [log, row] of await fetchAll(node, await led(), ({ nearEnd }) => nearEnd)) {
+          if (row.errorCode !== errorCodes.NONE) continue;
           const isShown = log.observe(row, 0).some(({ value }) => weak.has(value));
           log.advise('ISR-005', `whether consumers get a new record of ${log.name} ${below}`, isShown, false);
         }

@@ -10,8 +10,9 @@ import type { Connection } from '../../driver/client.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Loss, Scene } from '../scene.ts';
-import type { KnownLog } from '../workload/known-log.ts';
+import type { KnownLog, SentBatch } from '../workload/known-log.ts';
 import {
+  type ByLog,
   byTopic,
   describe,
   fetchAll,
@@ -145,10 +146,13 @@ export async function writeUnreplicated(
       own.filter((log) => writer.isSettledIn(log)),
       2,
     );
-    for (let count = writer === workload.plain ? 1 : 2; count > 0 && !isSilent; count--) {
-      const errors = await sendAll(leader, batches, shortTimeoutMs, requirement);
-      isSilent = errors.size < batches.size;
-      acknowledged.push(...logsWhere(errors, isStored));
+    const attempts = batches.size === 0 ? 0 : writer === workload.plain ? 1 : 2;
+    for (let count = 0; count < attempts; count++) {
+      if (!isSilent) {
+        const errors = await sendAll(leader, batches, shortTimeoutMs, requirement);
+        isSilent = errors.size < batches.size;
+        acknowledged.push(...logsWhere(errors, isStored));
+      } else if (writer !== committer) await sendWithoutWaiting(scene, leader, batches, requirement);
     }
   }
   const visible = logsWhere(await fetchAll(leader, logs, ({ end }) => end), (row, log) =>
@@ -160,6 +164,21 @@ export async function writeUnreplicated(
     ({ errorCode, offset = -1n }, log) => isStored(errorCode) && offset >= log.end,
   );
   return { acknowledged, visible: [...new Set([...visible, ...found])] };
+}
+
+/** For a leader that ignores timeout_ms. A producer retries on a new connection then. */
+async function sendWithoutWaiting(
+  scene: Scene,
+  leader: number,
+  batches: ByLog<SentBatch>,
+  requirement?: RequirementId,
+): Promise<void> {
+  const connection = await scene.brokers.connect(leader);
+  if (connection === undefined) return;
+  await sendAndCollectLater(scene, connection, produceAllRequest(batches, shortTimeoutMs), (response) =>
+    noteProduced(batches, response, requirement),
+  );
+  await scene.judge.client.sleep(shortTimeoutMs);
 }
 
 /** No coordinator can abort a transaction while its own followers are away, but an operator can. */

@@ -13,7 +13,7 @@ import { type Content, contents } from '../../testkit/records/batches.ts';
 import { isCommitted } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Check, Judge } from './judge.ts';
-import { type Rules, undisturbed } from './rules.ts';
+import { isAfterLoss, type Rules, undisturbed } from './rules.ts';
 import { isDurable, type State } from './state.ts';
 
 export interface Transaction {
@@ -96,7 +96,8 @@ export class KnownLog {
     if (this.isRetired) return;
     this.isRetired = !isDeepStrictEqual(actual, expected);
     this.hasLostRecords = this.isRetired && meaning === 'lost-records';
-    this.#judge.check(requirement, what, actual, expected, this.#about(meaning));
+    const key = requirement === 'GUA-019' && isAfterLoss(this.rules) && { key: 'read-at-returned-leader' };
+    this.#judge.check(requirement, what, actual, expected, { ...this.#about(meaning), ...key });
   };
 
   readonly advise: Check = (requirement, what, actual, expected, meaning) => {
@@ -122,7 +123,9 @@ export class KnownLog {
     if (baseOffset < 0n) return;
     if (batch.offset !== undefined) {
       const rule = requirement ?? this.promised.get(batch.offset)?.requirement ?? this.rules.knowsRetry;
-      this.check(rule, `the offset of a batch that is sent again to ${this.name}`, baseOffset, batch.offset);
+      const what = `the offset of a batch that is sent again to ${this.name}`;
+      const isAppended = baseOffset >= this.end;
+      this.check(rule, what, baseOffset, batch.offset, isAppended ? { consequence: 'records' } : {});
     }
     batch.offset = baseOffset;
     for (const [at, { value }] of batch.records.entries())

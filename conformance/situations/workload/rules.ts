@@ -10,6 +10,7 @@ type Guarantee =
   | 'acceptsBatch'
   | 'continuesSequence'
   | 'knowsRetry'
+  | 'continuesTransaction'
   | 'keepsOpen'
   | 'endsTransaction'
   | 'keepsOffset'
@@ -25,6 +26,7 @@ export const undisturbed: Rules = {
   acceptsBatch: 'PRD-009',
   continuesSequence: 'IDM-017',
   knowsRetry: 'IDM-001',
+  continuesTransaction: 'TXN-049',
   keepsOpen: 'MARK-003',
   endsTransaction: 'TXN-005',
   keepsOffset: 'GOF-004',
@@ -38,6 +40,7 @@ export const afterRestart = (keepsAcknowledged: RequirementId): Rules => ({
   keepsAcknowledged,
   continuesSequence: 'IDM-007',
   knowsRetry: 'IDM-007',
+  continuesTransaction: 'TXN-042',
   keepsOpen: 'MARK-019',
   endsTransaction: 'TXN-011',
   keepsOffset: 'GOF-001',
@@ -58,6 +61,7 @@ export const afterMove: Rules = {
 export const afterLoss = (keepsAcknowledged: RequirementId = 'GUA-014'): Rules => ({
   ...afterMove,
   keepsAcknowledged,
+  continuesTransaction: 'TXN-042',
   keepsOpen: 'GUA-035',
   endsTransaction: 'GUA-034',
   keepsOffset: 'GUA-030',
@@ -65,10 +69,28 @@ export const afterLoss = (keepsAcknowledged: RequirementId = 'GUA-014'): Rules =
   keepsMember: 'GUA-032',
 });
 
+export const isAfterLoss = (rules: Rules): boolean => rules.keepsOpen === afterLoss().keepsOpen;
+
+/** Lost records and offsets are not among them, because they always count under the last fault. */
+const features: readonly Guarantee[] = [
+  'continuesSequence',
+  'knowsRetry',
+  'continuesTransaction',
+  'endsTransaction',
+  'keepsMember',
+];
+
+/** A feature that has failed without a fault keeps its ordinary requirement. */
+export function exceptFailed(rules: Rules, failed: ReadonlySet<string>): Rules {
+  const kept = features.map((feature) => [feature, undisturbed[feature]] as const);
+  return rules === undisturbed
+    ? rules
+    : { ...rules, ...Object.fromEntries(kept.filter(([, id]) => failed.has(id))) };
+}
+
 /** The guarantees of a cluster are about three replicas. */
 export function rulesFor({ replicas }: State, rules: Rules): Rules {
-  const isAfterLoss = rules.keepsOpen === afterLoss().keepsOpen;
-  if (replicas === 3 || !isAfterLoss) return rules;
+  if (replicas === 3 || !isAfterLoss(rules)) return rules;
   return replicas === 1
     ? afterRestart('RCV-001')
     : { ...rules, keepsAcknowledged: 'ELE-033', keepsRead: 'ELE-033' };

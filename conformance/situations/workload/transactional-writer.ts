@@ -13,6 +13,7 @@ import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Check } from './judge.ts';
 import type { Transaction } from './known-log.ts';
 import { byTopic, type Logs } from './requests.ts';
+import type { Rules } from './rules.ts';
 import { nameOf, Writer } from './writers.ts';
 
 /** A lost request of this producer has taken effect late, and has ended its transaction or its epoch. */
@@ -32,13 +33,15 @@ export class TransactionalWriter extends Writer {
   offsets: readonly bigint[] = [-1n];
   readonly #producer: TransactionalProducer;
   readonly #check: Check;
+  readonly #rules: () => Rules;
   #needsEpoch = true;
   #pendingOffset: bigint | undefined;
   #lastOffset = 0n;
 
-  constructor(brokers: Brokers, check: Check, id: string) {
+  constructor(brokers: Brokers, check: Check, id: string, rules: () => Rules) {
     super(brokers);
     this.#check = check;
+    this.#rules = rules;
     this.coordinator = new Coordinator(brokers, 'transaction', id);
     this.group = new Coordinator(brokers, 'group', id);
     this.#producer = new TransactionalProducer(brokers.client, id, {
@@ -161,8 +164,8 @@ export class TransactionalWriter extends Writer {
 
   async #succeed<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<void> {
     const errorCode = errorCodeOf(request[0], await this.#ask(coordinator, request));
-    if (errorCode !== errorCodes.NONE)
-      this.refused(this.#check, 'TXN-042', `the error of ${request[0]}`, errorCode);
+    const [requirement, what] = [this.#rules().continuesTransaction, `the error of ${request[0]}`];
+    if (errorCode !== errorCodes.NONE) this.refused(this.#check, requirement, what, errorCode);
   }
 
   async #ask<Name extends Api>(coordinator: Coordinator, request: Request<Name>): Promise<ResponseOf<Name>> {

@@ -6,18 +6,21 @@
  *         records, and the others go on.
  */
 
+import { isDeepStrictEqual } from 'node:util';
+import { splitClause } from '../../../spec/requirements/clauses.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { type PartitionView, replicasInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
+import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
 import { tryProducerId } from '../../testkit/producers/producer-ids.ts';
 import { Group } from './group.ts';
-import type { Judge } from './judge.ts';
+import type { Check, Judge } from './judge.ts';
 import { KnownLog } from './known-log.ts';
 import { describe, type Logs } from './requests.ts';
-import { type Rules, rulesFor, undisturbed } from './rules.ts';
+import { exceptFailed, type Rules, rulesFor, undisturbed } from './rules.ts';
 import { isDurable } from './state.ts';
 import { type StateTopic, Topics } from './topics.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
@@ -47,10 +50,14 @@ export class Workload {
   readonly violated = new Set<string>();
   /** What has ended a part of the work, by the name of the part. */
   readonly endings = new Map<string, CaseEnded>();
+  /** The requirements of the checks since it was cleared. */
+  readonly compared = new Set<string>();
+  isAfterKill = false;
+  readonly #failedWithoutFault = new Set<string>();
   #rules = undisturbed;
 
   constructor(judge: Judge, brokers = new Brokers(judge)) {
-    this.judge = judge;
+    this.judge = { ...judge, check: this.#noting(judge.check), advise: this.#noting(judge.advise) };
     this.brokers = brokers;
     this.topics = new Topics(judge, brokers);
     this.plain = new Writer(brokers);
@@ -59,7 +66,7 @@ export class Workload {
 
   add({ state, name }: Omit<StateTopic, 'partitions'>, { partition, replicas }: PartitionView): KnownLog {
     const log = new KnownLog(new Partition(this.brokers, name, partition), state, replicas, this.judge);
-    log.rules = rulesFor(state, this.#rules);
+    log.rules = exceptFailed(rulesFor(state, this.#rules), this.#failedWithoutFault);
     this.logs.push(log);
     return log;
   }
@@ -80,7 +87,7 @@ export class Workload {
       this.idempotent.length > 0 &&
       (await this.#coordinatorOn(node, 'transaction', transactionApis));
     for (const id of ofTransactions ? [ofTransactions.key, `${judge.topicName()}-b`] : [])
-      this.transactional.push(new TransactionalWriter(brokers, judge.check, id));
+      this.transactional.push(new TransactionalWriter(brokers, judge.check, id, () => this.logs[0]!.rules));
     if (this.idempotent.length === 0)
       judge.leaveOut('idempotent producers, which the subject does not serve');
     if (isWanted && !ofTransactions) judge.leaveOut('transactions, which the subject does not serve');
@@ -134,11 +141,13 @@ export class Workload {
 
   set rules(rules: Rules) {
     this.#rules = rules;
-    for (const log of this.logs) log.rules = rulesFor(log.state, rules);
+    for (const log of this.logs)
+      log.rules = exceptFailed(rulesFor(log.state, rules), this.#failedWithoutFault);
   }
 
   /** A killed broker may not have stored its log start offset (DRC-002), and may lead before another one has told it. */
   forgetLogStarts(): void {
+    this.isAfterKill = true;
     for (const log of this.logs) log.startAtLeast = 0n;
   }
 
@@ -157,14 +166,41 @@ export class Workload {
     }
   }
 
+  /** If work before the first fault would end the case, the fault still happens, with plain records. */
+  async attemptOrKeepPlain(part: string, work: () => Promise<unknown>): Promise<void> {
+    await this.attempt(part, work);
+    if (!this.endings.has(part)) return;
+    for (const log of this.logs) log.isRetired ||= log.state !== this.logs[0]!.state;
+    this.idempotent.length = 0;
+    this.transactional.length = 0;
+    this.judge.leaveOut('all states but the first, because the clients stalled before the fault');
+  }
+
+  /** After a wait in vain: a partition that no broker knows has lost its records, whatever the wait was for. */
+  async requireTopics(): Promise<void> {
+    const { brokers, intact } = this;
+    const written = intact.filter(({ end }) => end > 0n).map(({ partition }) => partition);
+    const lost = brokers.isWhole ? await vanishedAmong(brokers, written) : [];
+    for (const log of intact.filter(({ partition }) => lost.includes(partition))) {
+      const what = `whether any broker knows ${log.name}, which has acknowledged records,`;
+      log.check(log.rules.keepsAcknowledged, what, false, true, 'lost-records');
+    }
+    if (lost.length > 0) throw new CaseEnded({ kind: 'stopped' });
+  }
+
   /** Waits until nothing is pending. For a requirement that is violated anyway, only as long as a failover takes. */
   async untilNone(awaited: Awaited, pending: () => Promise<readonly unknown[]>): Promise<void> {
     const { brokers } = this;
     const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
     const limits = { timeoutMs: brokers.failoverMs, intervalMs: 200 };
-    if (this.violated.has(awaited.promisedBy ?? ''))
-      await brokers.client.waitFor(awaited, pending, isEmpty, limits);
-    else await brokers.waitFor(awaited, pending, isEmpty);
+    try {
+      if (this.violated.has(awaited.promisedBy ?? ''))
+        await brokers.client.waitFor(awaited, pending, isEmpty, limits);
+      else await brokers.waitFor(awaited, pending, isEmpty);
+    } catch (error) {
+      if (error instanceof CaseEnded && error.ending.kind === 'unexpected') await this.requireTopics();
+      throw error;
+    }
   }
 
   /** Waits until every broker says so. */
@@ -205,6 +241,16 @@ export class Workload {
   stableFrom(log: KnownLog): bigint | undefined {
     const starts = this.transactional.flatMap(({ open }) => open?.addedAt.get(log) ?? []);
     return starts.length > 0 ? starts.reduce(lower) : undefined;
+  }
+
+  #noting(check: Check): Check {
+    return (named, what, actual, expected, meaning) => {
+      const { requirement } = splitClause(named);
+      this.compared.add(requirement);
+      if (this.#rules === undisturbed && !isDeepStrictEqual(actual, expected))
+        this.#failedWithoutFault.add(requirement);
+      check(named, what, actual, expected, meaning);
+    };
   }
 
   async #coordinatorOn(

@@ -39,6 +39,18 @@ const isRetriable = (errorCode: number): boolean =>
 
 export const nameOf = (errorCode: number): string => errorName(errorCode) ?? `error ${errorCode}`;
 
+export const noResponse = 'no response';
+
+/** The name of the error for each log that was asked about. */
+export const errorsOf = (logs: Logs, rows: ByLog<number | { readonly errorCode: number }>): ByLog<string> => {
+  const names = mapped(rows, (row) => nameOf(typeof row === 'number' ? row : row.errorCode));
+  return new Map(logs.map((log) => [log, names.get(log) ?? noResponse]));
+};
+
+/** Whether a client asks again after this result of `errorsOf`. */
+export const isUnanswered = (error: unknown): boolean =>
+  error === noResponse || partitionErrors.has(errorCodes[error as keyof typeof errorCodes]);
+
 type Row = SentBatch['records'][number];
 
 export interface BatchOptions {

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { onSingleNode } from '../../situations/single-node.ts';
 import { means } from '../../situations/situations.ts';
 import { tableOf } from '../../situations/table.ts';
 
@@ -6,4 +7,5 @@ export default defineCase({
   id: 'situations/kill',
   why: 'A broker that was killed must catch up with all that it has missed, and then respond as the others do.',
   ...tableOf(means.kill),
+  fallback: onSingleNode('restarted'),
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { onSingleNode } from '../../situations/single-node.ts';
 import { means } from '../../situations/situations.ts';
 import { tableOf } from '../../situations/table.ts';
 
@@ -6,4 +7,5 @@ export default defineCase({
   id: 'situations/stop',
   why: 'After a clean stop a broker relies on the files that it has written, and the cluster on its handover.',
   ...tableOf(means.stop),
+  fallback: onSingleNode('restarted-cleanly'),
 });

@@ -27,7 +27,13 @@ export async function playAt(
 ): Promise<void> {
   const { leader } = await workload.logs[log]!.partition.untilLed();
   await play(
-    new Scene(workload, { victim: leader, other: leader, open: 0, ...options }),
+    new Scene(workload, {
+      victim: leader,
+      other: leader,
+      open: 0,
+      asksBefore: situation.needs.length > 0,
+      ...options,
+    }),
     questions,
     situation,
   );

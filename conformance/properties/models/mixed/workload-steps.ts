@@ -47,7 +47,8 @@ const quickAborts = stepKind(
     };
     for (let count = 0; count < step.count; count++) {
       const isWoken = await readDuring(log, 1, abort);
-      log.advise('MARK-023', 'whether a marker ends the wait of a Fetch', isWoken, true);
+      if (isWoken !== undefined)
+        log.advise('MARK-023', 'whether a marker ends the wait of a Fetch', isWoken, true);
     }
   },
 );
@@ -56,7 +57,8 @@ const waitingRead = stepKind(2, { log: logField, producer }, async (workload: Wo
   const log = workload.logs[step.log]!;
   const write = async (): Promise<void> => await workload.writerFor(log, step.producer).write(log, 1);
   const isWoken = await readDuring(log, 0, write);
-  log.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true, 'records');
+  if (isWoken !== undefined)
+    log.advise('FET-021', 'whether a record ends the wait of a Fetch', isWoken, true, 'records');
 });
 
 /** At any broker, from a place in thousandths of the known records. */

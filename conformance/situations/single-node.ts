@@ -1,0 +1,47 @@
+/** The states and questions on a subject without failover, around two restarts. */
+import type { Fallback } from '../case.ts';
+import { untestable } from '../driver/endings.ts';
+import { flushesOnRequest } from '../testkit/records/flushing.ts';
+import type { Situation } from './scene.ts';
+import { situations } from './situations.ts';
+import { onOneBroker, states } from './states.ts';
+import { brokerChecks, playCells, tableFacts } from './table.ts';
+import { advance, openTransactions, writeLargeBatches } from './workload/progress.ts';
+import { afterRestart, idsOf } from './workload/rules.ts';
+import { isDurable } from './workload/state.ts';
+
+/** A broker may keep only what it has written before its first restart. */
+const afterMoreWrites = ({ needs, make }: Situation): Situation => ({
+  needs,
+  async make(scene) {
+    const { workload } = scene;
+    const busy = workload.intact.filter(({ state }) => !state.isIdle);
+    await scene.audit(workload.intact);
+    await advance(workload, busy, true);
+    await writeLargeBatches(workload, busy);
+    await openTransactions(workload);
+    await make(scene);
+  },
+});
+
+export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback {
+  const isKill = name === 'restarted';
+  const offered = states
+    .filter((state) => isDurable(state) || state.replicas === 1)
+    .map((state) => (isKill ? onOneBroker(state) : onOneBroker(state, {})));
+  return {
+    ...tableFacts,
+    nodes: 1,
+    needs: [isKill ? 'crash' : 'lifecycle'],
+    checks: [...new Set([...brokerChecks, ...idsOf(afterRestart(isKill ? 'RCV-001' : 'LOG-012'))])],
+    axes: { situation: [name] },
+    async run(context) {
+      if (isKill && !(await flushesOnRequest(context)))
+        untestable(
+          'setting',
+          'a single replica must survive a kill only with flush.messages, which the subject does not apply',
+        );
+      await playCells(context, [situations[name], afterMoreWrites(situations[name])], offered);
+    },
+  };
+}

@@ -1,0 +1,8 @@
+import type { CaseContext } from '../../case.ts';
+
+/** Whether a topic can have flush.messages=1. Without it, records with one replica need not survive a kill (RCV-001). */
+export async function flushesOnRequest({ client, topicName }: CaseContext): Promise<boolean> {
+  const optionalConfigs = { 'flush.messages': '1' };
+  const { settings } = await client.createTopic(topicName('flushed'), { optionalConfigs });
+  return settings.includes('flush.messages');
+}
