@@ -140,7 +140,7 @@ export const compactedTransactions: Model<State> = {
   waitsFor: ['compaction'],
   hasFreeAnswers: true,
   steps: { write, 'write-without-transaction': writeWithout, end, roll, clean: stepKind(1, {}, cleanAll) },
-  faults: { checks: ['TXN-011'], steps: { 'stop-during-cleaning': stop } },
+  faults: { needsFlush: true, checks: ['TXN-011'], steps: { 'stop-during-cleaning': stop } },
 
   async begin(stage) {
     const table = await Table.create(stage, stage.topicName(), stage.durable);

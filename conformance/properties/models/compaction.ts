@@ -69,7 +69,7 @@ export const compaction: Model<State> = {
   waitsFor: ['compaction'],
   hasFreeAnswers: true,
   steps: { write, roll, read: stepKind(4, {}, async (state: State) => await verify(state, 'CMP-001')) },
-  faults: { checks: ['CMP-010'], steps: { 'stop-during-cleaning': stop } },
+  faults: { needsFlush: true, checks: ['CMP-010'], steps: { 'stop-during-cleaning': stop } },
   begin: async (stage) => ({ stage, table: await Table.create(stage, stage.topicName(), stage.durable) }),
 
   async end(state) {

@@ -276,7 +276,7 @@ export const idempotence: Model<State> = {
   apis: { Produce: 3, Fetch: 4, InitProducerId: 0 },
   since: '2.7',
   steps: { write, 'write-twice': racing(writeTwice), retry, refused, 'new-epoch': newEpoch },
-  faults: { checks: ['IDM-007'], steps: duringWrite },
+  faults: { needsFlush: true, checks: ['IDM-007'], steps: duringWrite },
 
   async begin(stage) {
     const topic = stage.topicName();

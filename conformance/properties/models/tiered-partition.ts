@@ -296,7 +296,7 @@ export const tieredPartition: Model<TieredState> = {
     'list-ends': stepKind(2, {}, async (state: TieredState) => await checkEnds(state, 'TIR-028')),
     'delete-records': trim,
   },
-  faults: { checks: ['TIR-039', 'TXN-011'], steps: { restart } },
+  faults: { needsFlush: true, checks: ['TIR-039', 'TXN-011'], steps: { restart } },
 
   begin: async (stage) => await beginTiered(stage),
 

@@ -11,7 +11,7 @@ import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
@@ -72,7 +72,9 @@ interface State {
 
 const absent = 'no such topic';
 
-async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; shape: unknown }> {
+type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
+
+async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
   const asked = { topics: [{ name: slot.name }], allowAutoTopicCreation: false };
   const found = topicNamed(await client.call('Metadata', client.version('Metadata', 12), asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
@@ -92,6 +94,15 @@ async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; 
 /** The id of a topic where Metadata has none. */
 const noIds: readonly unknown[] = [undefined, 'AAAAAAAAAAAAAAAAAAAAAA'];
 
+/** The play goes on with the same topic, so that a wrong setting hides no lost record. */
+function ignoreWrongSettings({ topic: known, mayReturn }: Slot, found: Settings): void {
+  const { settings } = known!;
+  for (const key of names) if (found[key] !== settings[key]) mayReturn.add(key);
+  known!.settings = Object.fromEntries(
+    Object.entries(settings).filter(([key, value]) => found[key] === value),
+  );
+}
+
 async function verify({ stage, slots }: State, requirement: RequirementId): Promise<void> {
   for (const [at, slot] of slots.entries()) {
     const known = slot.topic;
@@ -100,7 +111,17 @@ async function verify({ stage, slots }: State, requirement: RequirementId): Prom
       async () => await describe(stage, slot),
       (now) => isDeepStrictEqual(now.shape, expected) && !slot.formerIds.has(now.id),
     );
-    stage.check(requirement, `topic ${at}`, shape, expected);
+    if (known === undefined || shape === absent) stage.check(requirement, `topic ${at}`, shape, expected);
+    else {
+      stage.check(
+        requirement,
+        `the number of partitions of topic ${at}`,
+        shape.partitions,
+        known.records.length,
+      );
+      stage.advise(requirement, `the settings of topic ${at}`, shape.settings, known.settings);
+      ignoreWrongSettings(slot, shape.settings);
+    }
     if (known === undefined || noIds.includes(id)) continue;
     stage.check(
       'TOP-023.1',
@@ -264,7 +285,7 @@ const configure = stepKind(8, { ...changing, validateOnly }, async (state: State
   await verify(state, settings ? requirement : 'CFG-003');
 });
 
-/** After a restart the number of records is unknown, because these topics are not flushed. */
+/** After a kill the number of records is unknown, because these topics are not flushed. */
 const write = stepKind(
   5,
   { topic, partition: between(0, 3) },
@@ -290,16 +311,40 @@ const write = stepKind(
   },
 );
 
+/** Each topic gets another partition, and each partition a record. */
+async function growAndWrite(state: State): Promise<void> {
+  for (const [at, { topic: known }] of state.slots.entries()) {
+    if (known === undefined) continue;
+    await grow.perform(state, {
+      topic: at,
+      count: known.records.length + 1,
+      validateOnly: false,
+      version: 3,
+    } as never);
+    for (const partition of known.records.keys())
+      await write.perform(state, { topic: at, partition } as never);
+  }
+}
+
+async function expectRecords(stage: Stage, { name: topicName, topic: known }: Slot): Promise<void> {
+  for (const [partition, count] of known!.records.entries()) {
+    await untilServed(stage.client, topicName, partition);
+    const { length } = contents(await stage.client.fetchAll(topicName, partition));
+    stage.check('LOG-012', `the number of records in partition ${partition}`, length, count, 'log');
+  }
+}
+
 /** Sends a request that has no success again. A creation may then find its topic. */
 async function interruptAndRepeat(state: State, fault: Interruption, request: Request): Promise<void> {
   const { stage, slots } = state;
+  if (fault.how === 'clean') await growAndWrite(state);
   const [answer] = await interrupt(stage, fault, await controllerOf(stage), [request]);
   for (const slot of slots) {
     for (const key of slot.ofDeleted) slot.mayReturn.add(key);
     if (slot.topic === undefined) continue;
     for (const [at, count] of slot.topic.records.entries())
-      if (count > 0) slot.topic.records[at] = Number.NaN;
-    await untilServed(stage.client, slot.name);
+      if (count > 0 && fault.how === 'kill') slot.topic.records[at] = Number.NaN;
+    await (fault.how === 'clean' ? expectRecords(stage, slot) : untilServed(stage.client, slot.name));
   }
   if (errorIn(answer) === 0) return;
   const isDone = (code: unknown): boolean => code === 0 || code === 36;
@@ -364,7 +409,7 @@ export const topics: Model<State> = {
   },
   since: '3.3',
   steps: { create, 'create-twice': racing(createTwice), delete: remove, grow, configure, write },
-  faults: { checks: ['GUA-010'], steps: duringChange },
+  faults: { checks: ['GUA-010', 'LOG-012'], steps: duringChange },
 
   begin: async (stage) => ({
     stage,

@@ -364,7 +364,7 @@ export const transactions: Model<State> = {
     read,
     describe,
   },
-  faults: { checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: duringWrite },
+  faults: { needsFlush: true, checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: duringWrite },
 
   async begin(stage) {
     const topic = stage.topicName();

@@ -4,12 +4,14 @@
  * Shape   each failure of a drawn scenario is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
  * Units   milliseconds of the subject's clock.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { isAboutData } from '../../driver/consequences.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { flushesOnRequest } from '../../testkit/records/flushing.ts';
 import { drawSteps, shrinkSteps } from './draw.ts';
-import { hasFaults, type Model, type Step, scenarioOf, stepsText } from './model.ts';
+import { hasFaults, isKill, type Model, type Step, scenarioOf, stepsText, withCleanStop } from './model.ts';
 import { causeOf, type Failure, type Play, type Played, playSteps, Violation } from './play-steps.ts';
 
 const mostAttempts = 150;
@@ -65,6 +67,7 @@ interface Plays {
   readonly context: CaseContext;
   readonly model: Model;
   count: number;
+  flushes?: boolean;
   readonly held: RequirementId[];
   /** The shortest of each cause. */
   readonly failures: Map<string | undefined, Failure>;
@@ -72,8 +75,23 @@ interface Plays {
   add(failure: Failure): void;
 }
 
+async function playable(plays: Plays, steps: readonly Step[]): Promise<readonly Step[]> {
+  const { context, model } = plays;
+  if (!model.faults?.needsFlush || !steps.some(isKill)) return steps;
+  plays.flushes ??= await flushesOnRequest(context);
+  if (plays.flushes) return steps;
+  context.leaveOut('kills, which became clean stops because the subject does not apply flush.messages');
+  return steps.map(withCleanStop);
+}
+
 async function play(plays: Plays, how: Omit<Play, 'model' | 'attempt'>): Promise<Played> {
-  const played = await playSteps(plays.context, { ...how, model: plays.model, attempt: plays.count++ });
+  const steps = await playable(plays, how.steps);
+  const played = await playSteps(plays.context, {
+    ...how,
+    steps,
+    model: plays.model,
+    attempt: plays.count++,
+  });
   if (!how.isImpatient) plays.held.push(...played.held);
   return played;
 }

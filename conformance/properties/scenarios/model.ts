@@ -57,7 +57,11 @@ export interface Model<State = unknown>
   readonly hasFreeAnswers?: boolean;
   readonly steps: StepKinds<State>;
   /** Steps that stop, kill or pause a broker, and the requirements that only they check. */
-  readonly faults?: Pick<CaseDefinition, 'checks' | 'optionalConfig'> & { readonly steps: StepKinds<State> };
+  readonly faults?: Pick<CaseDefinition, 'checks' | 'optionalConfig'> & {
+    readonly steps: StepKinds<State>;
+    /** Its topics have `stage.durable`. If the subject refuses that, each kill becomes a clean stop. */
+    readonly needsFlush?: boolean;
+  };
   /** For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time after which a drawn scenario is cut short. */
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
   begin(stage: Stage): Promise<State>;
@@ -95,6 +99,14 @@ export const kindsOf = ({ steps, faults }: Model): Model['steps'] => ({ ...steps
 
 export const hasFaults = (model: Model, steps: readonly Step[]): boolean =>
   steps.some((step) => !Object.hasOwn(model.steps, step.do));
+
+export const isKill = (step: Step): boolean => step.do.startsWith('kill') || step.how === 'kill';
+
+export const withCleanStop = (step: Step): Step => ({
+  ...step,
+  do: step.do.replace(/^kill/, 'stop'),
+  ...(step.how === 'kill' && { how: 'clean' }),
+});
 
 export const stepField = (name: string, { fields }: StepKind<unknown>): Field<Step> =>
   recordOf({ do: oneOf(name), ...fields });

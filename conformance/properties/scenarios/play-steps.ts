@@ -16,7 +16,7 @@ import { type Difference, differenceOf } from '../../driver/difference.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { type Consequence, type Meaning, meaningOf } from '../../driver/meaning.ts';
 import type { RecentExchanges } from '../../driver/transcript.ts';
-import { hasFaults, kindsOf, type Model, type Stage, type Step } from './model.ts';
+import { hasFaults, isKill, kindsOf, type Model, type Stage, type Step } from './model.ts';
 
 /** An answer that the model does not allow. */
 export class Violation extends Error {
@@ -210,6 +210,6 @@ function stageOf(context: CaseContext, play: Play, { held, note, timedOut }: Obs
     version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),
     avoidsRaces: play.isCompared ?? false,
     hasFaults: hasFaults(play.model, play.steps),
-    durable: hasFaults(play.model, play.steps) ? { 'flush.messages': '1' } : {},
+    durable: play.steps.some(isKill) ? { 'flush.messages': '1' } : {},
   };
 }

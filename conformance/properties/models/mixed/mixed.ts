@@ -77,6 +77,7 @@ export const mixedOnOneBroker: Model<Workload> = {
       (id) => !brokerChecks.includes(id),
     ),
     steps: brokerFaults,
+    needsFlush: true,
     optionalConfig: frequentWork,
   },
   async begin(stage) {
