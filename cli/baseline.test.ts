@@ -57,6 +57,17 @@ test('records the failures of a run, accepts them, and notices another cause', (
   expect(readReport(join(folder, 'report')).cases[0]!.expectation).toBe('unexpected');
 });
 
+test('open entries outlive a narrow run, and a case names its entries', { timeout: 180_000 }, () => {
+  const subject = 'builtin:mutant/PRD-002-a';
+  expect(ktck('run', subject, '--select', 'produce/invalid-acks[version=9]').status).toBe(1);
+  const narrow = ktck('run', subject, '--select', 'protocol/correlation-ids');
+  expect([narrow.status, narrow.stderr]).toEqual([0, expect.stringContaining('earlier runs: 1 failure.')]);
+  for (const names of [[], ['produce/invalid-acks']]) {
+    const { status, stderr } = ktck('verify', subject, ...names);
+    expect([status, stderr]).toEqual([1, expect.stringContaining('not fixed  PRD-002')]);
+  }
+});
+
 test('refuses a folder and a missing file', () => {
   const expected = 'expected a file that ktck baseline update has written';
   expect(() => readBaseline(folder)).toThrow(`${folder} is a folder: ${expected}`);

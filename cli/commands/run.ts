@@ -27,6 +27,7 @@ import {
 import { continuedRun } from '../run/continued-run.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { requirementsNamed } from '../run/named-requirements.ts';
+import { keepOpenFailures, settleOpenFailures } from '../run/open-failures.ts';
 import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
@@ -302,6 +303,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     progress: new Progress(screen, process.argv.slice(2)),
     argv: process.argv.slice(2),
   };
+  keepOpenFailures(request);
   const outcome = await whileInterruptible(
     async (signal) =>
       await (continued === undefined
@@ -314,9 +316,8 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (outcome.report) writeTargets(format, outcome.report);
   if (known && outcome.report)
     screen.write(`\n${comparisonText(known.baseline, outcome.report.cases, known.path)}`);
-  screen.write(
-    endingText(outcome, screen, known && baselineChanges(known.baseline, outcome.report?.cases ?? [])),
-  );
+  const changes = known ? baselineChanges(known.baseline, outcome.report?.cases ?? []) : [];
+  screen.write(endingText(outcome, screen, [...changes, ...settleOpenFailures(request, outcome)]));
   process.exitCode = outcome.exitCode;
   // Cases that were running may wait for minutes.
   if (outcome.report?.footer.complete === false) process.exit();

@@ -1,7 +1,6 @@
 /** `ktck verify [entry…]`: runs one quick case for entries of a report, and says which of them are fixed. */
 import { Command } from 'commander';
 import { someOf } from '../../conformance/reports/finding-text.ts';
-import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
 import {
   indentedAccount,
   Progress,
@@ -18,17 +17,16 @@ import {
   type Verification,
   verificationOf,
 } from '../../conformance/reports/verification.ts';
-import type { Report } from '../../conformance/runner/result.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
-import { readReport } from '../io/read-report.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { reportPath } from '../run/run-report.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
+import { type Entry, entriesNamed, isEntryName } from '../run/verified-entries.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, type SubjectFlags } from '../subjects/subject-flags.ts';
@@ -48,6 +46,7 @@ clients that it breaks. That report stays as it is. ktck run --rerun-failed runs
 
 Examples:
   ktck verify GUA-014                 with ktck.subject.yaml in this folder
+  ktck verify produce/invalid-acks    the entries of this case
   ktck verify 1 2 tcp:127.0.0.1:9092
   ktck verify --report report         all entries
 
@@ -63,7 +62,7 @@ export const verifyCommand = (): Command =>
     .description('check quickly whether entries of a report are fixed')
     .argument(
       '[entries...]',
-      'requirements or numbers of entries (default: all), and the address of the subject',
+      'requirements, numbers or cases of entries (default: all), and the address of the subject',
     )
     .option('--report <dir>', 'the report with the entries (default: .ktck/<subject>)')
     .option(
@@ -77,8 +76,6 @@ export const verifyCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(verifyAction);
 
-const isEntryName = (word: string): boolean => /^([a-z][a-z0-9]*-)*\d+$/i.test(word);
-
 async function verifyAction(words: readonly string[], flags: VerifyFlags): Promise<void> {
   const screen = standardScreen();
   const names = words.filter(isEntryName);
@@ -86,31 +83,26 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (surplus !== undefined)
     throw new CommandError(
       exitCodes.usage,
-      `Name one subject, not ${address} and ${surplus}. An entry is a requirement or a number.`,
+      `Name one subject, not ${address} and ${surplus}. An entry is a requirement, a number or a case.`,
     );
   refuseUnused(flags, isClientAddress(address));
   const subject = await describedRequest(address, flags);
   const { report: path = reportPath(subject), adapter: _, budget, ...rest } = flags;
-  const earlier = readReport(path);
-  const all = findingsOf(earlier);
-  const wanted = names.length > 0 ? names.map((name) => entryNamed(name, all, path)) : all;
+  const wanted = entriesNamed(names, path);
   if (wanted.length === 0) return screen.write(`${path} has no entries: nothing has to be verified.\n`);
-  const entries = entriesWithin(wanted, budget ?? (names.length > 0 ? Infinity : defaultBudgetMs(wanted)));
-  if (entries.length < wanted.length) {
-    const others = someOf(
-      wanted.filter((each) => !entries.includes(each)).map(({ name }) => name),
-      20,
-    );
-    screen.write(`Left out to end in time: ${others}. Name them, or raise --budget.\n`);
-    process.exitCode = 2;
-  }
+  const entries = entriesToRun(
+    wanted,
+    budget ?? (names.length > 0 ? Infinity : defaultBudgetMs(wanted)),
+    screen,
+  );
+  if (entries.length < wanted.length) process.exitCode = 2;
   if (entries.length === 0) return;
   const argv = process.argv.slice(2);
   const progress = new Progress(screen, argv, { showsFailures: flags.hold ?? false });
   const request = {
     ...rest,
     ...subject,
-    ...requestFor(entries, earlier),
+    ...requestFor(entries, wanted[0]!),
     out: '.ktck/verify',
     progress,
     argv,
@@ -131,30 +123,36 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (report?.footer.complete === false) process.exit();
 }
 
-function entryNamed(name: string, all: readonly Finding[], path: string): Finding {
-  const found = all[Number(name) - 1] ?? all.find(({ requirement }) => requirement === name.toUpperCase());
-  if (found) return found;
-  const known =
-    someOf(
-      all.map((each) => each.name),
-      20,
-    ) || 'none';
-  throw new CommandError(
-    exitCodes.usage,
-    `${path} has no entry ${name}; it has ${known}. Name another report with --report.`,
+/** Those that one run can repeat in the time. A random history needs the seed of its report. */
+function entriesToRun(wanted: readonly Entry[], budgetMs: number, screen: Screen): Entry[] {
+  const { seed } = wanted[0]!.header.invocation;
+  const ofSeed = wanted.filter(
+    ({ sample, header }) => !sample?.result.isDrawn || header.invocation.seed === seed,
   );
+  const entries = entriesWithin(ofSeed, budgetMs);
+  const namesOf = (all: readonly Entry[], taken: readonly Entry[]): string =>
+    someOf(
+      all.filter((each) => !taken.includes(each)).map(({ name }) => name),
+      20,
+    );
+  if (ofSeed.length < wanted.length)
+    screen.write(`Left out because they need another seed: ${namesOf(wanted, ofSeed)}. Name their cases.\n`);
+  if (entries.length < ofSeed.length)
+    screen.write(`Left out to end in time: ${namesOf(ofSeed, entries)}. Name them, or raise --budget.\n`);
+  return entries;
 }
 
 /** A run needs a case, also if only clients are played. */
 const smallestCase = 'protocol/correlation-ids';
 
 function requestFor(
-  entries: readonly Finding[],
-  { header }: Report,
+  entries: readonly Entry[],
+  { header }: Entry,
 ): Omit<RunRequest, 'address' | 'progress' | 'argv'> {
   const select = [...new Set(entries.flatMap(({ sample }) => (sample ? [nameOf(sample.result)] : [])))];
   const cells = entries.flatMap((entry) => entry.cells);
-  const { profiles, release } = header.subject.claims;
+  const { release } = header.subject.claims;
+  const profiles = [...new Set(entries.flatMap((entry) => entry.header.subject.claims.profiles))];
   return {
     selection: { select: select.length > 0 ? select : [smallestCase], skip: [], reqs: [], levels: [] },
     briefly: select.length === 0,
@@ -168,7 +166,7 @@ function requestFor(
 
 const colours = { fixed: 'green', 'not fixed': 'red', undecided: 'yellow' } as const;
 
-function entryText({ name, title }: Finding, { state, detail }: Verification, screen: Screen): string {
+function entryText({ name, title }: Entry, { state, detail }: Verification, screen: Screen): string {
   const head = `${paint(screen, colours[state], state.padEnd(9))}  ${harmless(`${name} ${title}`)}\n`;
   return `${head}${paragraph(harmless(detail), screen, ' '.repeat(11), 3)}`;
 }

@@ -62,7 +62,16 @@ test('diff tells the differences by its exit code, as text and as JSON', () => {
   const same = ktck('diff', good, good, '--json');
   expect([same.status, JSON.parse(same.stdout)]).toEqual([
     0,
-    { schemaVersion: 1, exitCode: 0, notes: [], fixed: [], failures: [], onlyOld: [], onlyNew: [] },
+    {
+      schemaVersion: 1,
+      exitCode: 0,
+      notes: [],
+      fixed: [],
+      progress: { failed: 1, hold: [] },
+      failures: [],
+      onlyOld: [],
+      onlyNew: [],
+    },
   ]);
   const passed = readReport(good);
   const cases = passed.cases.map((result) => ({ ...result, verdict: 'pass', checks: [] }));

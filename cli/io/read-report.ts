@@ -53,11 +53,19 @@ const isCutOff = (text: string, why: string): boolean =>
 /** Reads and checks a report. */
 export function readReport(path: string): Report {
   const file = reportFile(path);
+  return schemaChecked(file, jsonIn(file));
+}
+
+/** Reads and checks a file with a list of reports. */
+export const readReports = (file: string): Report[] =>
+  [jsonIn(file)].flat().map((each) => schemaChecked(file, each));
+
+function jsonIn(file: string): unknown {
   const refuse = refusalOf(file);
   const text = readText(file, 'The report');
 
   if (text.trim() === '') throw refuse('expected JSON, but the file is empty');
-  const content = contentOf(
+  return contentOf(
     () => JSON.parse(text) as unknown,
     (why) =>
       refuse(
@@ -66,7 +74,6 @@ export function readReport(path: string): Report {
           : `expected JSON: ${why}`,
       ),
   );
-  return schemaChecked(file, content);
 }
 
 /**

@@ -36,7 +36,7 @@ export function defaultBudgetMs([first]: readonly Finding[]): number {
 }
 
 /** The entries whose cases take at most this time together; the first entries are preferred. */
-export function entriesWithin(findings: readonly Finding[], budgetMs: number): Finding[] {
+export function entriesWithin<Entry extends Finding>(findings: readonly Entry[], budgetMs: number): Entry[] {
   const taken = new Set<CaseResult>();
   let leftMs = budgetMs;
   return findings.filter(({ sample }) => {

@@ -42,9 +42,9 @@ const longestName = 100;
 export const defaultFolder = (address: string): string =>
   `.ktck/${address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, longestName)}`;
 
-/** The command that checks one entry of a report again, without the words that it assumes anyway. */
+/** The command that checks one entry of a report again, or all, without the words that it assumes anyway. */
 export function verifyCommandOf(
-  entry: string,
+  entry: string | undefined,
   address = '',
   { argv = [], out }: { readonly argv?: readonly string[]; readonly out?: string } = {},
 ): string | undefined {
@@ -59,7 +59,7 @@ export function verifyCommandOf(
     ...argv.filter((word) => word === '--allow-crash'),
     ...(out === defaultFolder(address) ? [] : ['--report', out]),
   ];
-  return runCommand(['verify', entry, ...words]);
+  return runCommand(['verify', ...(entry ? [entry] : []), ...words]);
 }
 
 /** Both forms, `--flag value` and `--flag=value`. */
