@@ -4,7 +4,9 @@
  * Shape   it wraps the subject below all cases, so a shared fault has the time at which it was performed.
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
+
 import type { OperationName, Subject } from '../driver/operations.ts';
+import { Permits } from '../driver/permits.ts';
 
 export interface ControlCall {
   readonly operation: OperationName;
@@ -17,6 +19,7 @@ export interface ControlCall {
     readonly isDown?: boolean;
     readonly delayMs?: number;
     readonly path?: string;
+    readonly config?: Readonly<Record<string, string>>;
   };
   readonly atMs: number;
   doneMs?: number;
@@ -38,6 +41,8 @@ const controls: ReadonlySet<OperationName> = new Set([
   'disk.fail',
   'disk.mend',
   'remote.set',
+  'remote.write',
+  'remote.remove',
 ] as const);
 const mostCalls = 20_000;
 const tickMs = 0.0001;
@@ -46,6 +51,8 @@ export class ClusterWatch {
   readonly subject: Subject;
   readonly #inner: Subject;
   #calls: ControlCall[] = [];
+  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #turns = new Permits(1);
   #lastMs = 0;
   /** The time of a virtual clock that cannot be read. */
   #advancedMs = 0;
@@ -72,11 +79,21 @@ export class ClusterWatch {
     return this.#lastMs;
   }
 
+  /** Does the work when no control call is under way, one piece at a time. */
+  async whenIdle<Result>(work: () => Promise<Result>): Promise<Result> {
+    return await this.#turns.use(async () => {
+      await Promise.allSettled(this.#underWay);
+      return await work();
+    });
+  }
+
   readonly #control: Subject['call'] = async (operation, args) => {
     const { bytes: _, ...kept } = args as ControlCall['args'] & { readonly bytes?: string };
     const call: ControlCall = { operation, args: kept, atMs: this.nowMs() };
     if (this.#calls.push(call) > mostCalls) this.#calls.shift();
-    const answer = await this.#inner.call(operation, args);
+    const performing = this.#inner.call(operation, args);
+    this.#underWay.add(performing);
+    const answer = await performing.finally(() => this.#underWay.delete(performing));
     call.doneMs = this.nowMs();
     if ('error' in answer) call.error = answer.error.code;
     if ('unsupported' in answer) this.#calls = this.#calls.filter((each) => each !== call);

@@ -32,6 +32,31 @@ export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
   });
 }
 
+/** The faults that still last. A node that was stopped is no longer paused. */
+export function lastingFaults(calls: readonly ControlCall[]): ControlCall[] {
+  const performed = calls.filter((call) => call.error === undefined || isRepair(call));
+  const last = new Map(performed.map((call) => [targetOf(call), call]));
+  return [...last].flatMap(([target, call]) => (target === undefined || isRepair(call) ? [] : call));
+}
+
+const faultNames: Partial<Record<ControlCall['operation'], string>> = {
+  'node.pause': 'pause',
+  'node.wipe': 'wipe',
+  'node.isolate': 'partition',
+  'link.set': 'partition',
+  'remote.set': 'outage of the remote tier',
+};
+
+/** The kinds of faults among the calls, as a subject file names them. */
+export function faultKinds(calls: readonly ControlCall[]): string[] {
+  const names = calls
+    .filter((call) => call.error === undefined && !isRepair(call))
+    .flatMap(({ operation, args: { how } }) =>
+      how === 'clean' ? 'restart' : (how ?? faultNames[operation] ?? []),
+    );
+  return [...new Set(names)];
+}
+
 /** What a lasting fault and its repair have in common. */
 function targetOf({ operation, args: { node, from, to } }: ControlCall): string | undefined {
   if (['node.stop', 'node.start', 'node.pause', 'node.resume'].includes(operation)) return `process ${node}`;
@@ -100,6 +125,8 @@ function wordsOf({ operation, args: { how, isCut, isDown, path } }: ControlCall)
     'disk.remove': [`has ${path} removed`, 'file removed'],
     'disk.fail': ['has a log directory that fails', 'disk fails'],
     'disk.mend': ['has its log directory back', 'disk back'],
+    'remote.write': ['has an object written', 'written'],
+    'remote.remove': ['has an object removed', 'removed'],
     'remote.set': isDown ? ['is taken down', 'down'] : ['is back', 'back'],
   };
   return words[operation]!;
