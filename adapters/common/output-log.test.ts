@@ -32,3 +32,20 @@ test('the diagnostics of an adapter are there for each case that was running', (
   for (const output of [outputs!(0), outputs!(0)])
     expect(output).toMatchObject([{ lines: [{ text: 'a line' }] }]);
 });
+
+test.each([
+  ['made&up/pass+1', String.raw`made\u0026up/pass+1`],
+  ['made&up/pass+1', String.raw`made&up\/pass+1`],
+  ['made&up/pass+1', 'made%26up%2Fpass%2B1'],
+  ['made&up/pass+1', 'made%26up/pass%2b1'],
+  ['made&up/pass+1', 'made&amp;up&#x2F;pass&#43;1'],
+  ['made "up" \\ é😀', String.raw`made \"up\" \\ \u00E9\ud83d\ude00`],
+  ['made up é', 'made+up+%C3%A9'],
+  ['made-up??>>>', Buffer.from('made-up??>>>').toString('base64url')],
+  ['made/up\n'.repeat(40), String.raw`made/up\n`.repeat(40)],
+])('hides a secret in its usual encodings: %#', (secret, printed) => {
+  keepSecret(secret);
+  const log = new OutputLog();
+  log.add(`is ${printed}.\n`, 'out', 1);
+  expect(log.linesSince(0)[0].text).toBe(`is ${'*'.repeat(printed.length)}.`);
+});

@@ -11,6 +11,7 @@ import { OutputLog } from '../common/output-log.ts';
 import { Refused } from '../common/subject.ts';
 import type { NodeContract } from './cluster-plan.ts';
 import type { NodeCommands, NodeSettings } from './launch-options.ts';
+import { nodeEnvironment } from './node-environment.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 import { ProcessGroup } from './process-group.ts';
 import { runInShell } from './shell-command.ts';
@@ -52,7 +53,7 @@ export class CommandedNode implements OwnNode {
     await this.#run('start');
     const { logs, cwd } = this.#commands;
     if (logs === undefined) return;
-    const env = { ...process.env, ...this.#variables };
+    const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
     this.#logsCommand = new ProcessGroup(['sh', '-c', logs], { cwd, env, firstLine: '' });
     this.#logsCommand.passOutputTo(this.log, false);
   }
@@ -152,7 +153,7 @@ export class CommandedNode implements OwnNode {
       this.#output = (this.#output + text).slice(-keptOutput);
       if (action !== 'hasData') this.log.add(text, action);
     };
-    const env = { ...process.env, ...this.#variables };
+    const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
     const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput });
     if (fault === undefined) return await this.#cancel(action);
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;

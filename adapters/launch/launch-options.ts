@@ -31,6 +31,8 @@ export type ConfigNames = Readonly<
 /** What `launch` and `commands` have in common. */
 export interface NodeSettings {
   readonly cwd: string;
+  /** A shell command that runs once, before the first cluster. Services have none. */
+  readonly build?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** `host:port` of each broker, or of the service, if the runner does not choose them. */
   readonly addresses?: readonly string[];

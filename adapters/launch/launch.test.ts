@@ -99,6 +99,45 @@ test.each<[string, string[], string]>([
   await expect(open(argv)).rejects.toThrow(reason);
 });
 
+const openWith = async (starter) =>
+  await launchAdapter({ ...starter, control: [] }).open('file:a', {
+    seed: 1,
+    allowRemote: [],
+    workDirectory: folder,
+    progress: () => undefined,
+  });
+
+test.each([
+  ['#!/bin/sh\r\n', 0o755, 'has CRLF line ends'],
+  ['#!/usr/bin/env sh\r\n', 0o755, 'has CRLF line ends'],
+  ['#!/no/bash\n', 0o755, 'names the interpreter /no/bash'],
+  ['#!/bin/sh\n', 0o644, 'is not executable'],
+])('the script %j with mode %i is refused because it %s', async (text, mode, reason) => {
+  rmSync(join(folder, 'script'), { force: true });
+  writeFileSync(join(folder, 'script'), text, { mode });
+  await expect(open(['./script'])).rejects.toThrow(reason);
+  await expect(open(shell('./script --flag'))).rejects.toThrow(reason);
+  await expect(openWith({ commands: { start: './script', stop: ':', cwd: folder } })).rejects.toThrow(reason);
+});
+
+test('the secrets of the environment are hidden, and Python does not buffer', async () => {
+  vi.stubEnv('MY_TOKEN', 'made-up-1');
+  vi.stubEnv('PYTHONUNBUFFERED', undefined);
+  const env = { AWS_SECRET_ACCESS_KEY: 'made-up-2', STORE: 'pg://me:made-up-3@db', USES_TOKEN: 'true' };
+  const start = 'echo $MY_TOKEN $AWS_SECRET_ACCESS_KEY $STORE $USES_TOKEN $PYTHONUNBUFFERED; exit 3';
+  const printed = '********* ********* pg://me:*********@db true 1';
+  await expect(openWith({ commands: { start, stop: ':', cwd: folder, env } })).rejects.toThrow(printed);
+  await expect(openWith({ launch: { argv: shell(start), cwd: folder, env } })).rejects.toThrow(printed);
+});
+
+test('the build runs once before the first start, and nothing starts if it fails', async () => {
+  const built = async (build) =>
+    await openWith({ launch: { argv: shell('echo start >>pids'), cwd: folder, build } });
+  await expect(built('echo syntax error; false')).rejects.toThrow(/build command .*\n {2}syntax error/);
+  for (const _ of [1, 2]) await expect(built('echo build >>pids')).rejects.toThrow('launch command');
+  expect(readFileSync(join(folder, 'pids'), 'utf8')).toBe('build\nstart\nstart\n');
+});
+
 test('a command that never answers is stopped and refused with its output', async () => {
   const [port] = await freePorts(1);
   const launch = { argv: shell('echo $$ > pids; echo starting; sleep 60'), cwd: folder, readyTimeoutMs: 300 };

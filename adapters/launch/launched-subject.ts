@@ -4,6 +4,7 @@
  * Shape   each cluster gets empty directories. A broker that ignores them keeps its data, so the topics of the run are deleted there.
  * Errors  `SubjectUnavailable` when the first start fails; later failures are results of the cases.
  */
+
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import {
@@ -20,6 +21,7 @@ import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
+import { buildOnce } from './build-command.ts';
 import {
   capabilitiesOf,
   hasSeveralNodes,
@@ -32,6 +34,7 @@ import {
   type Config,
   controllerCounts,
   type LaunchOptions,
+  settingsOf,
   sizeFor,
   statedAddresses,
   usualControllers,
@@ -52,6 +55,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     throw new SubjectUnavailable(
       'ktck cannot start and stop nodes on Windows. Run it in WSL, or start the broker yourself and test it with tcp:HOST:PORT.',
     );
+  await buildOnce(settingsOf(launch.options), adapterOptions);
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;

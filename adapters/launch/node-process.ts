@@ -13,6 +13,7 @@ import { Refused } from '../common/subject.ts';
 import { isLoopback, parseTcpAddress, type TcpAddress } from '../tcp/tcp-address.ts';
 import type { NodeContract } from './cluster-plan.ts';
 import type { LaunchCommand } from './launch-options.ts';
+import { nodeEnvironment } from './node-environment.ts';
 import type { OwnNode } from './own-node.ts';
 import { ProcessGroup } from './process-group.ts';
 
@@ -45,7 +46,7 @@ export class NodeProcess implements OwnNode {
     this.#readyLine = undefined;
     this.#group = new ProcessGroup(argv, {
       cwd,
-      env: { ...process.env, ...env, ...variables },
+      env: nodeEnvironment(env, variables),
       firstLine: line,
       onLine: (printed) => {
         if (this.#readyLine === undefined && isAnnouncement(printed)) this.#readyLine = printed;

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import { livingStates, untilStopped } from '../common/process-states.ts';
+import { exitText, scriptFault } from './script-fault.ts';
 
 const keptOutput = 64 * 1024;
 const pollMs = 20;
@@ -45,11 +46,13 @@ export class ProcessGroup {
   #isKilled = false;
   #listing: Promise<void> | undefined;
 
-  constructor(
-    [command, ...args]: readonly string[],
-    { cwd, env, firstLine, onOutput, onLine }: GroupOptions,
-  ) {
-    this.#child = spawn(command!, args, { cwd, env, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+  constructor(argv: readonly string[], { cwd, env, firstLine, onOutput, onLine }: GroupOptions) {
+    this.#child = spawn(argv[0]!, argv.slice(1), {
+      cwd,
+      env,
+      detached: true,
+      stdio: ['pipe', 'pipe', 'pipe'],
+    });
     const { pid } = this.#child;
     this.#cancelCleanup = pid === undefined ? undefined : cleanUpAtExit({ pid: -pid, signal: 'SIGKILL' });
     const keep = (chunk: Buffer): void => {
@@ -72,10 +75,10 @@ export class ProcessGroup {
         resolve();
       });
       this.#child.on('error', (error: NodeJS.ErrnoException) =>
-        end(`cannot be started (${error.code ?? error.message}) in ${cwd}`),
+        end(`cannot be started (${error.code ?? error.message}) in ${cwd}${scriptFault(argv, cwd)}`),
       );
       this.#child.on('exit', (code, signal) =>
-        end(signal ? `ended by ${signal}` : `ended with code ${code}`),
+        end(signal ? `ended by ${signal}` : exitText(code, argv, cwd)),
       );
     });
   }

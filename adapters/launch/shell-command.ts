@@ -3,10 +3,12 @@
  *
  * Units   times are real milliseconds.
  */
+
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
+import { exitText } from './script-fault.ts';
 
 /** The time to wait for remaining output of a command that has failed. */
 const lastOutputMs = 500;
@@ -40,7 +42,7 @@ export async function runInShell(command: string, options: ShellOptions): Promis
       resolve(`cannot be started in ${cwd} (${error.code})`),
     );
     child.on('exit', (code, signal) =>
-      resolve(code === 0 ? undefined : signal ? `ended by ${signal}` : `ended with code ${code}`),
+      resolve(code === 0 ? undefined : signal ? `ended by ${signal}` : exitText(code, child.spawnargs, cwd)),
     );
   });
   clearTimeout(timer);

@@ -2,7 +2,7 @@
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
-import { capabilities, type OperationName } from '../../conformance/driver/operations.ts';
+import { capabilities, type OperationName, type Subject } from '../../conformance/driver/operations.ts';
 import { didYouMean, similarName } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 
@@ -17,16 +17,29 @@ const properties: readonly (readonly [string, string])[] = [
   ['stop', 'function'],
 ];
 
-const optional = [
-  'clock',
-  'keepsTopics',
-  'waits',
-  'limits',
-  'remoteTier',
-  'reusesClusters',
-  'stopsAllNodes',
-  'openAnother',
-];
+type OptionalProperty = {
+  [Name in keyof Subject]-?: undefined extends Subject[Name] ? Name : never;
+}[keyof Subject];
+
+/** The type makes sure that a new property of `Subject` is listed, and so reaches the runner from an adapter. */
+export const optionalProperties = Object.keys({
+  knownAs: true,
+  keepsTopics: true,
+  waits: true,
+  limits: true,
+  remoteTier: true,
+  reusesClusters: true,
+  stopsAllNodes: true,
+  linksCarryMetadata: true,
+  controllerCounts: true,
+  hasOwnControllers: true,
+  mostBrokers: true,
+  configFault: true,
+  outputs: true,
+  virtualMs: true,
+  describeNodes: true,
+  openAnother: true,
+} satisfies Record<OptionalProperty, true>) as OptionalProperty[];
 
 /** Why this is no subject, or `undefined`. */
 export function subjectFault(subject: unknown): string | undefined {
@@ -43,8 +56,9 @@ export function subjectFault(subject: unknown): string | undefined {
     return `there is no capability ${unknown}${didYouMean(String(unknown), capabilities)}`;
   // An instance of a class has properties of its own.
   if (Object.getPrototypeOf(found) !== Object.prototype) return undefined;
-  const missing = optional.filter((name) => !(name in found));
-  const misspelt = Object.keys(found).find((name) => similarName(name, missing));
+  const known = ['clock', ...optionalProperties];
+  const missing = known.filter((name) => !(name in found));
+  const misspelt = Object.keys(found).find((name) => !known.includes(name) && similarName(name, missing));
   return misspelt && `it has the property ${misspelt}${didYouMean(misspelt, missing)}`;
 }
 

@@ -17,7 +17,8 @@ import {
 import { adapterVersion, type PlugIn } from '../../conformance/driver/plug-in.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { withDiagnosticsAsOutput } from '../common/diagnostics-output.ts';
-import { brokerAnswerFault, subjectFault } from './check-subject.ts';
+import { withLimits } from '../common/limits.ts';
+import { brokerAnswerFault, optionalProperties, subjectFault } from './check-subject.ts';
 import { defaultExportOf } from './import-file.ts';
 
 /** A file that is no adapter. */
@@ -82,34 +83,37 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     throw new AdapterFault(`${file} answered ${operation} in the wrong format: ${fault}`);
   };
   const { openAnother } = subject;
-  const watchedSubject: Subject = {
+  const unlimited: Subject = {
     name: subject.name,
     version: subject.version,
     address: subject.address,
     capabilities: new Set(subject.capabilities),
     clock: subject.clock,
-    ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
-    ...(subject.reusesClusters && { reusesClusters: true }),
-    ...(subject.configFault && { configFault: (name: string) => subject.configFault!(name) }),
-    ...(subject.stopsAllNodes && { stopsAllNodes: true }),
-    ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
-    ...(subject.waits && { waits: subject.waits }),
-    ...(subject.remoteTier && { remoteTier: subject.remoteTier }),
-    ...(subject.outputs && { outputs: (sinceMs: number) => subject.outputs!(sinceMs) }),
-    ...(subject.virtualMs && { virtualMs: () => subject.virtualMs!() }),
+    ...optionalPartsOf(subject),
     call,
     diagnostics: () => subject.diagnostics(),
     stop: async () =>
       await guarded(file, 'stop', openLimitMs * timeoutScale, async () => await subject.stop()),
     ...(openAnother && {
-      openAnother: async () => watchedBroker(file, await openAnother(), { timeoutScale } as AdapterOptions),
+      openAnother: async () =>
+        watchedBroker(file, await openAnother.call(subject), { timeoutScale } as AdapterOptions),
     }),
   };
+  const watchedSubject = subject.limits ? withLimits(unlimited, subject.limits) : unlimited;
   if (subject.clock === 'virtual') return watchedSubject;
   return withCheckedFaults(
     subject.outputs ? watchedSubject : withDiagnosticsAsOutput(watchedSubject),
     timeoutScale,
   );
+}
+
+/** The subject may be an instance of a class, whose getters and methods a spread would lose. */
+function optionalPartsOf(subject: Subject): Partial<Subject> {
+  const parts = optionalProperties.map((name) => {
+    const value = subject[name];
+    return [name, typeof value === 'function' ? value.bind(subject) : value];
+  });
+  return Object.fromEntries(parts.filter(([, value]) => value !== undefined));
 }
 
 /** Waits for the adapter, but not for ever. */

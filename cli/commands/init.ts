@@ -4,7 +4,7 @@
  * Errors  `CommandError` 64 if the file exists already.
  */
 import { constants, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { asTyped } from '../../conformance/runner/command-line.ts';
@@ -113,6 +113,7 @@ const clients = {
 } as const satisfies Readonly<Record<string, Template>>;
 
 interface InitFlags {
+  readonly services?: string[];
   readonly lang?: keyof typeof languages;
   readonly client?: keyof typeof clients;
 }
@@ -124,6 +125,7 @@ by calls to yours.
 Examples:
   ktck init cluster
   ktck init compose docker-compose.yml
+  ktck init compose --services kafka-1,kafka-2,kafka-3
   ktck init --lang go
   ktck doctor 'stdio:go run adapter.go'
   ktck init --client kafkajs`;
@@ -152,12 +154,16 @@ export const initCommand = (): Command =>
         Object.keys(clients),
       ),
     )
+    .option('--services <list>', 'for compose: the brokers, each as NAME or NAME=HOST:PORT', (text) =>
+      text.split(','),
+    )
     .addHelpText('after', helpText(examples))
-    .action((kind: string | undefined, file: string | undefined, { lang, client }: InitFlags) => {
+    .action((kind: string | undefined, file: string | undefined, { lang, client, services }: InitFlags) => {
       if (kind !== undefined && (lang ?? client) !== undefined)
         throw new CommandError(exitCodes.usage, 'A broker needs no adapter: leave out --lang and --client.');
-      if (kind === 'compose')
-        return writeStarter(composeStarter(file ?? composeNames.find(existsSync) ?? composeNames[0]!));
+      if (kind === 'compose') return writeStarter(composeStarter(file && relative('.', file), services));
+      if (services !== undefined)
+        throw new CommandError(exitCodes.usage, 'Only "compose" takes --services: leave it out.');
       if (file !== undefined)
         throw new CommandError(exitCodes.usage, `Only "compose" takes a file: leave out ${file}.`);
       if (kind !== undefined) return writeStarter(kind === 'broker' ? brokerStarter : clusterStarter);
@@ -168,8 +174,6 @@ export const initCommand = (): Command =>
         'Say what you test: broker, cluster or compose; --lang for a codec, an index or a log; --client for a client library.',
       );
     });
-
-const composeNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
 function writeStarter({ subjectFile, scriptName, script, advice }: Starter): void {
   const existing = [usualName, scriptName].find(existsSync);

@@ -1,115 +1,88 @@
 /**
- * The files of `ktck init compose`, made from the user's Compose file. Docker is not called.
+ * The files of `ktck init compose`, made from the user's Compose file.
  *
- * Shape   the brokers are the largest group of services with one image and a published port each. The tests run
- *         in a Compose project of their own, because they delete its volumes.
- * Errors  `CommandError` 65 for a file without such services, or with volumes that all projects share.
+ * Shape   the tests run in a Compose project of their own, because they delete its volumes. Each service starts with
+ *         --no-deps, so that none starts a broker that a case has stopped. The script waits for `depends_on` itself.
  */
 import { basename, dirname, resolve } from 'node:path';
-import { parse } from 'yaml';
 import { quoted } from '../../conformance/runner/command-line.ts';
-import { grouped } from '../../conformance/runner/grouped.ts';
-import { CommandError, exitCodes } from '../exit.ts';
-import { contentOf } from '../io/schema-check.ts';
-import { readText } from '../io/text-input.ts';
-import { clusterClaims, headOf, type Starter } from './starter.ts';
+import { addressOf, type Broker, brokersOf, likelyBrokers } from './compose-brokers.ts';
+import { type ComposeProject, readComposeProject, type Service } from './compose-project.ts';
+import { clusterClaims, headOf, type Starter, waits, waitsAdvice } from './starter.ts';
 
-interface ComposeFile {
-  readonly include?: unknown;
-  readonly services?: Record<string, Service | null>;
-  readonly volumes?: Record<string, { readonly name?: string; readonly external?: unknown } | null>;
+interface ScriptParts {
+  readonly path: string | undefined;
+  readonly project: string;
+  readonly nodes: readonly Service[];
+  readonly canWipe: boolean;
+  /** The services that start before the brokers. Each stage depends only on those before it. */
+  readonly stages: readonly (readonly Service[])[];
 }
 
-interface Service {
-  readonly image?: string;
-  readonly build?: unknown;
-  readonly profiles?: readonly string[];
-  readonly ports?: readonly (
-    | string
-    | number
-    | { readonly published?: string | number; readonly target?: number }
-  )[];
-  readonly volumes?: readonly (string | { readonly source?: string; readonly read_only?: boolean })[];
-}
-
-interface Container {
-  readonly name: string;
-  readonly image: string;
-  readonly port: string | undefined;
-  readonly hasKafkaPort: boolean;
-  /** The named volumes and the paths of the host to which it can write. */
-  readonly mounts: readonly string[];
-}
-
-const kafkaPort = /909\d$/;
-
-function containerOf(name: string, { image, build, ports = [], volumes = [] }: Service): Container {
-  const published = ports
-    .map((port) => (typeof port === 'object' ? `${port.published}:${port.target}` : String(port)))
-    .flatMap((port) => /(?<=^|:)\d+:\d+(?=\/tcp$|$)/.exec(port) ?? []);
-  const ofKafka = published.find((port) => kafkaPort.test(port));
-  const mounts = volumes.flatMap((volume) => {
-    if (typeof volume === 'object') return volume.read_only ? [] : (volume.source ?? []);
-    const [source, target, modes = ''] = volume.split(':');
-    return target === undefined || modes.split(',').includes('ro') ? [] : [source!];
-  });
-  const port = (ofKafka ?? published[0])?.split(':')[0];
-  return { name, image: JSON.stringify(image ?? build), port, hasKafkaPort: ofKafka !== undefined, mounts };
-}
-
-function brokersOf(containers: readonly Container[]): Container[] {
-  const reachable = containers.filter(({ port }) => port !== undefined);
-  const likely = reachable.filter(({ hasKafkaPort }) => hasKafkaPort);
-  const groups = [...grouped(likely.length > 0 ? likely : reachable, ({ image }) => image).values()];
-  return groups.sort((a, b) => b.length - a.length)[0] ?? [];
-}
-
-export function composeStarter(path: string): Starter {
-  const refusal = (why: string): CommandError => new CommandError(exitCodes.badData, `${path}: ${why}.`);
-  const text = readText(path, 'The Compose file');
-  const { file, containers } = contentOf(
-    () => {
-      const parsed: ComposeFile = parse(text, { merge: true }) ?? {};
-      const started = Object.entries(parsed.services ?? {}).filter(([, service]) => !service?.profiles);
-      return { file: parsed, containers: started.map(([name, service]) => containerOf(name, service ?? {})) };
-    },
-    (why) => refusal(`expected a Compose file: ${why}`),
-  ) as { file: ComposeFile; containers: Container[] };
-  if (file.include) throw refusal('ktck does not follow "include": name a file that has all services');
-  const volumes = file.volumes ?? {};
-  const shared = Object.keys(volumes).find((name) => volumes[name]?.name || volumes[name]?.external);
-  if (shared !== undefined)
-    throw refusal(
-      `the tests would change or delete your volume ${shared}: use a copy of the file without its "name" and "external"`,
-    );
-  const brokers = brokersOf(containers);
-  if (brokers.length === 0)
-    throw refusal("no service publishes a fixed port: give each broker one, like ports: ['19091:9092']");
-  const others = containers.filter((each) => !brokers.includes(each));
+/** `named`: the values of `--services`. */
+export function composeStarter(path: string | undefined, named: readonly string[] = []): Starter {
+  const folder = basename(resolve(dirname(path ?? '.')));
+  const project = `ktck-${folder.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`;
+  const file = readComposeProject(path, project);
+  const services = withProfilesOf(named, file);
+  const brokers = brokersOf(services, named);
+  const nodes = brokers.map(({ service }) => service);
+  const stages = stagesBefore(brokers, services);
+  const started = [...nodes, ...stages.flat()];
+  const unused = services.filter((each) => !started.includes(each));
   const isOwnVolume = (mount: string): boolean =>
-    mount in volumes && containers.filter(({ mounts }) => mounts.includes(mount)).length === 1;
-  const lasting = brokers.flatMap(({ mounts }) => mounts).find((mount) => !isOwnVolume(mount));
+    file.volumes.includes(mount) && started.filter(({ mounts }) => mounts.includes(mount)).length === 1;
+  const lasting = nodes.flatMap(({ mounts }) => mounts).find((mount) => !isOwnVolume(mount));
   const canWipe = lasting === undefined && brokers.length > 1;
   const advice = [
-    `Check that these are the brokers, and that they advertise these addresses: ${brokers.map((each) => `${each.name} at ${addressOf(each)}`).join(', ')}.`,
-    ...(lasting
-      ? [
-          `The tests write to ${lasting}, and do not empty it. With a named volume for each broker they can wipe disks.`,
-        ]
-      : []),
+    `Check that these are the brokers, and that they advertise these addresses: ${brokers.map(({ service, address }) => `${service.name} at ${address}`).join(', ')}. --services names others.`,
+    unused.length > 0 && `Not started, because they need a broker or seem to be one: ${namesOf(unused)}.`,
+    lasting &&
+      `The tests write to ${lasting}, and do not empty it. With a named volume for each broker they can wipe disks.`,
+    waitsAdvice,
   ];
   return {
     subjectFile: subjectFileOf(brokers, canWipe),
     scriptName: 'compose-node',
-    script: scriptOf(path, canWipe ? brokers : [], others),
-    advice: advice.join('\n'),
+    script: scriptOf({ path, project, nodes, canWipe, stages }),
+    advice: advice.filter(Boolean).join('\n'),
   };
 }
 
-const addressOf = ({ port }: Container): string => `127.0.0.1:${port}`;
+const namesOf = (services: readonly Service[]): string => services.map(({ name }) => quoted(name)).join(' ');
 
-function subjectFileOf(brokers: readonly Container[], canWipe: boolean): string {
+/** Naming a service activates its profiles. */
+function withProfilesOf(named: readonly string[], { services, inactive }: ComposeProject): Service[] {
+  const names = named.map((word) => word.split('=')[0]);
+  const wanted = inactive.filter(({ name }) => names.includes(name)).flatMap(({ profiles }) => profiles);
+  return [...services, ...inactive.filter(({ profiles }) => profiles.some((each) => wanted.includes(each)))];
+}
+
+/** Leaves out the brokers of other clusters, and services that depend on a broker, except its proxy. */
+function stagesBefore(brokers: readonly Broker[], all: readonly Service[]): Service[][] {
+  const nodes = brokers.map(({ service }) => service);
+  const isProxy = ({ ports }: Service): boolean =>
+    ports.some((port) => brokers.some(({ address }) => address === addressOf(port)));
+  const needed = new Set([...nodes, ...all.filter(isProxy)]);
+  for (const { dependsOn } of needed)
+    for (const other of all) if (dependsOn.has(other.name)) needed.add(other);
+  const leftOut = [...nodes, ...likelyBrokers(all).filter((each) => !needed.has(each))];
+  const stages: Service[][] = [];
+  for (;;) {
+    const stopped = all.filter((each) => !stages.flat().includes(each));
+    const isBlocked = (service: Service): boolean =>
+      stopped.some(
+        (other) => service.dependsOn.has(other.name) && !(isProxy(service) && nodes.includes(other)),
+      );
+    const next = stopped.filter((each) => !leftOut.includes(each) && !isBlocked(each));
+    if (next.length === 0) return stages;
+    stages.push(next);
+  }
+}
+
+function subjectFileOf(brokers: readonly Broker[], canWipe: boolean): string {
   const commands = [
+    'build',
     'start',
     'stop',
     'kill',
@@ -133,27 +106,53 @@ topology:
   reuse: true
   members:
     brokers:
-${brokers.map((each) => `      - { name: ${JSON.stringify(each.name)}, address: "${addressOf(each)}" }`).join('\n')}
+${brokers.map((each) => `      - { name: ${JSON.stringify(each.service.name)}, address: ${JSON.stringify(each.address)} }`).join('\n')}
+${waits}
 ${brokers.length > 1 ? `${clusterClaims}\n` : ''}`;
 }
 
-function scriptOf(path: string, wiped: readonly Container[], others: readonly Container[]): string {
-  const project = `ktck-${basename(dirname(resolve(path)))
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-')}`;
-  const removals = wiped
-    .filter(({ mounts }) => mounts.length > 0)
+/** The commands that start one stage, and wait for the conditions that other services have on it. */
+function startOf(stage: readonly Service[], started: readonly Service[]): string[] {
+  const awaited = (condition: string): Service[] =>
+    stage.filter(({ name }) => started.some(({ dependsOn }) => dependsOn.get(name) === condition));
+  const healthy = awaited('service_healthy');
+  return [
+    `docker compose up --detach --no-deps ${namesOf(stage)}`,
+    ...(healthy.length > 0 ? [`docker compose up --detach --no-deps --wait ${namesOf(healthy)}`] : []),
+    ...awaited('service_completed_successfully').map(({ name }) => `await_success ${quoted(name)}`),
+  ];
+}
+
+function scriptOf({ path, project, nodes, canWipe, stages }: ScriptParts): string {
+  const started = [...nodes, ...stages.flat()];
+  const removals = nodes
+    .filter(({ mounts }) => canWipe && mounts.length > 0)
     .map(({ name, mounts }) => {
       const names = mounts.map((mount) => quoted(`${project}_${mount}`)).join(' ');
       return `\n    if [ "$KTCK_NODE_NAME" = ${quoted(name)} ]; then docker volume rm ${names}; fi`;
     });
-  const startOthers = `; docker compose up --detach --no-deps ${others.map(({ name }) => quoted(name)).join(' ')}`;
+  const creation = [
+    `docker compose create ${namesOf(started)}`,
+    ...stages.flatMap((stage) => startOf(stage, started)),
+  ];
+  const profiles = new Set(started.flatMap((each) => each.profiles));
+  const variables = [
+    ...(path === undefined ? [] : [`COMPOSE_FILE=${quoted(path)}`]),
+    ...(profiles.size > 0 ? [`COMPOSE_PROFILES=${quoted([...profiles].join())}`] : []),
+    `COMPOSE_PROJECT_NAME=${project}`,
+  ];
   return `#!/bin/sh
 # Acts on the service KTCK_NODE_NAME. The tests have a project of their own, because they delete its volumes.
 set -e
-export COMPOSE_FILE=${quoted(path)} COMPOSE_PROJECT_NAME=${project}
+export ${variables.join(' ')}
+await_success() {
+  code=$(docker wait $(docker compose ps --all --quiet "$1") | sort -u)
+  [ "$code" = 0 ] || { docker compose logs "$1"; echo "The service $1 has ended with code $code." >&2; exit 1; }
+}
 case $1 in
-  create) docker compose create${others.length > 0 ? startOthers : ''} ;;
+  build) docker compose build ;;
+  create)
+    ${creation.join('\n    ')} ;;
   start) docker compose up --detach --no-deps "$KTCK_NODE_NAME" ;;
   stop) docker compose stop --timeout 60 "$KTCK_NODE_NAME" ;;
   kill | pause) docker compose "$1" "$KTCK_NODE_NAME" ;;

@@ -1,6 +1,4 @@
 /** The files of `ktck init broker` and `ktck init cluster`. They start the reference until the user edits them. */
-import { ownCommand } from '../../adapters/common/own-command.ts';
-import { quoted } from '../../conformance/runner/command-line.ts';
 
 /** A subject file with its script, and what to tell the user. */
 export interface Starter {
@@ -19,12 +17,23 @@ export const clusterClaims = `claims:
   # Leave out isr if your broker replicates without in-sync replicas.
   profiles: [protocol, isr]`;
 
-const reference = `${quoted(process.execPath)} ${quoted(ownCommand)} reference`;
+export const waits = `# The longest times until your broker has applied retention to a log, and has compacted it. A case fails
+# after twice the time. Delete a line to leave its cases out.
+waits:
+  retentionMs: 10000
+  compactionMs: 10000`;
+
+export const waitsAdvice =
+  'Cases expect retention and compaction within 10 s. Shorten the intervals of your broker, or change "waits" in the subject file.';
+
+const reference = `"$KTCK_NODEJS" "$KTCK_CLI" reference \\
+  --config log.initial.task.delay.ms=500 --config log.retention.check.interval.ms=500 --config log.cleaner.backoff.ms=500`;
+const build = '  # build: make   # runs once in each command of ktck, so that your current code is tested';
 const scriptName = 'start-node';
-const advice = `They start the reference broker until you put your command into ${scriptName}.`;
+const advice = `They start the reference broker until you put your command into ${scriptName}.\n${waitsAdvice}`;
 
 const variables = `#!/bin/sh
-# Runs one node in the foreground. Its output goes into the report. ktck sets:
+# Runs one node in the foreground. Its output goes into the report through a pipe: flush each line. ktck sets:
 #   KTCK_NODE_ID     its id, from 1
 #   KTCK_LISTEN      host:port, on which it serves clients and which it advertises to them
 #   KTCK_DATA_DIR    the directory for all its data; the same one after a restart`;
@@ -33,8 +42,10 @@ export const brokerStarter: Starter = {
   subjectFile: `${headOf('my-broker')}
 launch:
   argv: [./${scriptName}]
+${build}
 # A broker that keeps its records only in memory has control: [].
 control: [restart, kill, pause]
+${waits}
 `,
   scriptName,
   script: `${variables}
@@ -51,12 +62,14 @@ export const clusterStarter: Starter = {
   subjectFile: `${headOf('my-cluster')}
 launch:
   argv: [./${scriptName}]
+${build}
   # Each name gives each node another free port.
   ports: [peer]
 topology:
   nodes: [3]
 # With wipe, a node returns with an empty KTCK_DATA_DIR.
 control: [restart, kill, pause, wipe]
+${waits}
 ${clusterClaims}
 `,
   scriptName,

@@ -1,13 +1,21 @@
 /** Tests that the files of `ktck init` are valid, and how a Compose file is read. cli/daily-loop.test.ts runs them. */
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { composeExamples, outcomeOf } from '../../tests/support/compose-files.ts';
 import { parseSubjectFile } from '../subjects/subject-file.ts';
 import { composeStarter } from './compose-starter.ts';
+import { brokerStarter, clusterStarter } from './starter.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-init-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+// A `docker` without Compose, which prints its commands. cluster-compose.external.ts has the real Compose.
+const docker = '#!/bin/sh\ncase "$*" in *version) exit 1 ;; wait*) echo $CODE ;; *) echo "$*" ;; esac\n';
+writeFileSync(join(folder, 'docker'), docker, { mode: 0o755 });
+beforeEach(() => void vi.stubEnv('PATH', `${folder}:${process.env.PATH}`));
 
 function fromCompose(text: string) {
   writeFileSync(join(folder, 'compose.yaml'), text);
@@ -44,3 +52,33 @@ test.each([
   ['no service publishes', ''],
   ['expected a Compose file', 'services: { a: { ports: 7 } }'],
 ])('refuses a file: %s', (why, text) => expect(() => fromCompose(text)).toThrow(why));
+
+test.each(composeExamples)('a Compose file with $title', (example) =>
+  expect(outcomeOf(example, folder)).toMatch(example.withoutCompose ?? example.expected),
+);
+
+test('the script builds, and waits for the conditions of depends_on before the brokers start', () => {
+  const { script, commands, advice } = fromCompose(`services:
+  ui: { image: ui, depends_on: [k] }
+  k: { build: ., ports: ['9092:9092'], depends_on: { setup: { condition: service_completed_successfully } } }
+  setup: { image: mc, depends_on: { s3: { condition: service_healthy } } }
+  s3: { image: s3 }`);
+  const run = (word, code = '0') =>
+    spawnSync('sh', ['-c', script, 'sh', word], { env: { ...process.env, CODE: code }, encoding: 'utf8' });
+  expect([commands.build, run('build').stdout]).toEqual(['./compose-node build', 'compose build\n']);
+  expect(run('create')).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/ s3\n.*--wait s3\n.* setup\n$/),
+  });
+  expect(run('create', '3')).toMatchObject({
+    status: 1,
+    stderr: 'The service setup has ended with code 3.\n',
+  });
+  expect(advice).toMatch(/Not started.*: ui\./);
+});
+
+test('the files name no path of this machine, and have the waits for retention and compaction', () => {
+  for (const { script } of [brokerStarter, clusterStarter]) expect(script).not.toMatch(/[ '"]\/\w/);
+  for (const { subjectFile } of [brokerStarter, clusterStarter, fromCompose(compose)])
+    expect(Object.keys(parseSubjectFile('f', subjectFile).waits)).toEqual(['retentionMs', 'compactionMs']);
+});

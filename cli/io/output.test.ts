@@ -159,3 +159,24 @@ test('--rerun-failed without a failure writes its formats, also through a link',
   ).toBe(0);
   expect(read('real.xml')).toMatch(/<testsuites .*tests="0"/);
 });
+
+test.each([
+  [`${run} --profile isr`, 0],
+  [`${run} --profile isr --strict`, 2],
+  [`for i in 2 1; do ${run} --profile isr --strict --shard $i/2 --out part-$i || exit; done`, 0],
+  ['ktck merge part-1 part-2', 2],
+])('the last line says that no case applies: %s gives %i', (line, exitCode) => {
+  const { status, stderr } = sh(line);
+  expect([status, stderr]).toEqual([
+    exitCode,
+    expect.stringMatching(/\nNo selected case applies.*; exit .*\n$/),
+  ]);
+});
+
+test.each(['saved', 'saved/*.json'])('--cases %s runs each scenario', (files) => {
+  const scenario = JSON.stringify({ schemaVersion: 1, model: 'one-partition', steps: [] });
+  sh(`mkdir -p saved; echo '${scenario}' | tee saved/a.json >saved/b.json`);
+  expect(sh(`ktck run --cases ${files} builtin:reference --select 'own/*'`).stderr).toContain(
+    '2 pass; exit 0',
+  );
+});

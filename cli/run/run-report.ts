@@ -17,7 +17,7 @@ import { headerOf, type Invocation, type SubjectFacts } from '../../conformance/
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult, Header, Report, Summary } from '../../conformance/runner/result.ts';
 import type { RunOutcome } from '../../conformance/runner/run.ts';
-import { summarise } from '../../conformance/runner/summary.ts';
+import { hasTestedNothing, summarise } from '../../conformance/runner/summary.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { exitCodes } from '../exit.ts';
 import { toolFacts } from '../tool.ts';
@@ -57,10 +57,12 @@ export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'addres
 function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, claims?: Claims): SubjectRun {
   const { results, leftovers, notRun, leftOut, stoppedEarly, clients } = outcome;
   const judged = summarise(results, leftovers, strict, notRun, leftOut, claims);
+  // Other shards may have the cases that apply, so their merge decides.
+  const isEmpty = strict && !folder.isShard && (results.length === 0 || hasTestedNothing(judged));
   const summary = {
     ...judged,
     ...(clients && { clients }),
-    exitCode: exitCodeOfEnd(judged.exitCode, stoppedEarly),
+    exitCode: exitCodeOfEnd(judged.exitCode || (isEmpty ? undecided : 0), stoppedEarly),
   };
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames } = folder;

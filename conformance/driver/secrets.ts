@@ -1,6 +1,6 @@
 /**
  * The passwords, tokens and keys that this process knows. Whatever a subject says or prints is searched for them before it is shown or
- * stored: as it is, as hex and as base64.
+ * stored: as it is, as hex, as base64, and with the escapes of JSON, URLs, XML and properties files.
  *
  * Shape   each character of a secret becomes `*`, so that lengths and positions in a frame stay. A secret below 8 characters counts only
  *         as a whole word, and one below 4 is not searched for: it would be found in every text.
@@ -8,6 +8,21 @@
 
 const [shortest, shortestInWords] = [4, 8];
 const forms = new Set<string>();
+/** For each secret with characters that an encoder may escape. Encoders differ in which of them they do. */
+const escapedForms = new Map<string, RegExp>();
+/** A longer expression is too large to compile. */
+const longestEscaped = 256;
+const shortEscapes: Readonly<Record<string, string>> = {
+  ' ': '\\+',
+  '\n': '\\\\n',
+  '\r': '\\\\r',
+  '\t': '\\\\t',
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&apos;',
+};
 
 const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
@@ -20,28 +35,55 @@ const base64Forms = (bytes: Buffer): string[] =>
       .slice(Math.ceil((before * 4) / 3), Math.floor(((before + bytes.length) * 4) / 3)),
   );
 
+const hexOf = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
+const inEitherCase = (hex: string): string => `(?:${hex}|${hex.toUpperCase()})`;
+
+/** An expression for all spellings of one character. */
+function spellingsOf(character: string): string {
+  if (isLetterOrDigit(character)) return character;
+  const code = character.codePointAt(0)!;
+  const units = character.split('').map((unit) => hexOf(unit.charCodeAt(0), 4));
+  const bytes = [...Buffer.from(character)].map((byte) => hexOf(byte, 2));
+  const spellings = [
+    shortEscapes[character] ?? [],
+    units.map((unit) => String.raw`\\u${inEitherCase(unit)}`).join(''),
+    bytes.map((byte) => `%${inEitherCase(byte)}`).join(''),
+    `&#0?${code};|&#x${inEitherCase(hexOf(code, 1))};`,
+    String.raw`\\?${units.map((unit) => `\\u${unit}`).join('')}`,
+  ];
+  return `(?:${spellings.flat().join('|')})`;
+}
+
+function keepEscaped(secret: string): void {
+  if (/^[A-Za-z0-9]*$/.test(secret) || escapedForms.has(secret)) return;
+  if (secret.length <= longestEscaped)
+    escapedForms.set(secret, new RegExp([...secret].map(spellingsOf).join(''), 'g'));
+  else forms.add(JSON.stringify(secret).slice(1, -1)).add(encodeURIComponent(Buffer.from(secret).toString()));
+}
+
 export function keepSecret(secret: string | Uint8Array): void {
   if (secret.length < shortest) return;
   const bytes = Buffer.from(secret);
   const hex = bytes.toString('hex');
-  const encoded = [hex, hex.toUpperCase(), ...base64Forms(bytes)].filter(
-    ({ length }) => length >= shortestInWords,
-  );
+  const base64 = base64Forms(bytes).flatMap((form) => [form, form.replaceAll('+', '-').replaceAll('/', '_')]);
+  const encoded = [hex, hex.toUpperCase(), ...base64].filter(({ length }) => length >= shortestInWords);
   for (const form of [latin1(bytes), ...encoded]) forms.add(form);
-  if (typeof secret === 'string') forms.add(secret);
+  if (typeof secret !== 'string') return;
+  forms.add(secret);
+  keepEscaped(secret);
 }
 
 const isLetterOrDigit = (character = ''): boolean => /[A-Za-z0-9]/.test(character);
 
 export function withoutSecrets(text: string): string {
+  const stars = (found: string, at: number): string => {
+    const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + found.length]);
+    return isInWord && found.length < shortestInWords ? found : '*'.repeat(found.length);
+  };
   let hidden = text;
-  for (const form of forms) {
-    if (!hidden.includes(form)) continue;
-    hidden = hidden.replaceAll(form, (_, at: number) => {
-      const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + form.length]);
-      return isInWord && form.length < shortestInWords ? form : '*'.repeat(form.length);
-    });
-  }
+  for (const form of forms) if (hidden.includes(form)) hidden = hidden.replaceAll(form, stars);
+  if (!/[\\%&+]/.test(hidden)) return hidden;
+  for (const form of escapedForms.values()) hidden = hidden.replace(form, stars);
   return hidden;
 }
 

@@ -43,6 +43,10 @@ export class ReportFolder {
     return this.#stored;
   }
 
+  get isShard(): boolean {
+    return this.#header?.invocation.shard !== undefined;
+  }
+
   header(header: Header): void {
     this.#header = header;
     this.#append({ event: 'header', header });

@@ -9,6 +9,7 @@ import { repeatCommand } from '../runner/command-line.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, ClientCell, Summary, Verdict } from '../runner/result.ts';
+import { hasTestedNothing } from '../runner/summary.ts';
 import { Tally } from '../runner/tally.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { harmless, harmlessLines } from '../wire/harmless.ts';
@@ -303,5 +304,6 @@ export function summaryLine(summary: Summary, where: string): string {
     .map(([verdict, count]) => `${count} ${verdict}`);
   if (knownFaults > 0) parts.push(`${knownFaults} known ${knownFaults === 1 ? 'fault' : 'faults'}`);
   if (notRun) parts.push(`${notRun.cases} ${notRun.cases === 1 ? 'case' : 'cases'} not run`);
-  return `${parts.join(', ') || 'no case ran'}; exit ${summary.exitCode}; report: ${where}`;
+  const notice = hasTestedNothing(summary) ? 'No selected case applies, so nothing was tested: ' : '';
+  return `${notice}${parts.join(', ') || 'no case ran'}; exit ${summary.exitCode}; report: ${where}`;
 }

@@ -67,6 +67,11 @@ export function summarise(
   };
 }
 
+/** Whether cases were selected, and none of them applies to the subject or can be tested on it. */
+export const hasTestedNothing = ({ counts }: Pick<Summary, 'counts'>): boolean =>
+  counts.inapplicable + counts.untestable > 0 &&
+  verdicts.every((verdict) => !counts[verdict] || verdict === 'inapplicable' || verdict === 'untestable');
+
 function increase(counts: Counts, verdict: Verdict): void {
   counts[verdict] = (counts[verdict] ?? 0) + 1;
 }

@@ -2,6 +2,7 @@
  * Tests the files for Docker Compose in test-your-cluster.md. The real Docker Compose from conda-forge reads each
  * Compose file and each command line; cluster-compose/docker.ts performs the commands, with the reference as image.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync, execSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,6 +13,7 @@ import { composeStarter } from '../../cli/init/compose-starter.ts';
 import type { SubjectFile } from '../../cli/subjects/subject-keys.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { expectVerdict, fileInGuide, reference, writeScript } from '../support/cluster-guide.ts';
+import { composeExamples, outcomeOf } from '../support/compose-files.ts';
 import { conclude } from '../support/external-session.ts';
 import { fromCondaForge } from '../support/tool-cache.ts';
 import type { Container } from './cluster-compose/docker.ts';
@@ -149,6 +151,7 @@ await conclude(async () => {
     DOCKER_HOST: `unix://${cwd}/no-daemon`,
     DOCKER_CONFIG: join(cwd, 'no-config'),
   });
+  for (const example of composeExamples) assert.match(outcomeOf(example, cwd), example.expected);
   await checkFilesOfGuide();
   await checkFilesOfInit();
   await checkOtherIds();

@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
 
 const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
@@ -105,8 +105,12 @@ function checkGuides(folder: string, node: string): void {
   if (!existsSync(join(/The guides are in (.*)/.exec(help)?.[1] ?? '', 'embed-the-broker.md')))
     throw new Error('--help does not say where the guides are');
   const broken = globSync(['*.md', '{docs,spec}/**/*.md'], { cwd: installed }).flatMap((page) => {
-    const links = readFileSync(join(installed, page), 'utf8').match(/(?<=\]\()[^)#:\s]+(?=[)#])/g) ?? [];
-    return links
+    const text = readFileSync(join(installed, page), 'utf8');
+    const data = (text.match(/(?<=`)dist\/spec[\w/]*(?=`)/g) ?? []).map((path) =>
+      relative(dirname(page), path),
+    );
+    const links = text.match(/(?<=\]\()[^)#:\s]+(?=[)#])/g) ?? [];
+    return [...links, ...data]
       .filter((link) => !existsSync(join(installed, dirname(page), link)))
       .map((link) => `${page}: ${link}`);
   });

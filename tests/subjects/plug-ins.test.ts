@@ -169,3 +169,25 @@ test.each<[string, string | undefined, number, string]>([
   expect(sentenceOf(error)).not.toContain('\n');
   expect(exitCodeOfError(error)).toBe(code);
 });
+
+test('the optional properties of a subject reach the runner, also from a class', async () => {
+  const file = join(folder, 'facts.mjs');
+  const facts = {
+    mostBrokers: 3,
+    controllerCounts: [1],
+    hasOwnControllers: true,
+    linksCarryMetadata: false,
+    limits: { prefix: 'a-' },
+  };
+  writeFileSync(
+    file,
+    `class Broker {
+      name = 'a'; version = '1'; clock = 'real'; capabilities = new Set(); #nodes = [];
+      call() {} diagnostics() {} stop() {} describeNodes() { return this.#nodes; }
+    }
+    export default { adapterVersion: 1, scheme: 'x', open: () => Object.assign(new Broker(), ${JSON.stringify(facts)}) };`,
+  );
+  const subject = await (await loadAdapter(file)).open('x:', {});
+  expect(subject).toMatchObject(facts);
+  expect(subject.describeNodes()).toEqual([]);
+});

@@ -12,6 +12,7 @@ import { repeatCommand } from '../../runner/command-line.ts';
 import { evidenceLines, faultTitle } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../runner/result.ts';
+import { hasTestedNothing } from '../../runner/summary.ts';
 import { isKnownFailure } from '../../runner/verdicts.ts';
 import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
@@ -148,7 +149,14 @@ function prefixOf({ expectation, baselineRow, knownFault }: CaseResult): string 
 }
 
 /** Says why the exit code is not 0 where no single case does. */
-function wholeRun({ notRun }: Summary, cases: readonly CaseResult[]): Entry {
+function wholeRun({ notRun, counts }: Summary, cases: readonly CaseResult[]): Entry {
+  if (!notRun && counts.untestable === 0 && hasTestedNothing({ counts }))
+    return {
+      ...ofRun,
+      name: 'a selected case was tested',
+      outcome: 'error',
+      message: 'no selected case applies',
+    };
   const claimed = cases.filter(({ claimedNotExercised }) => claimedNotExercised);
   const untested = claimed.length > 0 ? claimed : cases.filter(({ verdict }) => verdict === 'untestable');
   const first = untested[0];

@@ -7,7 +7,7 @@
  * Source  the help texts of Docker Compose 5.5.1
  */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -28,6 +28,10 @@ export interface Container {
   /** The name by which others reach it, in each of its networks. */
   readonly networks: Record<string, string | undefined>;
 }
+
+// These need no daemon, so the real program answers.
+if (process.argv.includes('version') || process.argv.includes('config'))
+  process.exit(spawnSync('docker-compose', process.argv.slice(3), { stdio: 'inherit' }).status ?? 1);
 
 const project = JSON.parse(readFileSync('config.json', 'utf8')) as Project;
 const [flag, text] = [{ type: 'boolean' }, { type: 'string' }] as const;
@@ -106,6 +110,7 @@ function setAlias(network: string, service: string, alias: string | undefined): 
 
 const services = Object.keys(project.services);
 const commands: Record<string, (first: string, second: string) => unknown> = {
+  'compose build': () => undefined,
   'compose create': () => services.map(create),
   'compose up': async (service) => await up(service),
   'compose stop': async (service) => await end(service, Number(flags.timeout ?? 10)),

@@ -1,0 +1,33 @@
+/**
+ * Runs the `build` command of a subject file, so that the current code is tested.
+ *
+ * Shape   once in each process, however often the subject is opened.
+ * Errors  `SubjectUnavailable` with the last output of the command.
+ */
+import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import type { NodeSettings } from './launch-options.ts';
+import { nodeEnvironment } from './node-environment.ts';
+import { withOutput } from './own-node.ts';
+import { runInShell } from './shell-command.ts';
+
+const timeoutMs = 3_600_000;
+const keptOutput = 64 * 1024;
+const done = new Set<string>();
+
+export async function buildOnce(
+  { build, cwd, env }: NodeSettings,
+  { progress }: AdapterOptions,
+): Promise<void> {
+  const key = JSON.stringify([build, cwd, env]);
+  if (build === undefined || done.has(key)) return;
+  progress(`Building with ${build} …`);
+  let output = '';
+  const onOutput = (text: string): void => {
+    output = (output + text).slice(-keptOutput);
+  };
+  const fault = await runInShell(build, { cwd, env: nodeEnvironment(env), timeoutMs, onOutput });
+  const lastLines = (count: number): string[] => output.trimEnd().split('\n').slice(-count);
+  if (fault !== undefined)
+    throw new SubjectUnavailable(withOutput(`The build command (${build}) ${fault}.`, { lastLines }));
+  done.add(key);
+}

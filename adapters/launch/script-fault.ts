@@ -1,0 +1,32 @@
+/** Explains why a script that exists cannot run. The system only says "not found" or "permission denied". */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+const largestScriptBytes = 1024 * 1024;
+
+/** A clause for the end of a sentence about the failed command, or an empty text. */
+export function scriptFault([program = '', flag, line = '']: readonly string[], cwd: string): string {
+  const name =
+    flag === '-c' && /\b(ba)?sh$/.test(program) ? line.replace(/^exec /, '').split(' ')[0]! : program;
+  try {
+    const fault = name.includes('/') ? faultOf(name, cwd) : undefined;
+    return fault === undefined ? '' : `, because ${name} ${fault}`;
+  } catch {
+    return ''; // The error of the system already says that the file is missing or unreadable.
+  }
+}
+
+function faultOf(name: string, cwd: string): string | undefined {
+  const path = resolve(cwd, name);
+  const { mode, size } = statSync(path);
+  if ((mode & 0o111) === 0) return `is not executable: run chmod +x ${name}`;
+  if (size > largestScriptBytes) return undefined;
+  const [firstLine, interpreter] = /^#! *(\S+)[^\n]*/.exec(readFileSync(path, 'utf8')) ?? [];
+  if (firstLine?.endsWith('\r')) return 'has CRLF line ends: save it with LF';
+  if (interpreter === undefined || existsSync(resolve(cwd, interpreter))) return undefined;
+  return `names the interpreter ${interpreter}, which does not exist: correct its first line`;
+}
+
+/** A shell and `env` exit with 126 or 127 if they cannot run a program. */
+export const exitText = (code: number | null, argv: readonly string[], cwd: string): string =>
+  `ended with code ${code}${code === 126 || code === 127 ? scriptFault(argv, cwd) : ''}`;

@@ -1,0 +1,190 @@
+/**
+ * The services of a Compose file, as `docker compose config` resolves them. That needs no Docker engine.
+ *
+ * Shape   without Docker Compose a file is read here, unless it uses something that only Compose can resolve.
+ * Errors  `CommandError` 65 for a file that cannot be read, or with volumes that all projects share.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { parse } from 'yaml';
+import { CommandError, exitCodes } from '../exit.ts';
+import { contentOf } from '../io/schema-check.ts';
+import { readText } from '../io/text-input.ts';
+
+interface ComposeFile {
+  readonly include?: unknown;
+  readonly services?: Record<string, ServiceKeys | null>;
+  readonly volumes?: Record<string, { readonly name?: string; readonly external?: unknown } | null>;
+}
+
+type PortKeys =
+  | string
+  | number
+  | {
+      readonly host_ip?: string;
+      readonly published?: string | number;
+      readonly target?: number;
+      readonly protocol?: string;
+    };
+type VolumeKeys = string | { readonly source?: string; readonly read_only?: boolean };
+
+interface ServiceKeys {
+  readonly image?: string;
+  readonly build?:
+    | string
+    | { readonly context?: string; readonly dockerfile?: string; readonly target?: string };
+  readonly extends?: unknown;
+  readonly profiles?: readonly string[];
+  readonly command?: string | readonly string[] | null;
+  readonly environment?: string[] | Record<string, unknown> | null;
+  readonly depends_on?: string[] | Record<string, { readonly condition?: string } | null>;
+  readonly ports?: readonly PortKeys[];
+  readonly volumes?: readonly VolumeKeys[];
+}
+
+export interface Port {
+  /** Absent if it is published on all addresses. */
+  readonly host: string | undefined;
+  readonly published: string;
+  readonly target: string;
+}
+
+export interface Service {
+  readonly name: string;
+  readonly image: string | undefined;
+  /** Equal for services that are built from the same source, whatever their arguments. */
+  readonly build: string | undefined;
+  readonly profiles: readonly string[];
+  /** Its variables as `NAME=value`, and the flags of its command, each with its value. */
+  readonly settings: readonly string[];
+  /** The condition for each service on which it depends. */
+  readonly dependsOn: ReadonlyMap<string, string | undefined>;
+  readonly ports: readonly Port[];
+  /** The named volumes and the paths of the host to which it can write. */
+  readonly mounts: readonly string[];
+}
+
+export interface ComposeProject {
+  /** Those of the active profiles, and those of other profiles. */
+  readonly services: readonly Service[];
+  readonly inactive: readonly Service[];
+  readonly volumes: readonly string[];
+}
+
+const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+
+/** Without a path Compose chooses the files, which may include an override file. */
+export function readComposeProject(path: string | undefined, project: string): ComposeProject {
+  const shown = path ?? usualNames.find(existsSync) ?? usualNames[0]!;
+  const refusal = (why: string): CommandError => new CommandError(exitCodes.badData, `${shown}: ${why}.`);
+  const flags = ['--project-name', project, ...(path === undefined ? [] : ['--file', path])];
+  const hasCompose = spawnSync('docker', ['compose', 'version']).status === 0;
+  const active = hasCompose ? resolved(flags, refusal) : undefined;
+  const file = hasCompose
+    ? resolved([...flags, '--profile', '*'], refusal)
+    : plainFile(shown, path === undefined, refusal);
+  const volumes = Object.entries(file.volumes ?? {});
+  for (const [key, volume] of volumes)
+    if (volume?.external || (volume?.name && volume.name !== `${project}_${key}`))
+      throw refusal(
+        `the tests would change or delete your volume ${key}: use a copy of the file without its "name" and "external"`,
+      );
+  const all = contentOf(
+    () => Object.entries(file.services ?? {}).map(([name, keys]) => serviceOf(name, keys ?? {})),
+    (why) => refusal(`expected a Compose file: ${why}`),
+  ) as Service[];
+  const services = all.filter(({ name, profiles }) => profiles.length === 0 || active?.services?.[name]);
+  return {
+    services,
+    inactive: all.filter((each) => !services.includes(each)),
+    volumes: volumes.map(([key]) => key),
+  };
+}
+
+function resolved(flags: readonly string[], refusal: (why: string) => CommandError): ComposeFile {
+  const words = ['compose', ...flags, 'config', '--format', 'json'];
+  const { status, stdout, stderr, error } = spawnSync('docker', words, {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 26,
+  });
+  if (status !== 0) throw refusal(`docker compose config has failed: ${error?.message ?? stderr.trim()}`);
+  return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
+}
+
+function plainFile(
+  path: string,
+  takesOverride: boolean,
+  refusal: (why: string) => CommandError,
+): ComposeFile {
+  const text = readText(path, 'The Compose file');
+  const file = contentOf(
+    () => parse(text, { merge: true }) ?? {},
+    (why) => refusal(`expected a Compose file: ${why}`),
+  ) as ComposeFile;
+  const services = Object.values(file.services ?? {});
+  const uses = {
+    '"include"': file.include,
+    '"extends"': services.some((keys) => keys?.extends),
+    'variables in ports': services.some((keys) => JSON.stringify(keys?.ports ?? []).includes('$')),
+    'an override file':
+      takesOverride && usualNames.some((name) => existsSync(name.replace('.', '.override.'))),
+  };
+  const [used] = Object.entries(uses).find(([, isUsed]) => isUsed) ?? [];
+  if (used !== undefined)
+    throw refusal(
+      `only Docker Compose can resolve ${used}: install it, so that "docker compose version" works`,
+    );
+  return file;
+}
+
+function serviceOf(name: string, keys: ServiceKeys): Service {
+  const {
+    image,
+    profiles = [],
+    command,
+    environment,
+    depends_on: needed = [],
+    ports = [],
+    volumes = [],
+  } = keys;
+  const build = typeof keys.build === 'string' ? { context: keys.build } : keys.build;
+  const variables = Array.isArray(environment)
+    ? environment
+    : Object.entries(environment ?? {}).map((pair) => pair.join('='));
+  const conditions = Array.isArray(needed)
+    ? needed.map((other) => [other, undefined] as const)
+    : Object.entries(needed).map(([other, how]) => [other, how?.condition] as const);
+  return {
+    name,
+    image,
+    build: build && [build.context ?? '.', build.dockerfile ?? 'Dockerfile', build.target].join(),
+    profiles,
+    settings: [
+      ...variables.map(String),
+      ...[command]
+        .flat()
+        .join(' ')
+        .split(/\s(?=-)/),
+    ],
+    dependsOn: new Map(conditions),
+    ports: ports.flatMap(portOf),
+    mounts: volumes.flatMap(mountOf),
+  };
+}
+
+/** Only a fixed TCP port counts. */
+function portOf(keys: PortKeys): Port[] {
+  const text =
+    typeof keys === 'object'
+      ? `${keys.host_ip ?? ''}:${keys.published}:${keys.target}/${keys.protocol ?? 'tcp'}`
+      : String(keys);
+  const [, host = '', published, target] = /^(?:\[?(.*?)\]?:)?([1-9]\d*):(\d+)(?:\/tcp)?$/.exec(text) ?? [];
+  if (published === undefined || target === undefined) return [];
+  return [{ host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host, published, target }];
+}
+
+function mountOf(keys: VolumeKeys): string[] {
+  if (typeof keys === 'object') return keys.read_only || keys.source === undefined ? [] : [keys.source];
+  const [source, target, modes = ''] = keys.split(':');
+  return target === undefined || modes.split(',').includes('ro') ? [] : [source!];
+}

@@ -1,0 +1,93 @@
+/** Compose files with the brokers that `ktck init compose` must find, with and without Docker Compose. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { composeStarter } from '../../cli/init/compose-starter.ts';
+import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
+
+interface ComposeExample {
+  readonly title: string;
+  readonly services: string;
+  readonly named?: readonly string[];
+  /** Matches the result of `outcomeOf`. */
+  readonly expected: RegExp;
+  readonly withoutCompose?: RegExp;
+}
+
+const two = (line: (n: number) => string): string => [1, 2].map(line).join('\n');
+const plain = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'] }`);
+const both = /^k1=127.0.0.1:19091 k2=127.0.0.1:19092;/;
+const clusters = two((n) => `k${n}: { image: k, ports: ['1909${n}:9092'], environment: [CLUSTER_ID=c${n}] }`);
+const proxy = "proxy: { image: p, ports: ['19091:19091', '19092:19092'], depends_on: [k1] }";
+const behindProxy = `${two((n) => `k${n}: { image: k }`)}\n${proxy}`;
+
+export const composeExamples: readonly ComposeExample[] = [
+  {
+    title: 'variables in ports',
+    services: `${two((n) => `k${n}: { image: k, ports: ['\${P${n}:-1909${n}}:9092'] }`)}\nui: { image: ui, ports: ['8080:8080'] }`,
+    expected: both,
+    withoutCompose: /only Docker Compose can resolve variables/,
+  },
+  {
+    title: 'builds that differ in their arguments',
+    services: two((n) => `k${n}: { build: { context: ., args: [ID=${n}] }, ports: ['1909${n}:9092'] }`),
+    expected: both,
+  },
+  {
+    title: 'one service that builds the image of all',
+    services: plain.replace('{', '{ build: .,'),
+    expected: both,
+  },
+  { title: 'Prometheus', services: `${plain}\np: { image: p, ports: ['9090:9090'] }`, expected: both },
+  {
+    title: 'a listener for containers, and one for the host',
+    services: two(
+      (n) =>
+        `k${n}: { image: k, ports: ['2909${n}:9092', '1909${n}:1909${n}'], environment: { KAFKA_ADVERTISED_LISTENERS: 'A://k${n}:9092,B://localhost:1909${n}' } }`,
+    ),
+    expected: both,
+  },
+  {
+    title: 'one port on several addresses',
+    services: two((n) => `k${n}: { image: k, ports: ['127.0.0.${n}:9092:9092'] }`),
+    expected: /^k1=127.0.0.1:9092 k2=127.0.0.2:9092;/,
+  },
+  {
+    title: 'an advertised proxy',
+    services: `${two((n) => `k${n}: { image: k, command: --advertise localhost:1909${n} }`)}\n${proxy}`,
+    expected: both,
+  },
+  { title: 'an unknown proxy', services: behindProxy, expected: /proxy publishes the ports .*--services/ },
+  {
+    title: 'named addresses of a proxy',
+    services: behindProxy,
+    named: ['k1=127.0.0.1:19091', 'k2=127.0.0.1:19092'],
+    expected: /19092; create k1 k2 proxy$/,
+  },
+  { title: 'two clusters', services: clusters, expected: /--services k1\n +--services k2$/ },
+  {
+    title: 'one of two clusters',
+    services: clusters,
+    named: ['k2'],
+    expected: /^k2=127.0.0.1:19092; create k2$/,
+  },
+  {
+    title: 'a profile',
+    services: plain.replaceAll('{', '{ profiles: [a],'),
+    named: ['k1', 'k2'],
+    expected: both,
+  },
+  { title: 'a wrong name', services: plain, named: ['k3'], expected: /no service "k3".* has k1, k2/ },
+];
+
+/** The brokers and the services that are created, or the refusal. */
+export function outcomeOf({ services, named }: ComposeExample, folder: string): string {
+  const path = join(folder, 'example.yaml');
+  writeFileSync(path, `services:\n${services.replace(/^/gm, '  ')}`);
+  try {
+    const { subjectFile, script } = composeStarter(path, named);
+    const brokers = parseSubjectFile(path, subjectFile).topology!.members!.brokers!;
+    return `${brokers.map(({ name, address }) => `${name}=${address}`).join(' ')}; ${/create( \w+)+/.exec(script)![0]}`;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
