@@ -78,7 +78,7 @@ function onlyCluster(all: readonly Service[]): string[] {
   if (clusters.length === 0)
     throw new CommandError(
       exitCodes.badData,
-      "In the Compose file no service publishes a fixed port: give each broker one, like ports: ['19091:9092'].",
+      "In the Compose file no service publishes a fixed port: give each broker one, like ports: ['19091:9092']. Name brokers of a profile with --services.",
     );
   if (clusters.length === 1) return clusters[0]!;
   const choices = clusters.map((names) => `\n  --services ${names.join()}`).join('');

@@ -73,16 +73,21 @@ export interface ComposeProject {
 
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
-/** Without a path Compose chooses the files, which may include an override file. */
-export function readComposeProject(path: string | undefined, project: string): ComposeProject {
+/** Without a path Compose chooses the files, which may include an override file. `names` may be of inactive services. */
+export function readComposeProject(
+  path: string | undefined,
+  project: string,
+  names: readonly string[],
+): ComposeProject {
   const shown = path ?? usualNames.find(existsSync) ?? usualNames[0]!;
   const refusal = (why: string): CommandError => new CommandError(exitCodes.badData, `${shown}: ${why}.`);
   const flags = ['--project-name', project, ...(path === undefined ? [] : ['--file', path])];
   const hasCompose = spawnSync('docker', ['compose', 'version']).status === 0;
   const active = hasCompose ? resolved(flags, refusal) : undefined;
-  const file = hasCompose
+  const needsProfiles = active && names.some((name) => !active.services?.[name]);
+  const file = needsProfiles
     ? resolved([...flags, '--profile', '*'], refusal)
-    : plainFile(shown, path === undefined, refusal);
+    : (active ?? plainFile(shown, path === undefined, refusal));
   const volumes = Object.entries(file.volumes ?? {});
   for (const [key, volume] of volumes)
     if (volume?.external || (volume?.name && volume.name !== `${project}_${key}`))
@@ -101,13 +106,25 @@ export function readComposeProject(path: string | undefined, project: string): C
   };
 }
 
+/** Compose repeats its warning for each use of an unset variable. */
+const withoutRepeats = (output: string): string =>
+  [
+    ...new Set(
+      output
+        .replace(/^time=\S+ /gm, '')
+        .trim()
+        .split('\n'),
+    ),
+  ].join('\n');
+
 function resolved(flags: readonly string[], refusal: (why: string) => CommandError): ComposeFile {
   const words = ['compose', ...flags, 'config', '--format', 'json'];
   const { status, stdout, stderr, error } = spawnSync('docker', words, {
     encoding: 'utf8',
     maxBuffer: 2 ** 26,
   });
-  if (status !== 0) throw refusal(`docker compose config has failed: ${error?.message ?? stderr.trim()}`);
+  if (status !== 0)
+    throw refusal(`docker compose config has failed: ${error?.message ?? withoutRepeats(stderr)}`);
   return contentOf(() => JSON.parse(stdout), refusal) as ComposeFile;
 }
 

@@ -23,8 +23,9 @@ interface ScriptParts {
 export function composeStarter(path: string | undefined, named: readonly string[] = []): Starter {
   const folder = basename(resolve(dirname(path ?? '.')));
   const project = `ktck-${folder.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`;
-  const file = readComposeProject(path, project);
-  const services = withProfilesOf(named, file);
+  const names = named.map((word) => word.split('=')[0]!);
+  const file = readComposeProject(path, project, names);
+  const services = withProfilesOf(names, file);
   const brokers = brokersOf(services, named);
   const nodes = brokers.map(({ service }) => service);
   const stages = stagesBefore(brokers, services);
@@ -52,8 +53,7 @@ export function composeStarter(path: string | undefined, named: readonly string[
 const namesOf = (services: readonly Service[]): string => services.map(({ name }) => quoted(name)).join(' ');
 
 /** Naming a service activates its profiles. */
-function withProfilesOf(named: readonly string[], { services, inactive }: ComposeProject): Service[] {
-  const names = named.map((word) => word.split('=')[0]);
+function withProfilesOf(names: readonly string[], { services, inactive }: ComposeProject): Service[] {
   const wanted = inactive.filter(({ name }) => names.includes(name)).flatMap(({ profiles }) => profiles);
   return [...services, ...inactive.filter(({ profiles }) => profiles.some((each) => wanted.includes(each)))];
 }
@@ -82,7 +82,6 @@ function stagesBefore(brokers: readonly Broker[], all: readonly Service[]): Serv
 
 function subjectFileOf(brokers: readonly Broker[], canWipe: boolean): string {
   const commands = [
-    'build',
     'start',
     'stop',
     'kill',

@@ -7,7 +7,7 @@ import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { isViolation } from '../../conformance/runner/checks.ts';
-import { loadCases } from '../../conformance/runner/suite.ts';
+import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { drawLimitations } from '../../conformance/self/limited/catalogue.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
@@ -24,6 +24,9 @@ test.each([
   ['hides:InitProducerId,hides:DeleteRecords,refuses-assignments', 'isr/uncommitted-records', 'pass'],
   ['hides:DeleteTopics,ignores:retention.ms', 'guarantees/every-broker', 'pass'],
   ['max:Metadata:7,hides:OffsetForLeaderEpoch', 'guarantees/leader-epochs', 'pass'],
+  ['max:Produce:3,max:Fetch:4,hides:InitProducerId,hides:ListOffsets', 'properties/one-partition', 'pass'],
+  ['hides:CreatePartitions,hides:IncrementalAlterConfigs', 'properties/topics', 'pass'],
+  ['hides:DeleteTopics,hides:DescribeConfigs', 'properties/topics-with-faults', 'pass'],
   ['max:Metadata:1', 'metadata/agrees-with-itself', 'pass'],
   ['max:Metadata:7,max:CreateTopics:4', 'protocol/fields-committed-offset', 'pass'],
   ['min:InitProducerId:5', 'guarantees/transactions', 'pass'],
@@ -52,7 +55,7 @@ test.each([
   ['ignores:min.insync.replicas', 'isr/below-minimum', 'ISR-021,ISR-005'],
 ])('with %s, %s gives %s', limits, async (text, id, expected) => {
   const names = text.split(',');
-  const [definition] = await loadCases([id]);
+  const definition = (await loadSuite()).find((each) => each.id === id);
   const [result] = await runLimited({ names, brokers: 1 }, briefly(definition!, names));
   const violated = new Set(result!.checks.filter(isViolation).map(({ req }) => req));
   expect([...violated].join() || result!.verdict, lineOf(result!)).toBe(expected);

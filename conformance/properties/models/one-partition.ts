@@ -3,6 +3,7 @@
  *
  * Units   a place in the partition is thousandths of its records. An age is milliseconds before the newest time of the scenario.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -11,6 +12,7 @@ import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
+import { needing, serves } from '../scenarios/served-steps.ts';
 
 const oldestMs = 2_000;
 /** From these versions on a batch may use zstd. */
@@ -77,13 +79,18 @@ function expectRefused(
   stage.advise('PRD-029', 'the base offset of a refused batch', baseOffset, -1n);
 }
 
+type Codec = (typeof codecs)[number];
+
+const servedCodec = ({ stage }: State, codec: Codec): Codec =>
+  codec !== 'zstd' || (serves(stage, 'Produce', 7) && serves(stage, 'Fetch', 10)) ? codec : 'none';
+
 const producerField = oneOf(null, 0, 1, 2);
 
 const write = stepKind(16, { ...content, producer: producerField }, async (state: State, step) => {
-  const producer = step.producer === null ? undefined : state.producers[step.producer]!;
+  const producer = step.producer === null ? undefined : state.producers[step.producer];
   const records = newRecords(state, step.size, step.ageMs);
   const numbered = producer && { ...producer.identity, baseSequence: producer.sequence };
-  const bytes = batch(records, { codec: step.codec, ...numbered });
+  const bytes = batch(records, { codec: servedCodec(state, step.codec), ...numbered });
   const baseOffset = endOf(state);
   state.stage.check(
     'PRD-007.1',
@@ -128,13 +135,13 @@ const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (s
 const flaw = oneOf('checksum', 'count', 'gap');
 
 const writeFlawed = stepKind(5, { ...content, producer: between(0, 2), flaw }, async (state: State, step) => {
-  const { identity, sequence } = state.producers[step.producer]!;
+  const { identity, sequence = 0 } = state.producers[step.producer] ?? {};
   // A partition that does not know the producer accepts any sequence.
   if (step.flaw === 'gap' && sequence === 0) return;
   const bytes = batch(newRecords(state, step.size, step.ageMs), {
     ...identity,
-    codec: step.codec,
-    baseSequence: sequence + (step.flaw === 'gap' ? 3 : 0),
+    codec: servedCodec(state, step.codec),
+    ...(identity && { baseSequence: sequence + (step.flaw === 'gap' ? 3 : 0) }),
     ...(step.flaw === 'count' ? { recordsCount: step.size + 1 } : {}),
   });
   const result = await produce(
@@ -269,16 +276,16 @@ export const onePartition: Model<State> = {
     'LOF-003',
     'LOF-004',
   ],
-  apis: { Produce: 7, Fetch: 10, ListOffsets: 1, InitProducerId: 0 },
+  apis: { Produce: 3, Fetch: 4 },
   steps: {
     write,
     'write-at-once': racing(writeAtOnce),
     'write-flawed': writeFlawed,
-    retry,
+    retry: needing('InitProducerId', 0, retry),
     fetch,
     'fetch-beyond': fetchBeyond,
-    'list-end': listEnd,
-    'list-time': listTime,
+    'list-end': needing('ListOffsets', 1, listEnd),
+    'list-time': needing('ListOffsets', 1, listTime),
   },
 
   async begin(stage) {
@@ -286,7 +293,7 @@ export const onePartition: Model<State> = {
     const topic = stage.topicName();
     await client.createTopic(topic);
     const producers: Producer[] = [];
-    while (producers.length < 3)
+    while (producers.length < 3 && serves(stage, 'InitProducerId'))
       producers.push({ identity: await client.initProducerId(), batches: [], sequence: 0 });
     const newest = (await wallClock(client)) - BigInt(oldestMs / 2);
     return { stage, topic, newest, log: [], producers, built: 0 };

@@ -3,6 +3,7 @@
  *
  * Shape   brokers learn of a change with a delay, so the model waits for what it expects. After every request it compares both topics.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -18,6 +19,7 @@ import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-req
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
+import { serves } from '../scenarios/served-steps.ts';
 
 const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
 /** Valid for each of these settings, the default of none, and too large to make a record expire. */
@@ -74,11 +76,17 @@ const absent = 'no such topic';
 
 type Shape = typeof absent | { readonly partitions: number; readonly settings: Settings };
 
-async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
+const hasSettings = (stage: Stage): boolean => serves(stage, 'DescribeConfigs', 1);
+
+const canConfigure = (stage: Stage): boolean =>
+  hasSettings(stage) && (serves(stage, 'IncrementalAlterConfigs') || serves(stage, 'AlterConfigs'));
+
+async function describe(stage: Stage, slot: Slot): Promise<{ id?: unknown; shape: Shape }> {
+  const { client } = stage;
   const asked = { topics: [{ name: slot.name }], allowAutoTopicCreation: false };
   const found = topicNamed(await client.call('Metadata', client.version('Metadata', 12), asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
-  const settings = [...(await described(client, TOPIC, slot.name, names))]
+  const settings = [...(hasSettings(stage) ? await described(client, TOPIC, slot.name, names) : [])]
     .filter(
       ([key, { value }]) =>
         [...values, invalid].includes(value as string) &&
@@ -162,7 +170,7 @@ function setAll(slot: Slot, settings: Settings): void {
 }
 
 function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated = false): Request {
-  const configs = distinct(step.settings, (each) => each.name);
+  const configs = hasSettings(stage) ? distinct(step.settings, (each) => each.name) : [];
   const topics = [aTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
   return [
     'CreateTopics',
@@ -174,6 +182,7 @@ function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated 
 async function created(state: State, step: Creation): Promise<void> {
   const slot = state.slots[step.topic]!;
   slot.topic = { records: Array.from({ length: step.partitions }, () => 0), settings: {} };
+  if (!hasSettings(state.stage)) return await verify(state, 'GUA-002');
   setAll(slot, Object.fromEntries(step.settings.map((each) => [each.name, each.value])));
   const inherited = [...slot.ofDeleted].filter(
     (key) => !slot.mayReturn.has(key) && !(key in slot.topic!.settings),
@@ -225,6 +234,7 @@ const createTwice = stepKind(2, creation, async (state: State, step) => {
 });
 
 const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: State, step) => {
+  if (!serves(state.stage, 'DeleteTopics', 1)) return;
   const { client, version } = state.stage;
   const slot = state.slots[step.topic]!;
   const ask = async (): Promise<unknown> =>
@@ -240,6 +250,7 @@ const grow = stepKind(
   4,
   { topic, count: between(1, 4), validateOnly, version: between(0, 3) },
   async (state: State, step) => {
+    if (!serves(state.stage, 'CreatePartitions')) return;
     const { client, version } = state.stage;
     const { name: topicName, topic: known } = state.slots[step.topic]!;
     const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;
@@ -260,8 +271,9 @@ function changeOf(
   isOnlyValidated = false,
 ): [Request, Settings | undefined] {
   const { name: resourceName, topic: known } = slots[step.topic]!;
-  const replaces = step.api === 'AlterConfigs' && stage.client.versions(step.api) !== undefined;
-  const api = replaces ? step.api : 'IncrementalAlterConfigs';
+  const replaces =
+    !serves(stage, 'IncrementalAlterConfigs') || (step.api === 'AlterConfigs' && serves(stage, step.api));
+  const api = replaces ? 'AlterConfigs' : 'IncrementalAlterConfigs';
   const changes = distinct(step.changes, (each) => each.name);
   const configs = replaces
     ? changes.filter(({ value }) => value !== null)
@@ -277,7 +289,7 @@ function changeOf(
 
 const configure = stepKind(8, { ...changing, validateOnly }, async (state: State, step) => {
   const slot = state.slots[step.topic]!;
-  if (slot.topic === undefined) return;
+  if (slot.topic === undefined || !canConfigure(state.stage)) return;
   const [request, settings] = changeOf(state, step, step.validateOnly);
   const requirement = step.validateOnly ? 'CFG-010' : request[0] === 'AlterConfigs' ? 'CFG-009' : 'CFG-007';
   await expectCode(state, settings ? requirement : 'CFG-011', settings ? 0 : 40, asking(state, request));
@@ -358,7 +370,7 @@ async function interruptAndRepeat(state: State, fault: Interruption, request: Re
   );
 }
 
-/** The change is a creation if the topic does not exist. */
+/** The change is a creation if the topic does not exist, or cannot be configured. */
 const duringChange = interruptions(
   'change',
   { ...changing, ...creation },
@@ -367,6 +379,8 @@ const duringChange = interruptions(
     if (slot.topic === undefined) {
       await interruptAndRepeat(state, fault, createRequest(state, step));
       await created(state, step);
+    } else if (!canConfigure(state.stage)) {
+      await interruptAndRepeat(state, fault, createRequest(state, step));
     } else {
       const [request, settings] = changeOf(state, {
         ...step,
@@ -399,16 +413,16 @@ export const topics: Model<State> = {
     'CFG-038',
     'PRD-007',
   ],
-  apis: {
-    Metadata: 4,
-    CreateTopics: 2,
-    DeleteTopics: 1,
-    CreatePartitions: 0,
-    DescribeConfigs: 1,
-    IncrementalAlterConfigs: 0,
-  },
+  apis: { Metadata: 4, CreateTopics: 2 },
   since: '3.3',
-  steps: { create, 'create-twice': racing(createTwice), delete: remove, grow, configure, write },
+  steps: {
+    create,
+    'create-twice': racing(createTwice),
+    delete: remove,
+    grow,
+    configure,
+    write,
+  },
   faults: { checks: ['GUA-010', 'LOG-012'], steps: duringChange },
 
   begin: async (stage) => ({
@@ -422,5 +436,5 @@ export const topics: Model<State> = {
     })),
   }),
 
-  end: async (state) => await verify(state, 'CFG-007'),
+  end: async (state) => await verify(state, canConfigure(state.stage) ? 'CFG-007' : 'GUA-002'),
 };

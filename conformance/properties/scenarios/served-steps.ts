@@ -1,0 +1,19 @@
+/** A model leaves out the steps whose API the subject does not serve, and its result says so. */
+import type { Stage, StepKind } from './model.ts';
+
+export function serves({ client, leaveOut }: Stage, api: string, since = 0): boolean {
+  const isServed = (client.versions(api)?.max ?? -1) >= since;
+  if (!isServed) leaveOut(`steps that need ${api}${since > 0 ? ` v${since}` : ''}`);
+  return isServed;
+}
+
+export const needing = <State extends { readonly stage: Stage }>(
+  api: string,
+  since: number,
+  kind: StepKind<State>,
+): StepKind<State> => ({
+  ...kind,
+  async perform(state, values) {
+    if (serves(state.stage, api, since)) await kind.perform(state, values);
+  },
+});
