@@ -89,7 +89,7 @@ export const committedOffsetMutants: readonly Mutant[] = [
     file: shard,
     from: '([topic]) => topics.has(topic)',
     to: '() => false',
-    killedBy: 'committed-offsets/deleted',
+    killedBy: 'committed-offsets/deleted-topic',
   },
   {
     id: 'GOF-010-a',

@@ -324,16 +324,20 @@ function axisValues(axis: Axis, session: Session): readonly (string | number | b
   const range = session.common(axis.api);
   if (!range) return [];
   const from = Math.max(range.min, axis.from ?? range.min);
-  const to = Math.min(range.max, axis.to ?? range.max);
+  const to = Math.min(range.max, axis.to ?? range.max, hasOnlyLowest(axis) ? from : range.max);
   return Array.from({ length: Math.max(0, to - from + 1) }, (_, i) => from + i);
 }
+
+/** Whether `firstOfEachAxis` has left only the lowest version that the subject offers. */
+export const hasOnlyLowest = (axis: Axis): boolean => 'onlyLowest' in axis;
 
 /** The case with only the first value of each axis, for short runs over many cases. */
 export function firstOfEachAxis(definition: CaseDefinition, release: string): CaseDefinition {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]): [string, Axis] => {
     if (!('api' in axis)) return [name, axis.slice(0, 1)];
     const lowest = Math.max(axis.from ?? 0, specifiedRange(axis.api, release)?.min ?? 0);
-    return [name, { ...axis, to: lowest }];
+    const brief = { ...axis, from: lowest, onlyLowest: true };
+    return [name, brief];
   });
   return { ...definition, axes: Object.fromEntries(axes) };
 }

@@ -5,9 +5,11 @@
  *         the last round has all other values. Within a round, cases share clusters as in any run.
  * Units   milliseconds
  */
+
 import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import type { Durations } from './durations.ts';
+import { hasOnlyLowest } from './plan.ts';
 
 export interface Round {
   readonly cases: readonly CaseDefinition[];
@@ -83,5 +85,6 @@ function lengthOf(axis: Axis, release: string): number {
   if (!('api' in axis)) return axis.length;
   const range = specifiedRange(axis.api, release);
   if (range === undefined) return 0;
+  if (hasOnlyLowest(axis)) return 1;
   return Math.min(range.max, axis.to ?? range.max) - Math.max(range.min, axis.from ?? range.min) + 1;
 }

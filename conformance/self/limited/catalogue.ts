@@ -6,7 +6,7 @@
 import { configDefinition } from '../../../spec/protocol/configs.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import { specifiedRange } from '../../driver/ranges.ts';
-import { smallFaults } from './faults.ts';
+import { seriousFaults, smallFaults } from './faults.ts';
 import type { Limitation } from './limitation.ts';
 import {
   forcedFactor,
@@ -25,12 +25,19 @@ const placements: Readonly<Record<string, Limitation>> = {
   'forces-factor': forcedFactor,
   'hides-replicas': hiddenReplicas,
 };
-const faults = Object.entries(smallFaults).map(([name, fault]) => [`fault:${name}`, fault] as const);
+const faults = Object.entries({ ...smallFaults, ...seriousFaults }).map(
+  ([name, fault]) => [`fault:${name}`, fault] as const,
+);
 const ids: Readonly<Record<string, Limitation>> = {
   'other-ids': otherNodeIds,
   'other-client-ids': { apis: [], hasOtherClientIds: true },
 };
-const fixed = new Map([...Object.entries(placements), ...Object.entries(ids), ...faults]);
+const fixed = new Map<string, Limitation>([
+  ['lists-missing-apis', { apis: [], listsMissingApis: true }],
+  ...Object.entries(placements),
+  ...Object.entries(ids),
+  ...faults,
+]);
 
 export const limitationForms: readonly string[] = [
   ...['hides:API', 'min:API:VERSION', 'max:API:VERSION'],
@@ -94,7 +101,9 @@ const families: readonly (readonly string[])[] = [
   ['clamps:segment.bytes:1048576', 'clamps:segment.ms:600000'],
   Object.keys(placements),
   Object.keys(ids),
-  faults.map(([name]) => name),
+  ['admits-at-once', 'no-log-start', 'null-metadata', 'refused-at-zero', 'no-cleaner', 'no-retention'].map(
+    (name) => `fault:${name}`,
+  ),
 ];
 
 export const drawableLimitations: readonly string[] = families.flat();

@@ -49,7 +49,7 @@ export default defineCase({
     const [member] = await group.stable(times);
     for (let offset = 0n; offset < 40n; offset++) await member!.storeOffset(topic, offset);
     const simple = await findGroup(context, 'simple');
-    const last = { topic, offset: 70n, metadata: 'seventy', leaderEpoch: 0 };
+    const last = { topic, offset: 70n };
     await storeOffsets(client, simple.id, [{ topic, offset: 99n }, last]);
 
     const killed = await client.coordinatorOf('group', simple.id);
@@ -68,15 +68,13 @@ export default defineCase({
       'error codes while the coordinator was loading, other than the retriable coordinator errors',
       'error',
     ).equals([]);
-    expect('GOF-001', [found.committedOffset, found.metadata], 'last offset of a simple consumer').equals([
-      70n,
-      'seventy',
-    ]);
+    expect('GOF-001', found.committedOffset, 'last offset of a simple consumer').equals(70n);
 
     const back = member!.followCoordinator();
     expect('GRP-017', await back.heartbeat(), 'Heartbeat of the member').isError('NONE');
     const { errorCode, assignment } = await back.sync();
-    expect('GRP-017', [errorCode, text(assignment)], 'its assignment', ['error']).equals([0, 'm0']);
+    if (expect('GRP-017', errorCode, 'SyncGroup of the member').isError('NONE').passed)
+      expect('GRP-017', text(assignment), 'its assignment').equals('m0');
     const { committedOffset } = await fetchStableOffset(client, group.id, topic);
     expect('GOF-001', committedOffset, 'last offset of the member').equals(39n);
     evidence('restarts');

@@ -5,10 +5,10 @@ import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'committed-offsets/deleted',
-  why: 'An offset that outlives its topic would let a consumer skip the records of the next one.',
-  checks: ['GOF-009', 'GOF-012'],
-  apis: { ...groupApis, ...offsetApis, OffsetDelete: 0, DeleteTopics: 0 },
-  minEvidence: { deleted: 2 },
+  why: 'A consumer whose offset is deleted while it reads would start again elsewhere.',
+  checks: ['GOF-012'],
+  apis: { ...groupApis, ...offsetApis, OffsetDelete: 0 },
+  minEvidence: { deleted: 1 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
@@ -34,16 +34,6 @@ export default defineCase({
     const offsetOf = async (topic: string) => (await fetchOffset(client, group.id, topic)).committedOffset;
     expect('GOF-012.2', [await offsetOf(read), await offsetOf(left)], 'offsets after it').equals([4n, -1n]);
     evidence('deleted');
-
     await member!.leave();
-    await client.deleteTopic(read);
-    await client.createTopic(read);
-    const offset = await client.eventually(
-      async () => await offsetOf(read),
-      (found) => found === -1n,
-      { timeoutMs: 10_000 },
-    );
-    expect('GOF-009.1', offset, 'offset of the topic that was created again').equals(-1n);
-    evidence('deleted');
   },
 });

@@ -6,6 +6,7 @@ import {
   groupApis,
   type Member,
   type MemberOptions,
+  subscription,
 } from '../../testkit/groups/classic-member.ts';
 import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
@@ -13,6 +14,7 @@ const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
 const short = { ...long, sessionTimeoutMs: shortSessionMs };
 /** Far more than the short session, and far less than the rebalance timeout. */
 const patienceMs = 40_000;
+const changedProtocols = [{ name: 'range', metadata: subscription('changed') }];
 
 export default defineCase({
   id: 'groups/gone-in-a-rebalance',
@@ -21,17 +23,18 @@ export default defineCase({
   apis: { ...groupApis, JoinGroup: 1, DescribeGroups: 0 },
 
   async run(context) {
-    const { client, expect, untestable } = context;
+    const { client, expect } = context;
     const memberIds = async (group: Group): Promise<unknown[]> =>
       rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
-    /** A group in which the leader has joined again, and waits for the other member. */
+    /** A group in which the first member has joined again, and waits for the other member. */
     const waitingFor = async (name: string, options: MemberOptions): Promise<[Member, Member]> => {
       const members = await (await findGroup(context, name)).stable(long, options);
-      const [leader, other] = members as [Member, Member];
-      if (leader.joined.leader !== leader.id) untestable('the first member is not the leader');
-      await leader.sendJoin();
+      const [staying, other] = members as [Member, Member];
+      // An unchanged JoinGroup starts a rebalance only if the leader sends it.
+      if (staying.joined.leader !== staying.id) staying.options = { ...long, protocols: changedProtocols };
+      await staying.sendJoin();
       await other.heartbeatUntilError();
-      return [leader, other];
+      return [staying, other];
     };
     const expectAlone = async (leader: Member, what: string): Promise<void> => {
       const joined = await leader.poll(patienceMs);

@@ -13,13 +13,17 @@ export default defineCase({
   async run(context) {
     const { client, expect, untestable } = context;
     const group = await findGroup(context);
-    const [leader, former] = [await group.member(), await group.member({ instanceId: 'static' })];
-    await group.gather([leader, former]);
-    if (leader.joined.leader !== leader.id) untestable('the first member is not the leader');
+    const pair = [
+      await group.member({ instanceId: 'first' }),
+      await group.member({ instanceId: 'second' }),
+    ] as const;
+    await group.gather(pair);
+    const [leader, former, instanceId] =
+      pair[0].joined.leader === pair[0].id ? [pair[0], pair[1], 'second'] : [pair[1], pair[0], 'first'];
 
     await former.sendSync();
     if ((await former.poll(arrivalMs)) !== undefined) untestable('SyncGroup does not wait for the leader');
-    const next = await group.member({ instanceId: 'static' });
+    const next = await group.member({ instanceId });
     await next.sendJoin();
     // The join also starts a rebalance (GRP-009).
     const synced = await former.receiveSync();
@@ -33,7 +37,7 @@ export default defineCase({
       (state) => state === 'PreparingRebalance',
     );
     if (reached !== 'PreparingRebalance') untestable('the JoinGroup of the new client does not wait');
-    const members = [{ memberId: '', groupInstanceId: 'static' }];
+    const members = [{ memberId: '', groupInstanceId: instanceId }];
     await client.call('LeaveGroup', { groupId: group.id, members });
     const joined = await next.receiveJoin();
     expect('GRP-037', joined.errorCode, 'error code of the JoinGroup that waited').isError(

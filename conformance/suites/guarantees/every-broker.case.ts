@@ -32,17 +32,19 @@ async function expectBack(
   for (const node of brokers.running) {
     const view = await brokers.eventually(
       async () => await viewOf(brokers, topic, node),
-      (found) => isListed(found, back) && isInSync(found),
+      (found) => isListed(found, back) && (brokers.hasIncompleteIsr || isInSync(found)),
     );
-    expect('GUA-008', view && isListed(view, back), `broker ${node} lists the returned broker ${back}`)
-      .equals(true)
-      .orStop();
-    const behind = view!.partitions.filter(
+    expect(
+      'GUA-008',
+      view && isListed(view, back),
+      `broker ${node} lists the returned broker ${back}`,
+    ).equals(true);
+    if (!view || brokers.hasIncompleteIsr) continue;
+    const behind = view.partitions.filter(
       ({ replicas, isr }) => replicas.includes(back) && !isr.includes(back),
     );
-    expect('GUA-009', behind, `partitions without broker ${back} in sync, at broker ${node}`)
-      .equals([])
-      .orStop();
+    expect('GUA-009', behind, `partitions without broker ${back} in sync, at broker ${node}`).equals([]);
+    brokers.hasIncompleteIsr = behind.length > 0 || !isListed(view, back);
   }
 }
 
@@ -85,7 +87,7 @@ export default defineCase({
       if (traffic.leader === node) await traffic.killLeader();
       else {
         await brokers.kill(node);
-        const record = await brokers.eventually(traffic.tryWrite);
+        const record = await brokers.afterFailover(traffic.tryWrite);
         expect('GUA-062', record, `an acknowledged record without follower ${node}`).isPresent().orStop();
         evidence('lostFollowers');
       }

@@ -1,4 +1,6 @@
-import { defineCase } from '../../case.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Outcome } from '../../driver/expect.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
@@ -9,6 +11,53 @@ import { Commits, commitApis, commitRequest, offsetsOf } from '../../testkit/gro
 const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */
 const sessionTimeoutMs = 240_000;
+
+/** The requirements that say the same as GUA-032 without a fault. */
+const withoutFault = { assignment: 'GRP-041', heartbeat: 'GRP-006', generation: 'GOF-005' } as const;
+type Question = keyof typeof withoutFault;
+
+/** Asks what the coordinator knows of the members. Returns the questions with a wrong answer. */
+async function askAboutMembers(
+  { client, expect }: CaseContext,
+  coordinator: Coordinator,
+  { members, topic }: { readonly members: readonly Member[]; readonly topic: string },
+  ruleOf: (question: Question) => RequirementId | undefined,
+): Promise<Set<Question>> {
+  const wrong = new Set<Question>();
+  const check = (question: Question, compare: (rule: RequirementId) => Outcome): void => {
+    const rule = ruleOf(question);
+    if (rule && !wrong.has(question) && !compare(rule).passed) wrong.add(question);
+  };
+  const { brokers, key: groupId } = coordinator;
+  for (const [index, { id: memberId, generation }] of members.entries()) {
+    const name = { groupId, memberId, generationId: generation };
+    // SyncGroup first: a coordinator that is still loading may answer Heartbeat without a look at the group.
+    const synced = await coordinator.ask([
+      'SyncGroup',
+      client.version('SyncGroup', 4),
+      { ...name, assignments: [] },
+    ]);
+    check('assignment', (rule) =>
+      expect.undeclared(rule, synced.errorCode, 'error code of SyncGroup').isError('NONE'),
+    );
+    check('assignment', (rule) =>
+      expect.undeclared(rule, text(synced.assignment), 'assignment').equals(`m${index}`),
+    );
+    const beat = await coordinator.ask(['Heartbeat', client.version('Heartbeat', 4), name]);
+    check('heartbeat', (rule) =>
+      expect.undeclared(rule, beat.errorCode, 'error code of Heartbeat').isError('NONE'),
+    );
+  }
+  const { id: memberId, generation } = members[0]!;
+  const late = commitRequest(brokers, groupId, offsetsOf(topic, 0, 1n), {
+    memberId,
+    generation: generation - 1,
+  });
+  const refused = errorCodeOf('OffsetCommit', await coordinator.ask(late));
+  const what = 'error code of a commit with the previous generation';
+  check('generation', (rule) => expect.undeclared(rule, refused, what, 'error').notEquals(0));
+  return wrong;
+}
 
 export default defineCase({
   id: 'guarantees/killed-coordinator',
@@ -22,7 +71,7 @@ export default defineCase({
   minEvidence: { newCoordinators: 1 },
 
   async run(context) {
-    const { client, expect, evidence, topicName } = context;
+    const { expect, evidence, topicName } = context;
     const brokers = new Brokers(context);
     const topic = topicName();
     await createDurableTopic(brokers, topic, { partitions });
@@ -35,6 +84,13 @@ export default defineCase({
     const commits = new Commits(ofOffsets, topic, partitions);
 
     await commits.commitAll();
+    const isReadable = await commits.areReadable(expect);
+    const neverRight = await askAboutMembers(
+      context,
+      ofMembers,
+      { members, topic },
+      (question) => withoutFault[question],
+    );
     const connections = await brokers.acceptedConnections(lost, 1);
     const isOnLost = (await commits.commitAll()) === lost && (await ofMembers.node()) === lost;
     await commits.send(connections);
@@ -43,7 +99,7 @@ export default defineCase({
 
     const served = async () => await commits.tryFetch();
     const fetched =
-      (await ofOffsets.trySuccessor()) === undefined ? undefined : await brokers.eventually(served);
+      (await ofOffsets.trySuccessor()) === undefined ? undefined : await brokers.afterFailover(served);
     expect(
       'GUA-029',
       fetched && errorCodeOf('OffsetFetch', fetched),
@@ -52,30 +108,11 @@ export default defineCase({
       .isError('NONE')
       .orStop();
     if (isOnLost) evidence('newCoordinators');
-    expect('GUA-030', commits.wrongIn(fetched!), 'wrong offsets at the new coordinator', 'offset').equals([]);
-    const node = await brokers.eventually(async () => await commits.tryCommit());
+    if (isReadable) commits.expectIn(fetched!, expect, 'GUA-030', 'at the new coordinator');
+    const node = await brokers.afterFailover(async () => await commits.tryCommit());
     expect('GUA-029', node, 'broker that acknowledges a commit').oneOf(brokers.running);
-
-    const groupId = group.id;
-    for (const [index, { id: memberId, generation }] of members.entries()) {
-      const name = { groupId, memberId, generationId: generation };
-      // SyncGroup first: a coordinator that is still loading may answer Heartbeat without a look at the group.
-      const synced = await ofMembers.ask([
-        'SyncGroup',
-        client.version('SyncGroup', 4),
-        { ...name, assignments: [] },
-      ]);
-      expect('GUA-032', synced.errorCode, 'error code of SyncGroup').isError('NONE').orStop();
-      expect('GUA-032', text(synced.assignment), 'assignment').equals(`m${index}`);
-      const beat = await ofMembers.ask(['Heartbeat', client.version('Heartbeat', 4), name]);
-      expect('GUA-032', beat.errorCode, 'error code of Heartbeat').isError('NONE');
-    }
-    const [{ id: memberId, generation }] = members as [Member];
-    const late = commitRequest(brokers, groupId, offsetsOf(topic, 0, 1n), {
-      memberId,
-      generation: generation - 1,
-    });
-    const refused = errorCodeOf('OffsetCommit', await ofMembers.ask(late));
-    expect('GUA-032', refused, 'error code of a commit with the previous generation', 'error').notEquals(0);
+    await askAboutMembers(context, ofMembers, { members, topic }, (question) =>
+      neverRight.has(question) ? undefined : 'GUA-032',
+    );
   },
 });

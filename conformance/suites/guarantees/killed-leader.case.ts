@@ -1,14 +1,40 @@
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
-import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import {
+  Partition,
+  partitionApis,
+  producedRow,
+  succeeded,
+} from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { IdempotentProducer, noProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
+
+/** Whether a retry is stored once without any fault. Otherwise that is reported. */
+async function recognisesRetries(
+  { client, cluster, expect }: CaseContext,
+  partition: Partition,
+): Promise<boolean> {
+  const producer = new IdempotentProducer(
+    client,
+    partition.topic,
+    await producerIdFrom(partition.brokers, cluster.nodes[0]!),
+  );
+  const request = partition.produceRequest(producer.nextBatch([await partition.recordOf('retried')]));
+  const first = succeeded(producedRow(await partition.deliver(request)));
+  const retry = producedRow(await partition.deliver(request));
+  if (!first || retry?.errorCode === DUPLICATE_SEQUENCE_NUMBER) return true;
+  if (retry?.errorCode !== NONE)
+    return expect.undeclared('IDM-001', retry?.errorCode, 'error code of a retry').isError('NONE').passed;
+  return expect
+    .undeclared('IDM-001', retry.baseOffset, 'base offset of a retry', { consequence: 'records' })
+    .atMost(first.baseOffset).passed;
+}
 
 export default defineCase({
   id: 'guarantees/killed-leader',
@@ -27,11 +53,11 @@ export default defineCase({
     const partition = new Partition(brokers, topicName());
     await createDurableTopic(brokers, partition.topic);
     const traffic = await Traffic.begin(partition);
-    const isIdempotent = context.canCheck({ InitProducerId: 0 }, 'GUA-020', 'GUA-021');
+    const hasProducerIds = context.canCheck({ InitProducerId: 0 }, 'GUA-020', 'GUA-021');
     const producer = new IdempotentProducer(
       client,
       partition.topic,
-      isIdempotent ? await producerIdFrom(brokers, cluster.nodes[0]!) : noProducerId,
+      hasProducerIds ? await producerIdFrom(brokers, cluster.nodes[0]!) : noProducerId,
     );
     const values: string[] = [];
     const batches: Uint8Array[] = [];
@@ -50,14 +76,15 @@ export default defineCase({
     };
 
     for (let count = 0; count < 4; count++) mustSucceed('Produce', await deliver(await nextBatch()));
+    const isIdempotent = hasProducerIds && (await recognisesRetries(context, partition));
     const latestBefore = await brokers.waitFor(preparation('the latest offset'), latest);
     // The producer never learns what became of this batch.
     const unanswered = await client.connect(traffic.leader);
     await unanswered.send(...partition.produceRequest(await nextBatch()));
     const killed = await traffic.killLeader();
 
-    const latestAfter = await brokers.eventually(latest);
-    const record = latestAfter === undefined ? undefined : await brokers.eventually(traffic.tryWrite);
+    const latestAfter = await brokers.afterFailover(latest);
+    const record = latestAfter === undefined ? undefined : await brokers.afterFailover(traffic.tryWrite);
     expect('GUA-013', record, `record at a new leader after broker ${killed} was killed`)
       .holds((found) => found !== undefined, 'an acknowledged record')
       .orStop();

@@ -1,14 +1,61 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { defineCase } from '../../case.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { createDurableTopic, type PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
-/** The first versions with current_leader_epoch. */
-const fencedSince: Readonly<Record<string, number>> = { Fetch: 9, ListOffsets: 4, OffsetForLeaderEpoch: 2 };
+type Row = { readonly errorCode: number } | undefined;
+
+/** The requests with current_leader_epoch: since which version, and which requirement covers it without an election. */
+const fencedRequests: readonly {
+  readonly api: string;
+  readonly since: number;
+  readonly rule: RequirementId;
+  ask(partition: Partition, leader: number, currentLeaderEpoch: number): Promise<Row>;
+}[] = [
+  {
+    api: 'Fetch',
+    since: 9,
+    rule: 'FET-010',
+    ask: (partition, leader, currentLeaderEpoch) => partition.fetch(leader, 0n, { currentLeaderEpoch }),
+  },
+  {
+    api: 'ListOffsets',
+    since: 4,
+    rule: 'LOF-011',
+    ask: (partition, leader, currentLeaderEpoch) => partition.listLatest(leader, { currentLeaderEpoch }),
+  },
+  {
+    api: 'OffsetForLeaderEpoch',
+    since: 2,
+    rule: 'OLE-006',
+    ask: (partition, leader, epoch) => partition.endOfEpoch(leader, epoch, epoch),
+  },
+];
+
+/** The requests in which the leader looks at the epoch at all. The others are reported. */
+async function checkedRequests(
+  { canCheck, expect }: CaseContext,
+  partition: Partition,
+  { leader, leaderEpoch }: PartitionView,
+): Promise<typeof fencedRequests> {
+  const offered = fencedRequests.filter(({ api, since }) => canCheck({ [api]: since }));
+  if (offered.length === 0) canCheck({ Fetch: 9 }, 'GUA-024');
+  const checked = [];
+  for (const request of offered) {
+    const errorCode = (await request.ask(partition, leader, leaderEpoch + 100))?.errorCode;
+    if (errorCode !== errorCodes.NONE) checked.push(request);
+    else
+      expect
+        .undeclared(request.rule, errorCode, `error code of ${request.api} with a later epoch`)
+        .isError('UNKNOWN_LEADER_EPOCH');
+  }
+  return checked;
+}
 
 export default defineCase({
   id: 'guarantees/leader-epochs',
@@ -37,6 +84,7 @@ export default defineCase({
     const last = await traffic.write();
     const before = await brokers.waitFor(preparation('a broker that reports itself as leader'), ownView);
     if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
+    const fencing = await checkedRequests(context, partition, before);
     await traffic.killLeader();
     const first = await traffic.write();
     const after = await brokers.waitFor(partition.awaited('a new leader that names itself'), ownView);
@@ -46,22 +94,11 @@ export default defineCase({
     if (after.leaderEpoch === before.leaderEpoch)
       untestable('every broker serves the partition, and the leader epoch stays the same');
 
-    const former = { currentLeaderEpoch: before.leaderEpoch };
-    const requests = {
-      Fetch: async (leader: number) => await partition.fetch(leader, 0n, former),
-      ListOffsets: async (leader: number) => await partition.listLatest(leader, former),
-      OffsetForLeaderEpoch: async (leader: number) =>
-        await partition.endOfEpoch(leader, before.leaderEpoch, before.leaderEpoch),
-    };
-    const fencing = Object.entries(requests).filter(([api]) =>
-      context.canCheck({ [api]: fencedSince[api]! }),
-    );
-    if (fencing.length === 0) context.canCheck(fencedSince, 'GUA-024');
-    for (const [api, ask] of fencing) {
+    for (const { api, ask } of fencing) {
       const { errorCode } = await brokers.waitFor(
         promised('GUA-024', `a response of the leader to ${api}`),
         async () => {
-          const row = await partition.atLeader<{ errorCode: number }>(ask);
+          const row = await partition.atLeader((leader) => ask(partition, leader, before.leaderEpoch));
           return row?.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ? undefined : row;
         },
       );

@@ -30,7 +30,7 @@ export default defineCase({
 
     await brokers.kill(lost, ...controllers);
     await brokers.start(...controllers);
-    const record = await brokers.eventually(traffic.tryWrite);
+    const record = await brokers.afterFailover(traffic.tryWrite);
     expect('GUA-063', record, `an acknowledged record without broker ${lost}`).isPresent().orStop();
     const log = await traffic.finalLog();
     expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);

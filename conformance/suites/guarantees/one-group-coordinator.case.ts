@@ -29,25 +29,25 @@ export default defineCase({
     };
 
     const commits = new Commits(new Coordinator(brokers, 'group', topicName('offsets')), topic, 1);
-    for (const node of brokers.others(await commits.commitAll())) {
+    const others = brokers.others(await commits.commitAll());
+    for (const node of (await commits.areReadable(expect)) ? others : []) {
       const fetched = await brokers.waitFor(
         preparation('a response to OffsetFetch'),
         async () => await brokers.ask(node, ...commits.fetchRequest),
       );
       if (!isRefused(errorCodeOf('OffsetFetch', fetched), `OffsetFetch at broker ${node}`))
-        expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`, 'offset').equals([]);
+        commits.expectIn(fetched, expect, 'GUA-027', `at broker ${node}`);
       const errorCode = await brokers.waitFor(
         preparation('a response to OffsetCommit'),
         async () => await commits.commitAt(node),
       );
       isRefused(errorCode, `OffsetCommit at broker ${node}`);
-      const wrong = await commits.wrongAtCoordinator();
-      expect(
+      commits.expectIn(
+        await commits.fetch(),
+        expect,
         'GUA-027',
-        wrong,
-        `wrong offsets at the coordinator after a commit at broker ${node}`,
-        'offset',
-      ).equals([]);
+        `at the coordinator after a commit at broker ${node}`,
+      );
     }
 
     const group = await findGroup(context);

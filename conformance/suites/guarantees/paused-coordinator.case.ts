@@ -28,6 +28,7 @@ export default defineCase({
     const coordinator = new Coordinator(brokers, 'group', topicName('group'));
     const commits = new Commits(coordinator, topic, partitions);
     await commits.commitAll();
+    const isReadable = await commits.areReadable(expect);
     await coordinator.untilReplicated();
     const node = await commits.commitAll();
     const connections = await brokers.acceptedConnections(node, partitions);
@@ -56,11 +57,6 @@ export default defineCase({
       }
     }
     evidence('commitsOutOfTouch', partitions);
-    expect(
-      'GUA-031',
-      await commits.wrongAtCoordinator(),
-      'wrong offsets at the coordinator',
-      'offset',
-    ).equals([]);
+    if (isReadable) commits.expectIn(await commits.fetch(), expect, 'GUA-031', 'at the coordinator');
   },
 });

@@ -1,5 +1,4 @@
 /** Creates and deletes topics while a node is lost, and checks afterwards that every broker knows the result. */
-import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
@@ -18,11 +17,16 @@ const setting = 'retention.ms';
 const configs = { [setting]: '987654000' };
 const shownWithinMs = 5_000;
 
+type Fields = Readonly<Record<string, string | number | null | undefined>>;
+const unknownTopic: Fields = { state: 'unknown' };
+
 export class TopicChanges {
   readonly #context: CaseContext;
   readonly #brokers: Brokers;
   /** The topics that were created and deleted, each as a broker has to describe it. */
-  readonly #topics = new Map<string, unknown>();
+  readonly #topics = new Map<string, Fields>();
+  /** The fields that were reported as wrong, and are not awaited again. */
+  readonly #wrong = new Set<string>();
   /** The topics whose creation had an attempt without an answer. A new controller may have put a partition on the lost node. */
   readonly #retried = new Set<string>();
   /** Whether the first topic has shown the setting, so that the cluster neither refuses nor ignores it. */
@@ -45,7 +49,7 @@ export class TopicChanges {
     const created = (await this.#create()) ?? (await this.#create());
     if (this.#last !== undefined && this.#context.canCheck({ DeleteTopics: 0 })) {
       await deleteTopic(this.#brokers, this.#last);
-      this.#topics.set(this.#last, 'unknown');
+      this.#topics.set(this.#last, unknownTopic);
     }
     this.#last = created;
   }
@@ -75,14 +79,20 @@ export class TopicChanges {
   }
 
   async expectAtEveryBroker(requirement: RequirementId): Promise<void> {
-    for (const node of this.#brokers.running) {
-      for (const [topic, wanted] of this.#topics) {
-        const found = await this.#brokers.eventually(
-          async () => await this.#described(node, topic),
-          (value) => isDeepStrictEqual(value, wanted),
-        );
-        this.#context.expect(requirement, found, `${topic} at broker ${node}`).equals(wanted).orStop();
-      }
+    for (const node of this.#brokers.running)
+      for (const [topic, wanted] of this.#topics) await this.#expectAt(node, topic, wanted, requirement);
+  }
+
+  async #expectAt(node: number, topic: string, wanted: Fields, requirement: RequirementId): Promise<void> {
+    const names = Object.keys(wanted).filter((name) => wanted[name] !== undefined && !this.#wrong.has(name));
+    const isRight = (found: Fields): boolean => names.every((name) => found[name] === wanted[name]);
+    const found = await this.#brokers.eventually(async () => await this.#described(node, topic), isRight);
+    for (const name of names) {
+      const outcome = this.#context
+        .expect(requirement, found?.[name], `${name} of ${topic} at broker ${node}`)
+        .equals(wanted[name]);
+      if (name === 'state') outcome.orStop();
+      if (!outcome.passed) this.#wrong.add(name);
     }
   }
 
@@ -101,14 +111,14 @@ export class TopicChanges {
   }
 
   /** In ZooKeeper mode, Metadata lacks a partition until it has had a leader. */
-  #shapeOf(name: string, { topicId: id, partitions }: View): object {
-    return this.#retried.has(name) ? { id } : { id, partitions: partitions.length };
+  #shapeOf(name: string, { topicId: id, partitions }: View): Fields {
+    return { state: 'known', id, partitions: this.#retried.has(name) ? undefined : partitions.length };
   }
 
-  async #described(node: number, topic: string): Promise<unknown> {
+  async #described(node: number, topic: string): Promise<Fields | undefined> {
     const view = await viewOf(this.#brokers, topic, node);
     if (view === undefined) return undefined;
-    if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return 'unknown';
+    if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return unknownTopic;
     if (!this.#hasSetting) return this.#shapeOf(topic, view);
     return { ...this.#shapeOf(topic, view), [setting]: await settingOf(this.#brokers, node, topic, setting) };
   }

@@ -87,10 +87,53 @@ async function expectServed({ client, expect }: CaseContext, coordinator: Coordi
   const init = async () =>
     await coordinator.tryAsk(['InitProducerId', client.version('InitProducerId', 4), body]);
   const answer =
-    (await coordinator.trySuccessor()) === undefined ? undefined : await coordinator.brokers.eventually(init);
+    (await coordinator.trySuccessor()) === undefined
+      ? undefined
+      : await coordinator.brokers.afterFailover(init);
   expect('GUA-060', answer?.errorCode, 'error code of InitProducerId after the loss of the coordinator')
     .isError('NONE')
     .orStop();
+}
+
+/** Which parts of a transaction work without any fault. The others are reported, and show nothing after one. */
+async function workingParts(
+  { expect: { undeclared }, topicName }: CaseContext,
+  partition: Partition,
+  fenced: TransactionalProducer,
+): Promise<Record<'records' | 'offsets' | 'fencing', boolean>> {
+  const { brokers, topic } = partition;
+  const group = new Coordinator(brokers, 'group', topicName('control'));
+  const producer = await openFailoverProducer(new Coordinator(brokers, 'transaction', topicName('control')));
+  await writeToEach(producer, [partition], 'control');
+  await group.node();
+  await producer.addOffsets(group.key);
+  await producer.commitOffsets(group.key, offsetsOf(topic, committed, offset));
+  const early = (await committedIn(brokers.client, topic)).some(({ value }) => value === 'control');
+  const isHidden = undeclared('MARK-003', early, 'an open transaction is visible', 'records').equals(false);
+  const pending = offsetIn(await group.ask(new Commits(group, topic, 1).unstableFetchRequest), committed);
+  const isPending = undeclared('TXN-012', pending, 'offset of an open transaction').equals(-1n);
+  await producer.end(true);
+  const visible = await visibleIn(partition, 'control');
+  const isAtomic = undeclared(
+    'TXN-005',
+    visible,
+    'records of an aborted and a committed transaction',
+    'records',
+  ).equals(['control']);
+  const [found] = await offsetsAt(group, topic, committed);
+  const isApplied = undeclared('TXN-012', found, 'offset of a committed transaction').equals(offset);
+  const refusal = await fenced.tryAddOne(topic);
+  const isFenced = undeclared(
+    'TXN-003',
+    refusal,
+    'error code of AddPartitionsToTxn of a fenced producer',
+    'error',
+  ).notEquals(0);
+  return {
+    records: isHidden.passed && isAtomic.passed,
+    offsets: isPending.passed && isApplied.passed,
+    fencing: isFenced.passed,
+  };
 }
 
 export default defineCase({
@@ -127,6 +170,7 @@ export default defineCase({
 
     const fenced = await begin('fenced');
     const successor = await openFailoverProducer(fenced.coordinator);
+    const works = await workingParts(context, partitions[0]!, fenced.producer);
     const idle = await on('transaction', 'idle');
     await openFailoverProducer(idle);
     const aborting = await begin('aborted', aborted);
@@ -150,7 +194,7 @@ export default defineCase({
 
     await expectServed(context, idle);
     for (const coordinator of [group, staying.coordinator]) await coordinator.successor();
-    for (const partition of partitions) {
+    for (const partition of works.records ? partitions : []) {
       await new Traffic(partition).write();
       const visible = await visibleIn(partition, 'committed');
       const what = `records of partition ${partition.index}`;
@@ -165,11 +209,18 @@ export default defineCase({
         .equals(['committed'])
         .orStop();
     }
-    const offsets = await offsetsAt(group, topic, committed);
-    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction', 'offset').equals(
-      [offset, -1n, -1n],
-    );
-    await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
+    if (works.offsets) {
+      const offsets = await offsetsAt(group, topic, committed);
+      expect(
+        'GUA-037',
+        offsets,
+        'offsets of a committed, an aborted and an open transaction',
+        'offset',
+      ).equals([offset, -1n, -1n]);
+    }
+    if (works.fencing)
+      await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
+    if (!works.records) return;
 
     // A cluster may abort what was open. The application then begins again, with InitProducerId.
     const isCommitted = (await staying.producer.tryEnd(true)).errorCode === 0;
@@ -189,6 +240,7 @@ export default defineCase({
     expect('GUA-035.3', found, 'the transaction that was open is visible, by partition', 'records').equals(
       found.map(() => isVisible),
     );
+    if (!works.offsets) return;
     const last = (await offsetsAt(group, topic, isVisible ? open : committed))[open];
     expect('GUA-037', last, 'offset of the transaction that was open').equals(isVisible ? offset : -1n);
   },

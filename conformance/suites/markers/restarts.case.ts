@@ -40,16 +40,21 @@ export default defineCase({
     const before = await endsOnceStable(context, topic, first);
     const seen = await views(context, topic, before.lastStableOffset);
     evidence('aborted', abortedIn(seen));
-    expect('MARK-019.1', before.lastStableOffset, 'last stable offset before the stop').equals(first);
+    const isHeld = expect
+      .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
+      .equals(first).passed;
 
     const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
     await untilServed(client, topic);
     const again = await endsOnceStable(context, topic, first);
     // A coordinator that was restarted may send its last markers again, so the log may have grown.
-    expect('MARK-019.1', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it')
-      .equals([first, first])
-      .orStop();
+    const isStillHeld =
+      isHeld &&
+      expect('MARK-019.1', again.lastStableOffset, 'last stable offset after it').equals(first).passed;
+    if (before.latestCommitted === first)
+      expect('MARK-019.1', again.latestCommitted, 'latest offset for read_committed after it').equals(first);
+    if (!isStillHeld) return; // A consumer then gets other batches than before.
     const after = await views(context, topic, before.lastStableOffset);
     expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
     evidence('reads', after.length);

@@ -5,7 +5,9 @@
  */
 
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client.ts';
+import type { CaseExpect, Expect } from '../../driver/expect.ts';
 import { errorCodeOf } from '../../driver/response-errors.ts';
 import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -99,30 +101,46 @@ export class Commits {
     return ['OffsetFetch', version, { groupId: this.#coordinator.key, topics }];
   }
 
-  /** The offsets in a response to `fetchRequest` that contradict the acknowledged commits. */
-  wrongIn(answer: ResponseOf<'OffsetFetch'>): string[] {
+  /** Checks each partition in a response to `fetchRequest`. Returns whether all agree with the acknowledged commits. */
+  expectIn(answer: ResponseOf<'OffsetFetch'>, expect: Expect, id: RequirementId, where: string): boolean {
+    const outcomes = this.#partitions.map((partition) => {
+      const found = offsetIn(answer, partition);
+      const what = `committed offset of partition ${partition} ${where}`;
+      return expect(id, found, what, 'offset').equals(this.#expected(partition, found));
+    });
+    return outcomes.every(({ passed }) => passed);
+  }
+
+  /** Whether the commits can be read without any fault. Otherwise that is reported, and they show nothing after one. */
+  async areReadable({ undeclared }: CaseExpect): Promise<boolean> {
+    return this.expectIn(await this.fetch(), undeclared, 'GOF-004', 'after its commit');
+  }
+
+  /** The offsets at the coordinator that contradict the acknowledged commits. */
+  async wrongAtCoordinator(): Promise<string[]> {
+    const answer = await this.fetch();
     return this.#partitions.flatMap((partition) => {
       const found = offsetIn(answer, partition);
-      const last = this.#last.get(partition) ?? noOffset;
-      const isPossible = [...this.#unknown].some(
-        (one) => one.partition === partition && one.offset === found,
-      );
-      return found === last || isPossible
-        ? []
-        : [`${found} for partition ${partition}, after a commit of ${last}`];
+      const last = this.#expected(partition, found);
+      return found === last ? [] : [`${found} for partition ${partition}, after a commit of ${last}`];
     });
   }
 
-  /** The same for what the coordinator returns now. */
-  async wrongAtCoordinator(): Promise<string[]> {
+  async fetch(): Promise<ResponseOf<'OffsetFetch'>> {
     const awaited = this.#coordinator.awaited('a coordinator that answers OffsetFetch');
-    return this.wrongIn(await this.#brokers.waitFor(awaited, async () => await this.tryFetch()));
+    return await this.#brokers.waitFor(awaited, async () => await this.tryFetch());
   }
 
   /** One OffsetFetch at the coordinator. `undefined` also while a commit waits for its replicas: a consumer asks again then. */
   async tryFetch(): Promise<ResponseOf<'OffsetFetch'> | undefined> {
     const answer = await this.#coordinator.tryAsk(this.fetchRequest);
     return answer && errorCodeOf('OffsetFetch', answer) !== UNSTABLE_OFFSET_COMMIT ? answer : undefined;
+  }
+
+  /** The last acknowledged offset, unless `found` is of a commit that may have taken effect. */
+  #expected(partition: number, found: bigint): bigint {
+    const isPossible = [...this.#unknown].some((one) => one.partition === partition && one.offset === found);
+    return isPossible ? found : (this.#last.get(partition) ?? noOffset);
   }
 
   #next(partition: number): Commit {

@@ -92,16 +92,21 @@ export class TxnWriter {
     this.#isOpen = false;
   }
 
-  /** Ends the transaction, and returns its marker. */
-  async end(committed: boolean): Promise<ParsedBatch> {
+  /** Ends the transaction, and returns the place of its marker. If Fetch returns none, that is reported, and the last offset counts. */
+  async end(
+    committed: boolean,
+  ): Promise<{ readonly baseOffset: bigint; readonly marker: ParsedBatch | undefined }> {
     const { client } = this.#context;
     const from = await endOffset(client, this.#topic);
     await this.askToEnd(committed);
-    return await client.waitFor(promised('MARK-001', 'the marker after EndTxn'), async () =>
-      (await client.fetch(this.#topic, 0, from)).batches.find(
-        ({ control, producerId }) => control && producerId === this.id,
-      ),
+    const isMarker = ({ control, producerId }: ParsedBatch): boolean => control && producerId === this.id;
+    const [marker] = await client.waitOrReport(
+      promised('MARK-001', 'the marker after EndTxn'),
+      async () => (await client.fetch(this.#topic, 0, from, { maxWaitMs: 100 })).batches.filter(isMarker),
+      ({ length }) => length > 0,
+      { meaning: { consequence: 'stall' } },
     );
+    return { baseOffset: marker?.baseOffset ?? (await endOffset(client, this.#topic)) - 1n, marker };
   }
 }
 

@@ -1,4 +1,5 @@
 /** Runs cases on the simulated reference, or on a mutant, behind limitations. */
+
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
 import { type Mutant, openMutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
@@ -7,6 +8,7 @@ import { commonRange, specifiedRange, type VersionRange } from '../../../conform
 import type { CaseResult } from '../../../conformance/runner/result.ts';
 import { Run } from '../../../conformance/runner/run.ts';
 import type { Claims } from '../../../conformance/runner/verdicts.ts';
+import { VersionProbe } from '../../../conformance/runner/version-probe.ts';
 import type { Limitation } from '../../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../../conformance/self/limited/limited-subject.ts';
 import { silent } from '../silent-listener.ts';
@@ -42,18 +44,33 @@ export function briefly(definition: CaseDefinition, names: readonly string[]): C
   return { ...definition, axes: Object.fromEntries(axes) };
 }
 
+interface Extras {
+  readonly mutant?: Mutant | undefined;
+  readonly observer?: Limitation;
+}
+
+/** A single case ends at its first failure. */
 export async function runLimited(
   { names, brokers }: LimitedBroker,
-  definition: CaseDefinition,
-  { mutant, observer }: { readonly mutant?: Mutant; readonly observer?: Limitation } = {},
+  selected: CaseDefinition | readonly CaseDefinition[],
+  { mutant, observer }: Extras = {},
 ): Promise<readonly CaseResult[]> {
   const claims = claimsOf(names);
+  const limitations = [...limitationsOf(names), ...(observer ? [observer] : [])];
   const inner = await (mutant ? openMutant(mutant, 'builtin:mutant', 1) : openSimulated(claims));
-  const subject = withLimitations(inner, [...limitationsOf(names), ...(observer ? [observer] : [])], brokers);
-  const options = { select: [], allowCrash: false, jobs: 1, seed: 1, timeoutScale: 1, failFast: true };
+  const subject = withLimitations(inner, limitations, brokers);
+  const cases = [selected].flat();
+  const probe = limitations.some(({ unserved }) => unserved) ? new VersionProbe(cases) : undefined;
+  const options = {
+    select: [],
+    allowCrash: false,
+    jobs: 1,
+    seed: 1,
+    timeoutScale: 1,
+    failFast: 'id' in selected,
+  };
   try {
-    return (await new Run({ ...options, subject, claims, cases: [definition], listener: silent }).go())
-      .results;
+    return (await new Run({ ...options, subject, claims, cases, probe, listener: silent }).go()).results;
   } finally {
     await subject.stop();
   }
