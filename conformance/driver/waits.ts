@@ -46,6 +46,8 @@ type Read<Value> = () => Promise<Value>;
 export interface Dispensable<Value> extends WaitLimits {
   /** Whether the case can go on from this value. By default it can. */
   readonly isEnough?: (value: Value) => boolean;
+  /** The part of the value that the failed check shows. */
+  readonly shown?: ((value: Value) => unknown) | undefined;
   readonly meaning?: Meaning;
 }
 
@@ -185,7 +187,7 @@ export class CaseWaits implements Waiter {
   };
 
   readonly waitOrReport: Waiter['waitOrReport'] = async (awaited, read, isDone, options = {}) => {
-    const { isEnough = () => true, meaning, ...limits } = options;
+    const { isEnough = () => true, shown, meaning, ...limits } = options;
     const isReached = (seen: Parameters<typeof isDone>[0] | undefined): boolean =>
       seen !== undefined && isDone(seen);
     if (this.#reported.has(awaited.promisedBy)) {
@@ -200,7 +202,7 @@ export class CaseWaits implements Waiter {
     // The case no longer relies on the state, so a shortened wait explains none of its later failures.
     if (this.ended.at(-1)?.outcome === 'shortened') this.ended.pop();
     this.#reported.add(promisedBy);
-    this.report(promisedBy as RequirementId, value, what, meaning).holds(
+    this.report(promisedBy as RequirementId, shown?.(value) ?? value, what, meaning).holds(
       () => false,
       'this state within the timeout',
     );

@@ -123,7 +123,7 @@ export const smallFaults: Readonly<Record<string, Fault>> = {
 
   'no-size-limit': { violates: 'PRD-017', ...ignoredSetting('max.message.bytes') },
   'no-append-time': { violates: 'VAL-008', ...ignoredSetting('message.timestamp.type') },
-  'keeps-tombstones': { violates: 'CMP-004', ...ignoredSetting('delete.retention.ms') },
+  'keeps-tombstones': { violates: 'CMP-005', ...ignoredSetting('delete.retention.ms') },
   'no-cleaner': { violates: 'CMP-019', apis: [], config: { 'log.cleaner.enable': 'false' } },
   'no-retention': {
     violates: 'RET-001',

@@ -12,7 +12,14 @@ import { type Awaited, endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { BROKER } from '../admin/configs.ts';
 import type { Brokers } from './brokers.ts';
-import { isInSync, isLed, replicasInSync, survivesOneLoss, viewOf } from './durable-topics.ts';
+import {
+  firstOutOfSync,
+  isInSync,
+  isLed,
+  replicasInSync,
+  survivesOneLoss,
+  viewOf,
+} from './durable-topics.ts';
 
 const kinds = {
   group: { topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
@@ -106,6 +113,7 @@ export class Coordinator {
       async () => await viewOf(brokers, topic),
       (view) => view.partitions.length === 0 || isInSync(view),
       (view) => view.partitions.length === 0 || isLed(view),
+      firstOutOfSync,
     );
     if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }
