@@ -107,7 +107,7 @@ export const smallFaults: Readonly<Record<string, Fault>> = {
   'ignores-fetch-epoch': inRequests('FET-010', ['Fetch', 'topics.partitions'], { currentLeaderEpoch: -1 }),
   'ignores-max-wait': inRequests('FET-007', ['Fetch', ''], { maxWaitMs: 0 }),
   'ignores-max-bytes': inRequests('FET-005', ['Fetch', 'topics.partitions'], { partitionMaxBytes: 2 ** 30 }),
-  'ignores-timeout': inRequests('PURG-004', ['Produce', ''], { timeoutMs: 30_000 }),
+  'ignores-timeout': inRequests('ISR-025', ['Produce', ''], { timeoutMs: 30_000 }),
   'ignores-validate-only': inRequests('TOP-018', ['CreateTopics', ''], { validateOnly: false }),
   /** No MEMBER_ID_REQUIRED: a new member is admitted at once, as up to JoinGroup v3. */
   'admits-at-once': {

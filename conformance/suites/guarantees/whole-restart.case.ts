@@ -16,7 +16,7 @@ async function workingCommits({ brokers, topic }: Partition): Promise<Commits | 
   const commits = new Commits(new Coordinator(brokers, 'group', topic), topic, 1);
   return await brokers.within(firstCommitMs, async () => {
     const response = (await commits.tryCommit()) !== undefined && (await commits.tryFetch());
-    return response && commits.wrongIn(response).length === 0 ? commits : undefined;
+    return response && (await commits.wrongAtCoordinator()).length === 0 ? commits : undefined;
   });
 }
 
@@ -50,14 +50,6 @@ export default defineCase({
     const what = 'whether any broker knows the topic after the restart of all nodes';
     expect('GUA-010.1', isKnown, what, 'lost-records').equals(true).orStop();
     expect('GUA-014', await traffic.finalLog(), 'acknowledged records').containsRecords(traffic.acknowledged);
-    if (commits)
-      expect
-        .undeclared(
-          'GUA-030',
-          await commits.wrongAtCoordinator(),
-          'wrong offsets after the restart',
-          'offset',
-        )
-        .equals([]);
+    commits?.expectIn(await commits.fetch(), expect.undeclared, 'GUA-030', 'after the restart');
   },
 });
