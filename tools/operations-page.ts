@@ -3,6 +3,7 @@
  *
  * Shape   the descriptions of a broker's operations are the comments in conformance/driver/operations.ts.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -15,6 +16,7 @@ import { bytes, int64 } from '../conformance/driver/library/shapes.ts';
 import { type Example, exampleRequests } from '../conformance/library/example-requests.ts';
 import { libraryCases } from '../conformance/library/library-cases.ts';
 import { recordedExamples } from '../conformance/library/recorded-examples.ts';
+import { jsonLines } from '../conformance/runner/json-lines.ts';
 import { requirements } from '../spec/requirements/index.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
@@ -174,7 +176,7 @@ export function libraryLineSchema(): string {
     oneOf: shortened(all.map(request)),
     $defs: { ...common, ...Object.fromEntries(all.map(([name, { ok }]) => [name, shortened(ok.schema)])) },
   };
-  return `${JSON.stringify(schema, null, 2)}\n`;
+  return jsonLines(schema, 2);
 }
 
 /** Operations with more than one correct answer, or whose examples have files of their own. */
@@ -191,4 +193,9 @@ export async function libraryExamples(): Promise<string> {
 
 /** The requirements for programs in other languages. */
 export const requirementsJson = (): string =>
-  `${JSON.stringify(requirements, (key, value) => (key === 'text' ? flowed(value as string) : value), 1)}\n`;
+  jsonLines(
+    JSON.parse(
+      JSON.stringify(requirements, (key, value) => (key === 'text' ? flowed(value as string) : value)),
+    ),
+    1,
+  );

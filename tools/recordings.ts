@@ -17,7 +17,8 @@ import { type Step, stepsOf } from '../conformance/campaigns/recording/steps.ts'
 import { zkScenarios } from '../conformance/campaigns/recording/zk-scenarios.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
-import { canonicalPretty } from '../conformance/runner/canonical.ts';
+import { canonical } from '../conformance/runner/canonical.ts';
+import { jsonLines } from '../conformance/runner/json-lines.ts';
 import { flagsOf } from './flags.ts';
 
 const help = `Records the requests between the nodes of a cluster, on Apache Kafka and on the reference, and compares them.
@@ -78,7 +79,7 @@ try {
     }
     if (!asked.write) continue;
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${name}.json`), canonicalPretty(found));
+    writeFileSync(join(folder, `${name}.json`), jsonLines(JSON.parse(canonical(found)), 4));
   }
   say(`${compared} events compared, ${unknown} differences without a known reason`);
   process.exitCode = unknown === 0 ? 0 : 1;

@@ -1,8 +1,10 @@
 /** Reads and writes the committed verdicts of a product, `docs/generated/verdicts/<file>.json`. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommittedVerdicts, withKnownFacts } from '../../conformance/ledger/verdict-file.ts';
-import { canonicalPretty } from '../../conformance/runner/canonical.ts';
+import { canonical } from '../../conformance/runner/canonical.ts';
+import { jsonLines } from '../../conformance/runner/json-lines.ts';
 
 /** Where they are in the clone. */
 export const verdictsFolder = (root: string): string => join(root, 'docs/generated/verdicts');
@@ -17,5 +19,5 @@ export function writeVerdicts(folder: string, file: string, found: CommittedVerd
   const committed = readVerdicts(folder, file);
   mkdirSync(folder, { recursive: true });
   const content = committed ? withKnownFacts(found, committed) : found;
-  writeFileSync(join(folder, `${file}.json`), canonicalPretty(content));
+  writeFileSync(join(folder, `${file}.json`), jsonLines(JSON.parse(canonical(content)), 2));
 }

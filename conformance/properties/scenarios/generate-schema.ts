@@ -6,10 +6,13 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { jsonLines } from '../../runner/json-lines.ts';
 import { scenarioSchema } from './models.ts';
 
 const target = new URL('../../../spec/schemas/scenario.schema.json', import.meta.url);
-const wanted = `${JSON.stringify(scenarioSchema(), null, 2)}\n`;
+/** allOf, a model, then, properties, steps, items, allOf, a kind of step. */
+const depthOfSteps = 8;
+const wanted = jsonLines(scenarioSchema(), depthOfSteps);
 
 if (!parseArgs({ options: { check: { type: 'boolean' } } }).values.check) writeFileSync(target, wanted);
 else if (!existsSync(target) || readFileSync(target, 'utf8') !== wanted) {

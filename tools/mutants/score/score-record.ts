@@ -3,7 +3,9 @@
  *
  * Shape   the labels are a file of their own, because no command writes them. A survivor without a label counts as observable.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
+import { jsonLines } from '../../../conformance/runner/json-lines.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Score } from './scores.ts';
 import type { Finding } from './search.ts';
@@ -53,4 +55,4 @@ export const readLabels = ({ labels }: Score): Labels =>
   JSON.parse(readFileSync(new URL(labels, import.meta.url), 'utf8')) as Labels;
 
 export const writeScore = (score: Score, record: ScoreRecord): void =>
-  writeFileSync(recordFile(score), `${JSON.stringify(record, null, 1)}\n`);
+  writeFileSync(recordFile(score), jsonLines(record, 2));
