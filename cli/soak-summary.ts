@@ -9,7 +9,7 @@ const number = (value: number): string => value.toLocaleString('en-US');
 const durabilities = {
   kept: 'Durability: no acknowledged record is lost.',
   lost: 'Durability: acknowledged records are LOST.',
-  unknown: 'Durability: unknown, because the records could not be read again.',
+  unknown: 'Durability: unknown, because not all records could be read again.',
 } as const;
 
 const listed = (what: string, lines: readonly string[]): string[] =>
@@ -35,8 +35,26 @@ export function soakSummary(result: SoakResult): string {
     faultsOf(result.counts),
     ...listed('known from the baseline', result.known),
     ...verdictOf(result),
+    finalReadOf(result),
     durabilities[result.durability],
   ].join('\n');
+}
+
+function finalReadOf({ finalRead: { read, unread }, counts, durability }: SoakResult): string {
+  const { kills, wipedDisks, restarts, pauses, isolations, cuts, slowLinks } = counts;
+  const byName = {
+    kill: kills,
+    wipe: wipedDisks,
+    'clean restart': restarts,
+    pause: pauses,
+    'network fault': isolations + cuts + slowLinks,
+  };
+  const faults = Object.entries(byName)
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`);
+  const after = faults.length > 0 ? ` after ${faults.join(', ')}` : '';
+  const rest = durability === 'lost' ? 'are lost or could not be read' : 'could not be read';
+  return `${number(read)} acknowledged records of all topics were read back${after}; ${number(unread)} ${rest}.`;
 }
 
 function faultsOf(counts: FaultCounts): string {

@@ -19,7 +19,7 @@ export class CoordinatorLoad {
   readonly topics: readonly string[];
   readonly #committers: readonly Committer[];
   readonly #transactor: Transactor | undefined;
-  readonly #readers: readonly PartitionReader[];
+  readonly #newReaders: (name: string) => PartitionReader[];
   readonly #client: EnduringClient;
 
   constructor({
@@ -40,18 +40,20 @@ export class CoordinatorLoad {
     this.#transactor = hasTransactions
       ? new Transactor({ client: newClient(), history, topic, partitions, random })
       : undefined;
-    this.#readers = (hasTransactions ? partitions : []).map((partition) => {
-      const process = `committed-reader-${partition}`;
-      return new PartitionReader(newClient(), history, {
-        process,
-        topic,
-        partition,
-        isolation: 'read_committed',
+    this.#newReaders = (name) =>
+      (hasTransactions ? partitions : []).map((partition) => {
+        const process = `${name}-${partition}`;
+        return new PartitionReader(newClient(), history, {
+          process,
+          topic,
+          partition,
+          isolation: 'read_committed',
+        });
       });
-    });
   }
 
-  async runUntil(isOver: () => boolean): Promise<void> {
+  /** The work of each client. */
+  runUntil(isOver: () => boolean): Promise<void>[] {
     const follow = async (reader: PartitionReader): Promise<void> => {
       while (!isOver()) {
         const { errorCode } = await reader.poll();
@@ -59,20 +61,20 @@ export class CoordinatorLoad {
         await this.#client.pause(errorCode === 0 ? 1 : undefined);
       }
     };
-    await Promise.all([
+    return [
       ...this.#committers.map(async (committer) => await committer.commitUntil(isOver)),
-      this.#transactor?.writeUntil(isOver),
-      ...this.#readers.map(follow),
-    ]);
+      ...(this.#transactor ? [this.#transactor.writeUntil(isOver)] : []),
+      ...this.#newReaders('committed-reader').map(follow),
+    ];
   }
 
-  /** After all faults: reads the committed offsets and the rest of the transactions. */
-  async readBack(): Promise<void> {
-    await Promise.all([
+  /** After all faults: reads the committed offsets and the transactions. */
+  readBack(haveEnded: boolean): Promise<void>[] {
+    return [
       ...this.#committers.map(async (committer) => await committer.readBack()),
-      ...this.#readers.map(async (reader, partition) => {
-        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n);
+      ...this.#newReaders('last-committed-reader').map(async (reader, partition) => {
+        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n, haveEnded);
       }),
-    ]);
+    ];
   }
 }

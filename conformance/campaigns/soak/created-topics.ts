@@ -36,6 +36,10 @@ export class CreatedTopics {
     return this.#count;
   }
 
+  get names(): string[] {
+    return Array.from({ length: this.#count }, (_, at) => `${this.#prefix}${at}`);
+  }
+
   async createUntil(isOver: () => boolean): Promise<void> {
     while (!isOver() && this.#count < this.#most) {
       await this.#createNext();
@@ -67,7 +71,7 @@ export class CreatedTopics {
   }
 
   async #unknownTo(node: number): Promise<readonly string[]> {
-    const names = Array.from({ length: this.#count }, (_, at) => `${this.#prefix}${at}`);
+    const { names } = this;
     const asked = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
     const answer = await this.#client.ask(node, 'Metadata', this.#client.version('Metadata', 9), asked);
     const rows = (answer?.topics ?? []) as readonly Tree[];

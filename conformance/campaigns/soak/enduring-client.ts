@@ -2,13 +2,13 @@
  * The failover client of a soak. It caches leaders, as real clients do.
  *
  * Units   timeouts are milliseconds before scaling.
- * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` if a wait times out.
+ * Errors  a response that cannot be read goes to `onWrongResponse`, and counts as missing. `Stalled` if a wait times out.
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { WireConnection } from '../../driver/connection.ts';
 import type { KeyType } from '../../driver/destinations.ts';
-import { OperationFailed } from '../../driver/endings.ts';
+import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { FailoverClient } from '../../driver/failover-client.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
 import { perform } from '../../driver/perform.ts';
@@ -21,6 +21,8 @@ import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts
 import type { Tree } from '../../wire/tree.ts';
 
 export const recoveryTimeoutMs = 200_000;
+/** How long the final read waits for a leader or a coordinator. */
+export const finalReadMs = 60_000;
 /** The response timeout is longer than a broker needs on a busy machine, and shorter than a pause. */
 const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs, intervalMs: 100 };
 
@@ -50,7 +52,13 @@ export class EnduringClient extends FailoverClient {
   /** The leaders that Metadata named last, by partition; wrong after an election, as in every client. */
   readonly #leaders = new Map<string, number>();
   readonly #leaderEpochs = new LeaderEpochs();
-  #isClosed = false;
+  /** Its work ends with `Stalled` at the next pause. */
+  isInterrupted = false;
+  /** The limit of `until`. */
+  timeoutMs = recoveryTimeoutMs;
+  onWrongResponse = (error: CaseEnded): void => {
+    throw error;
+  };
 
   constructor(session: Session) {
     super(new KafkaClient(session, new Transcript()), limits);
@@ -70,14 +78,40 @@ export class EnduringClient extends FailoverClient {
     return Math.min(this.#session.common(api)?.max ?? 0, atMost);
   }
 
+  override async ask<Name extends Api>(
+    node: number,
+    api: Name,
+    version: number,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    return await this.askFor(node, [api, version, body], (response) => response);
+  }
+
+  /** One request, and what `read` finds in its response. */
+  async askFor<Name extends Api, Result>(
+    node: number,
+    request: Request<Name>,
+    read: (response: ResponseOf<Name>) => Result,
+  ): Promise<Result | undefined> {
+    try {
+      const response = await super.ask(node, ...request);
+      return response && read(response);
+    } catch (error) {
+      if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
+      this.onWrongResponse(error);
+      await this.disconnect([node]);
+      return undefined;
+    }
+  }
+
   /** Repeats an attempt until it has a result. */
   async until<Result>(what: string, attempt: () => Promise<Result | undefined>): Promise<Result> {
-    const { recoveryTimeoutMs: timeoutMs, intervalMs } = limits;
+    const [, waitLimits] = this.polling(attempt); // Unanswered requests count too.
     const { value } = await poll(
       (ms) => this.pause(ms),
       attempt,
       (result) => result !== undefined,
-      { timeoutMs, intervalMs },
+      { ...waitLimits, timeoutMs: this.timeoutMs },
     );
     if (value === undefined) throw new Stalled(`the cluster did not recover: ${what}`);
     return value;
@@ -154,12 +188,12 @@ export class EnduringClient extends FailoverClient {
 
   /** Waits, by default as long as between two attempts; ends the work of a client that was closed. */
   async pause(ms = limits.intervalMs): Promise<void> {
-    if (this.#isClosed) throw new Stalled('the client was closed');
+    if (this.isInterrupted) throw new Stalled('the client was closed');
     await perform(this.#session.subject, 'time.advance', { ms });
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.isInterrupted = true;
     await this.disconnect();
   }
 

@@ -44,8 +44,9 @@ export class Faults {
   }
 
   async recovered(): Promise<void> {
-    const { client, history, topic } = this.#parts;
-    if (!history.hasLoss) await untilInSync(client, topic, history.acknowledged.length);
+    const { client, history, topic, driver } = this.#parts;
+    if (!history.hasLoss && !driver.hasIncompleteIsr)
+      await untilInSync(client, topic, history.acknowledged.length);
   }
 
   /** Waits until each partition has acknowledged another record, and has so many. After a loss none has to. */

@@ -10,6 +10,12 @@ export interface Finding extends Suspicion {
   readonly message: string;
 }
 
+/** Numbers of acknowledged records. */
+export interface FinalRead {
+  readonly read: number;
+  readonly unread: number;
+}
+
 /** The requirement that an anomaly violates, where it is only one. */
 const meanings: Partial<Record<AnomalyKind, Suspicion>> = {
   'lost-record': { requirement: 'GUA-014', consequence: 'lost' },
@@ -41,6 +47,8 @@ export class History {
   /** Acknowledged commits of offsets, and transactions whose end was acknowledged. */
   commits = 0;
   transactions = 0;
+  #operations = 0;
+  #beforeFinalRead = Number.POSITIVE_INFINITY;
   readonly #checker = new HistoryChecker();
   readonly #keep: (operation: Operation) => void;
 
@@ -67,8 +75,16 @@ export class History {
 
   /** Takes the operations in the order in which they ended. */
   record(operation: Operation): void {
-    this.#checker.take(operation);
+    this.#checker.take(operation, ++this.#operations);
     this.#keep(operation);
+  }
+
+  beginFinalRead(): void {
+    this.#beforeFinalRead = this.#operations;
+  }
+
+  get finalRead(): FinalRead {
+    return this.#checker.readAfter(this.#beforeFinalRead);
   }
 
   /** Ends the history, and returns its anomalies. */

@@ -10,12 +10,15 @@ import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { type EnduringClient, Stalled } from './enduring-client.ts';
 import type { History } from './history.ts';
 import { PartitionReader } from './partition-reader.ts';
 
 const mostInBatch = 100;
+/** In a row, which takes longer than any fault. */
+const mostRefusals = 2_000;
 /** Between two batches while faults are injected: short enough that many of them meet a write. */
 const pauseMs = 10;
 /** After these errors the same request succeeds later. A sound batch never gets CORRUPT_MESSAGE. */
@@ -38,6 +41,7 @@ export async function produce(target: Target): Promise<void> {
   const { client, history, topic, partition, next, isIdempotent } = target;
   let producer = isIdempotent ? await newProducer(target) : undefined;
   let first = 0;
+  let refusals = 0;
   for (let batch = next(); batch && !history.hasLoss; batch = next()) {
     const size = Math.min(batch.records, mostInBatch);
     const outcome = await appendBatch(target, producer, first, size);
@@ -54,9 +58,11 @@ export async function produce(target: Target): Promise<void> {
       history.record({ ...sent, result: 'unknown' });
       const message = `partition ${partition}: ${outcome}`;
       history.note({ requirement: producer ? 'GUA-021' : 'GUA-003', consequence: 'error', message });
-      if (producer === undefined) throw new Stalled(message);
+      if (++refusals === mostRefusals) throw new Stalled(message);
       producer = undefined;
+      await client.pause();
     } else {
+      refusals = 0;
       history.record({ ...sent, result: 'ok', offset: outcome });
       const message = `partition ${partition}: record ${first} was acknowledged at offset ${outcome}`;
       const end = history.endOffsets[partition]!;
@@ -93,7 +99,7 @@ async function appendBatch(
   first: number,
   size: number,
 ): Promise<number | string> {
-  const timestamp = BigInt(Date.now());
+  const timestamp = await wallClock(client.client);
   const records = Array.from({ length: size }, (_, at) => ({ value: String(first + at), timestamp }));
   const bytes = producer?.nextBatch(records) ?? buildBatch({ records });
   const version = client.version('Produce', 9);
@@ -105,9 +111,9 @@ async function appendBatch(
     const leader = isRepeated
       ? await client.findLeader(topic, partition)
       : await client.leader(topic, partition);
-    const answer = await client.ask(leader, 'Produce', version, body);
-    if (!answer) return undefined;
-    const { errorCode, baseOffset } = readProduce(answer);
+    const result = await client.askFor(leader, ['Produce', version, body], readProduce);
+    if (!result) return undefined;
+    const { errorCode, baseOffset } = result;
     const name = errorName(errorCode) ?? String(errorCode);
     if (passes(errorCode)) return undefined;
     if (name === 'DUPLICATE_SEQUENCE_NUMBER') return history.endOffsets[partition]!;
@@ -127,7 +133,6 @@ export async function consume(
       const name = errorName(errorCode) ?? errorCode;
       const message = `partition ${partition}: the Fetch after the last record that was read got ${name}`;
       history.note({ requirement: 'GUA-015', consequence: 'error', message });
-      return;
     }
     if (records.length === 0) await client.pause();
     history.read += records.length;
@@ -135,11 +140,26 @@ export async function consume(
 }
 
 /** After all faults another reader reads the whole partition: a record that was read once may have been lost since. */
-export async function readAgain({ client, history, topic, partition }: Target): Promise<void> {
+export async function readAgain(target: Target, hasRecovered: boolean): Promise<void> {
+  const { client, history, topic, partition } = target;
   const reader = new PartitionReader(client, history, {
     process: `last-reader-${partition}`,
     topic,
     partition,
   });
-  await reader.readToEnd(BigInt(history.endOffsets[partition]!));
+  await reader.readToEnd(
+    BigInt(history.endOffsets[partition]!),
+    hasRecovered || (await acceptsRecord(target)),
+  );
+}
+
+/** A leader that acknowledges a record has no high watermark that lags. */
+async function acceptsRecord({ client, topic, partition }: Target): Promise<boolean> {
+  const version = client.version('Produce', 9);
+  const records = buildBatch({ records: [{ value: 'last', timestamp: await wallClock(client.client) }] });
+  const body = produceBody(version, { topic, id: '', partition, records, timeoutMs: 5_000 });
+  const leader = await client.findLeader(topic, partition);
+  return (
+    (await client.askFor(leader, ['Produce', version, body], readProduce))?.errorCode === errorCodes.NONE
+  );
 }

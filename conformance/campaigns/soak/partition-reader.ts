@@ -1,4 +1,5 @@
 /** Reads one partition from its start as a consumer does, and records each poll in the history. */
+import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import type { Poll } from '../../history/operations.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
@@ -43,9 +44,11 @@ export class PartitionReader {
     const leader = await (this.#isLeaderKnown
       ? client.leader(topic, partition)
       : client.findLeader(topic, partition));
-    const answer = await client.ask(leader, 'Fetch', version, body);
-    const result = answer && readFetch(answer);
+    const result = await client.askFor(leader, ['Fetch', version, body], readFetch);
     this.#isLeaderKnown = result?.errorCode === 0;
+    // The checker reports the records that are skipped.
+    const start = result?.errorCode === OFFSET_OUT_OF_RANGE && result.partition.logStartOffset;
+    if (typeof start === 'bigint' && start > this.#next) this.#next = start;
     if (result?.errorCode !== 0) return { ...(result && { errorCode: result.errorCode }), records: [] };
     const { batches, highWatermark } = result;
     const records = withoutAborted(batches, (result.partition.abortedTransactions ?? []) as readonly Tree[])
@@ -59,8 +62,8 @@ export class PartitionReader {
     return { errorCode: 0, highWatermark, records };
   }
 
-  /** After all faults: reads to the end, which should not be below this offset. */
-  async readToEnd(endOffset: bigint): Promise<void> {
+  /** After all faults: reads to the end, which should not be below this offset once the partition `isSettled`. */
+  async readToEnd(endOffset: bigint, isSettled: boolean): Promise<void> {
     const { topic, partition } = this.#reading;
     let looks = 0;
     await this.#client.until(`${topic}-${partition} cannot be read`, async () => {
@@ -69,10 +72,14 @@ export class PartitionReader {
         const { highWatermark } = await this.poll();
         if (highWatermark === undefined) return undefined;
         if (this.#next >= endOffset && this.#next >= highWatermark) return true;
-        if (this.#next <= before) return ++looks === mostLooksAtEnd || undefined;
+        if (this.#next > before) continue;
+        // A leader that withholds records below its high watermark has not shown that they are gone.
+        const isWithheld = this.#reading.isolation === undefined && this.#next < highWatermark;
+        return (!isWithheld && ++looks === mostLooksAtEnd) || undefined;
       }
     });
-    this.#history.record({ op: 'poll', ...this.#reading, records: [], final: true });
+    if (isSettled || this.#next >= endOffset)
+      this.#history.record({ op: 'poll', ...this.#reading, records: [], final: true });
   }
 }
 

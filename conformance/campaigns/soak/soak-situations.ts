@@ -4,14 +4,17 @@
  * Shape   the questions read whole partitions, so these are replaced after a few situations.
  * Errors  `Stalled` when the cluster does not recover. Any other wrong response is noted, and the soak goes on.
  */
+
 import { requirements } from '../../../spec/requirements/index.ts';
 import type { Connection } from '../../driver/client.ts';
+import type { CaseEnded } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import type { Session } from '../../driver/session.ts';
 import { show } from '../../driver/values.ts';
 import { comparing } from '../../properties/scenarios/play-steps.ts';
 import { type Claims, isEnforced } from '../../runner/verdicts.ts';
-import { play, type Questions } from '../../situations/play.ts';
+import { isHealthy, play, type Questions } from '../../situations/play.ts';
+import { readBack } from '../../situations/questions/audit.ts';
 import { questions } from '../../situations/questions.ts';
 import { Scene, type Situation } from '../../situations/scene.ts';
 import { onOneBroker, plainState, states } from '../../situations/states.ts';
@@ -23,11 +26,12 @@ import { afterLoss } from '../../situations/workload/rules.ts';
 import { isDurable, type State } from '../../situations/workload/state.ts';
 import { Workload } from '../../situations/workload/workload.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { type EnduringClient, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
+import { type EnduringClient, finalReadMs, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import type { History } from './history.ts';
 import { canFailOver } from './soak-topics.ts';
 
 const situationsPerTopic = 3;
+const partsOfOneWorkload = ['situation', 'first records', 'failover', 'recovery', 'final read'];
 /** Long enough for some failovers, and for a user's own faults on a running cluster. */
 const restMs = 6_000;
 
@@ -71,9 +75,13 @@ class SoakedBrokers extends Brokers {
   }
 
   override async connect(node: number): Promise<Connection | undefined> {
-    await this.#enduring.pause(0); // Ends the work once the client is closed.
     return await this.#enduring.connect(node);
   }
+
+  override readonly ask: Brokers['ask'] = async (node, api, version, body) => {
+    if (this.#enduring.isInterrupted) throw new Stalled('the client was closed');
+    return await super.ask(node, api, version, body);
+  };
 
   async close(): Promise<void> {
     await this.disconnect();
@@ -82,10 +90,13 @@ class SoakedBrokers extends Brokers {
 
 export class SoakSituations {
   audits = 0;
+  workload: Workload | undefined;
+  readonly finalRead = { read: 0, unread: 0 };
   readonly #parts: SoakSituationsParts;
   readonly #judge: Judge;
   readonly #brokers: SoakedBrokers;
-  readonly #workloads: Workload[] = [];
+  readonly #formerTopics: string[] = [];
+  #opened = 0;
   #played = 0;
 
   constructor(parts: SoakSituationsParts) {
@@ -94,52 +105,86 @@ export class SoakSituations {
     this.#brokers = new SoakedBrokers(this.#judge, parts.client);
   }
 
-  get workload(): Workload | undefined {
-    return this.#workloads.at(-1);
+  get hasIncompleteIsr(): boolean {
+    return this.#brokers.hasIncompleteIsr;
   }
 
   get topics(): string[] {
-    return this.#workloads.flatMap(({ topics }) => topics.created);
+    return [...this.#formerTopics, ...(this.workload?.topics.created ?? [])];
   }
 
   /** Creates new topics. What has failed before is not waited for again. */
   async open(): Promise<void> {
     const { workload: former } = this;
     const { hasOnlyRecords, history } = this.#parts;
+    await this.readBack();
     if (!hasOnlyRecords && history.findings.length === 0) await former?.topics.delete();
     const workload = new Workload(this.#judge, this.#brokers);
     for (const requirement of former?.violated ?? []) workload.violated.add(requirement);
     for (const [part, ending] of former?.endings ?? [])
-      if (part !== 'situation') workload.endings.set(part, ending);
-    this.#workloads.push(workload);
+      if (!partsOfOneWorkload.includes(part)) workload.endings.set(part, ending);
+    this.#formerTopics.push(...(former?.topics.created ?? []));
+    this.workload = workload;
+    this.#opened += 1;
     this.#played = 0;
     await fillStates(workload, this.#states(), !hasOnlyRecords);
+    if (former) return;
+    await workload.attempt('replicas', () => workload.untilInSync());
+    this.#brokers.hasIncompleteIsr = workload.endings.has('replicas');
+  }
+
+  /** Reads the current topics for the last time, from their leaders. */
+  async readBack(): Promise<void> {
+    const { workload, finalRead } = this;
+    if (workload === undefined) return;
+    for (const log of workload.logs) log.isRetired &&= !log.hasRefused;
+    await workload.attempt('final read', async () => {
+      await this.#brokers.within(finalReadMs, async () => {
+        for (const log of workload.intact) {
+          const count = await readBack(log);
+          if (!log.hasLostRecords) finalRead.read += count ?? 0;
+          log.isRetired ||= count !== undefined;
+        }
+        return workload.intact.length === 0 || undefined;
+      });
+      await workload.requireTopics();
+    });
+    for (const log of workload.logs.filter((each) => !each.isRetired || each.hasLostRecords))
+      finalRead.unread += [...log.sent.values()].filter(({ isAcknowledged }) => isAcknowledged).length;
+    workload.logs.length = 0;
   }
 
   /** Returns the broker that the situation was about. */
   async play(situation: Situation): Promise<number> {
     const { hasOnlyRecords, history } = this.#parts;
-    if (this.#played >= situationsPerTopic || this.workload!.endings.has('situation')) await this.open();
+    const isUsable = isHealthy(this.workload!) && !this.workload!.endings.has('situation');
+    if (this.#played >= situationsPerTopic || !isUsable) await this.open();
     const workload = this.workload!;
     const leader = await this.#nextVictim(workload);
     const keepsLeaders = hasOnlyRecords || !this.#judge.offers('crash');
-    const scene = new Scene(workload, { victim: leader, isShort: hasOnlyRecords, keepsLeaders });
+    const asksBefore = this.#opened === 1 && situation !== rest;
+    const scene = new Scene(workload, { victim: leader, isShort: hasOnlyRecords, keepsLeaders, asksBefore });
     const asked = hasOnlyRecords ? {} : situation === rest ? questionsAtRest : questions;
     await workload.attempt('situation', () => play(scene, asked, situation));
     this.#played += 1;
     this.audits += Number(!hasOnlyRecords);
-    for (const [part, error] of workload.endings) {
-      const { ending, message } = error;
-      const requirement = ending.kind === 'unexpected' ? ending.requirement : undefined;
-      if (ending.kind === 'stopped' || history.hasLoss) continue;
-      if (part === 'failover' || part === 'recovery' || (part === 'situation' && !requirement))
-        throw requirement ? new Stalled(`the cluster did not recover: ${message}`) : error;
-      if (requirement) workload.violated.add(requirement);
-      if (requirement && this.#judge.enforces(requirement))
-        history.note({ requirement, consequence: 'stall', message });
-      else this.#judge.leaveOut(`${part}: ${message}`);
-    }
+    for (const [part, error] of history.hasLoss ? [] : workload.endings) this.#noteEnding(part, error);
     return scene.victim;
+  }
+
+  #noteEnding(part: string, error: CaseEnded): void {
+    const { history, client } = this.#parts;
+    const { ending, message } = error;
+    const requirement = ending.kind === 'unexpected' ? ending.requirement : undefined;
+    const isAboutCluster = part === 'failover' || part === 'recovery';
+    if (ending.kind === 'stopped') return;
+    if (ending.kind === 'unexpected' && !requirement) return void client.onWrongResponse(error);
+    if (isAboutCluster && requirement) throw new Stalled(`the cluster did not recover: ${message}`);
+    if (isAboutCluster || (part === 'situation' && !requirement)) throw error;
+    if (requirement) this.workload!.violated.add(requirement);
+    if (requirement && this.#judge.enforces(requirement))
+      history.note({ requirement, consequence: 'stall', message });
+    else this.#judge.leaveOut(`${part}: ${message}`);
   }
 
   async close(): Promise<void> {
@@ -185,7 +230,7 @@ export class SoakSituations {
       enforces,
       offers: (capability) => session.subject.capabilities.has(capability),
       eventually: async (read, isDone) => await client.lastWithin(recoveryTimeoutMs / 4, read, isDone),
-      topicName: (suffix = 'clients') => `${topic}-${this.#workloads.length}-${suffix}`,
+      topicName: (suffix = 'clients') => `${topic}-${this.#opened}-${suffix}`,
       recentExchanges: () => client.recentExchanges,
       leaveOut(part) {
         if (!leftOut.has(part)) tell(`left out ${part}`);

@@ -5,6 +5,7 @@ import type { Cluster } from '../../driver/cluster.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { FaultCounts } from './fault-plan.ts';
+import type { FinalRead } from './history.ts';
 import type { ScriptedFault } from './scripted-faults.ts';
 
 /** One load on a cluster that runs. */
@@ -50,8 +51,10 @@ export interface SoakResult {
   readonly problems: readonly string[];
   /** Those that the baseline has. */
   readonly known: readonly string[];
-  /** Of the acknowledged records. It is `unknown` if they could not be read at the end. */
+  /** Of the acknowledged records. It is `unknown` if some could not be read at the end. */
   readonly durability: 'kept' | 'lost' | 'unknown';
+  /** Of all topics, also those of transactions and situations. */
+  readonly finalRead: FinalRead;
   /** Why there is no verdict, if there is none. */
   readonly undecided?: string;
   /** Of a soak that has not passed. */

@@ -21,9 +21,10 @@ import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
 import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
-import { EnduringClient, Stalled } from './enduring-client.ts';
+import { EnduringClient, finalReadMs, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { Faults } from './faults.ts';
+import { lossAmong, startEndedNodes } from './final-read.ts';
 import { type Finding, findingText, History, isLoss } from './history.ts';
 import { consume, produce, readAgain, type Target } from './load.ts';
 import { performScript } from './scripted-faults.ts';
@@ -66,8 +67,9 @@ class Soak {
   #coordinated: CoordinatorLoad | undefined;
   readonly #driver: SoakSituations;
   #isIdempotent = false;
-  /** Why groups or transactions have not run to the end. */
-  #stalled: string | undefined;
+  /** Why a part of the soak has not run to its end. */
+  #undecided: string | undefined;
+  readonly #blamed = new Set<string>();
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
@@ -100,24 +102,22 @@ class Soak {
   }
 
   async run(): Promise<SoakResult> {
-    const history = this.#history;
-    let undecided: string | undefined;
-    let isReadBack = false;
-    try {
-      await this.#createTopics();
-      await this.#loadAndDisturb();
-      await this.#readBack();
-      isReadBack = true;
-      undecided = this.#stalled;
-      if (this.#outlivesSoak && !this.#options.isDebugged) await this.#deleteTopics();
-    } catch (error) {
-      undecided = await this.#explain(error);
-      this.#tell(`the soak ends early: ${undecided}`);
-      if (this.#outlivesSoak) this.#tell(`topics that begin with ${this.#topic} may be left behind`);
-    }
-    this.#areFaultsOver = true;
-    this.#isOver = true;
+    await this.#createTopics()
+      .then(() => this.#loadAndDisturb())
+      .catch(async (error: unknown) => {
+        this.#undecided = await this.#explain(error);
+        this.#tell(`the soak ends early: ${this.#undecided}`);
+      });
+    if (this.#history.total > 0) await this.#readBack();
+    if (this.#undecided === undefined) await this.#compareAndDelete().catch(this.#noteUndecided);
+    if (this.#undecided !== undefined && this.#outlivesSoak)
+      this.#tell(`topics that begin with ${this.#topic} may be left behind`);
     for (const client of [this.#driver, ...this.#clients]) await client.close().catch(() => undefined);
+    return this.#result();
+  }
+
+  #result(): SoakResult {
+    const history = this.#history;
     const all = [...history.anomalies(), ...history.findings].sort(
       (a, b) => Number(isLoss(b)) - Number(isLoss(a)),
     );
@@ -126,12 +126,17 @@ class Soak {
     );
     this.findings = all.filter((each) => !known.includes(each));
     const problems = this.findings.map(findingText);
+    const [ofLoad, ofSituations] = [history.finalRead, this.#driver.finalRead];
+    const finalRead = { read: ofLoad.read + ofSituations.read, unread: ofLoad.unread + ofSituations.unread };
+    const isReadBack = finalRead.read > 0 && finalRead.unread === 0;
+    const undecided = this.#undecided ?? (isReadBack ? undefined : 'not all records could be read again');
     const hasNoVerdict = undecided !== undefined && problems.length === 0;
     return {
       problems,
       known: known.map(findingText),
       durability: all.some(isLoss) ? 'lost' : isReadBack ? 'kept' : 'unknown',
       ...(hasNoVerdict ? { undecided: undecided! } : {}),
+      finalRead,
       counts: this.#faults.counts,
       acknowledged: history.total,
       beforeLastFault: this.#beforeLastFault,
@@ -148,29 +153,53 @@ class Soak {
   }
 
   async #loadAndDisturb(): Promise<void> {
-    const producers = Promise.all(this.#targets().map(produce));
-    const readers = Promise.all(
-      this.#targets().map(async (target) => await consume(target, () => this.#isOver)),
-    );
-    const others = Promise.all([
-      this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
-      this.#coordinated?.runUntil(() => this.#areFaultsOver).catch(this.#noteStall),
-    ]);
-    await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
-    this.#areFaultsOver = true;
-    await others;
-    await producers;
-    this.#isOver = true;
-    await readers;
+    const areFaultsOver = (): boolean => this.#areFaultsOver;
+    const writers = [
+      ...this.#targets().map(produce),
+      this.#created.createUntil(() => areFaultsOver() || !this.#hasStandbyControllers),
+      ...(this.#coordinated?.runUntil(areFaultsOver) ?? []).map((work) => work.catch(this.#noteStall)),
+    ];
+    const readers = this.#targets().map(async (target) => await consume(target, () => this.#isOver));
+    const faults = this.#injectAll();
+    try {
+      await Promise.race([faults, ...[...writers, ...readers].map(failed)]);
+      this.#areFaultsOver = true;
+      if (!this.#history.hasLoss) await Promise.all(writers);
+    } finally {
+      this.#areFaultsOver = true;
+      this.#isOver = true;
+      // A situation that is interrupted still brings its nodes back.
+      for (const client of this.#clients) client.isInterrupted = true;
+      await Promise.allSettled([faults, ...writers, ...readers]);
+      for (const client of this.#clients)
+        Object.assign(client, { isInterrupted: false, timeoutMs: finalReadMs });
+    }
   }
 
+  /** It needs only leaders, and each reader goes on whatever happens to the others. */
   async #readBack(): Promise<void> {
-    const problems: string[] = [];
+    const history = this.#history;
+    const hasRecovered = this.#undecided === undefined && !history.hasLoss;
+    if (!hasRecovered) await startEndedNodes(makeCluster(this.#session, () => undefined));
     this.#tell('reading everything again');
-    await Promise.all([
-      ...this.#targets().map(readAgain),
-      this.#stalled ?? this.#coordinated?.readBack().catch(this.#noteStall),
-    ]);
+    history.beginFinalRead();
+    const partitions = [
+      ...[this.#topic, ...(this.#coordinated?.topics ?? [])].flatMap((topic) =>
+        history.acknowledged.map((_, index) => ({ topic, index })),
+      ),
+      ...this.#created.names.map((topic) => ({ topic, index: 0 })),
+    ];
+    const reads = [
+      ...this.#targets().map((target) => readAgain(target, hasRecovered)),
+      ...(this.#coordinated?.readBack(hasRecovered) ?? []),
+      this.#driver.readBack(),
+      lossAmong(this.#newClient(), partitions).then((loss) => loss && history.note(loss)),
+    ];
+    await Promise.all(reads.map((read) => read.catch(this.#noteUndecided)));
+  }
+
+  async #compareAndDelete(): Promise<void> {
+    const problems: string[] = [];
     if (!this.#history.hasLoss && this.#hasKafkaFiles) {
       await this.#faults.recovered();
       this.#tell('comparing the logs of all replicas');
@@ -181,12 +210,18 @@ class Soak {
     }
     for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
     for (const message of problems) this.#history.note({ message });
+    if (this.#outlivesSoak && !this.#options.isDebugged) await this.#deleteTopics();
   }
 
   /** The records are still judged. */
   readonly #noteStall = (error: unknown): void => {
     if (!(error instanceof Stalled)) throw error;
-    this.#stalled = error.message;
+    if (!this.#isOver) this.#undecided ??= error.message;
+  };
+
+  readonly #noteUndecided = async (error: unknown): Promise<void> => {
+    const why = await this.#explain(error);
+    this.#undecided ??= why;
   };
 
   get #hasOnlyRecords(): boolean {
@@ -219,6 +254,8 @@ class Soak {
 
   #newClient(): EnduringClient {
     const client = new EnduringClient(this.#session);
+    if (this.#isOver) client.timeoutMs = finalReadMs;
+    client.onWrongResponse = (error) => this.#blameResponse(error);
     this.#clients.push(client);
     return client;
   }
@@ -249,8 +286,8 @@ class Soak {
     const client = this.#newClient();
     const ids = this.#session.nodes.map(({ id }) => id);
     await createTopic(client, this.#topic, ids);
-    await this.#faults.recovered();
     if (this.#options.script === undefined) await this.#driver.open();
+    await this.#faults.recovered();
     this.#isIdempotent = this.#session.common('InitProducerId') !== undefined;
     if (this.#hasOnlyRecords) return;
     // An API that is advertised may not be served.
@@ -342,12 +379,18 @@ class Soak {
       !(error instanceof CaseEnded || error instanceof OperationFailed || error instanceof SubjectUnavailable)
     )
       throw error;
-    if (error instanceof CaseEnded && error.ending.kind === 'unexpected')
-      this.#blame(error.ending.diagnosis, error.message);
+    if (error instanceof CaseEnded) this.#blameResponse(error);
     return error.message;
   }
 
+  #blameResponse({ ending, message }: CaseEnded): void {
+    if (ending.kind === 'unexpected') this.#blame(ending.diagnosis, message);
+  }
+
+  /** Each symptom once. */
   #blame(symptom: string, problem: string): void {
+    if (this.#blamed.has(symptom)) return;
+    this.#blamed.add(symptom);
     const excuse = this.#options.excuseFor?.(symptom);
     if (excuse === undefined) this.#history.note({ message: problem });
     else this.#options.progress(`${problem}. This does not count, because ${excuse}.`);

@@ -4,9 +4,11 @@
  * Shape   a request without a response may take effect much later, in another transaction. So after each failure the producer takes a new
  *         epoch, which also aborts an open transaction. It adds its partitions itself, as producers before KIP-890 do.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { readProduce } from '../../driver/data-requests.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import type { Api, Request } from '../../wire/messages.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
@@ -90,13 +92,12 @@ export class Transactor {
 
   async #write(sequence: number, partition: number, transaction: string): Promise<boolean> {
     const { client, history, topic } = this.#parts;
-    const record = { value: transaction, timestamp: BigInt(Date.now()) };
+    const record = { value: transaction, timestamp: await wallClock(client.client) };
     const request = this.#producer.produceRequest(topic, [record], { partition, sequence, timeoutMs: 5_000 });
     const leader = await (sequence === 0
       ? client.findLeader(topic, partition)
       : client.leader(topic, partition));
-    const answer = await client.ask(leader, ...request);
-    const result = answer && readProduce(answer);
+    const result = await client.askFor(leader, request, readProduce);
     const sent = {
       op: 'send',
       process,

@@ -64,6 +64,16 @@ async function checkDerived(
   return derivations.filter((_, at) => answers[at]!.length > 0);
 }
 
+/** Checks only the records, and needs only a leader. Returns how many are acknowledged, if it serves them all. */
+export async function readBack(log: KnownLog): Promise<number | undefined> {
+  const snapshot = await snapshotOf(log);
+  if (typeof snapshot === 'string' || snapshot.end < log.end) return undefined;
+  log.startAtLeast = 0n;
+  checkStart(log, snapshot);
+  checkRecords(log, snapshot);
+  return snapshot.records.filter(({ value }) => log.sent.get(value ?? '')?.isAcknowledged).length;
+}
+
 /** `stableFrom` is the lowest last stable offset that the open transactions explain, if there are any. */
 const hasCaughtUp = (log: KnownLog, found: Snapshot | string, stableFrom: bigint | undefined): boolean =>
   typeof found !== 'string' && found.end >= log.end && found.stable >= (stableFrom ?? found.end);

@@ -62,6 +62,8 @@ export class KnownLog {
   wasCleaned = false;
   /** It gets no further requests: a check of its records has failed, or it is gone. */
   isRetired = false;
+  /** It is retired only because it has refused a batch, so its records are still known. */
+  hasRefused = false;
   hasLostRecords = false;
   /** It has not accepted a record since the last fault, and is only read for now. */
   isStalled = false;

@@ -241,8 +241,13 @@ export class Writer {
     );
     const what = `the error of a Produce to ${log.name}`;
     if (errorCode === errorCodes.NONE) log.check(requirement, what, 'NONE', 'NONE');
-    else if (!mayBeForgotten || errorCode !== errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER)
-      this.refused(log.check, requirement, what, errorCode);
+    else if (!mayBeForgotten || errorCode !== errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+      try {
+        this.refused(log.check, requirement, what, errorCode);
+      } finally {
+        log.hasRefused = log.isRetired;
+      }
+    }
   }
 }
 

@@ -1,0 +1,87 @@
+/** Tests that a soak reads back what was acknowledged however it ends, on simulated nodes that give wrong responses. */
+import { expect, test } from 'vitest';
+import { soakSummary } from '../../cli/soak-summary.ts';
+import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
+import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { withRows } from '../../conformance/self/limited/limitation.ts';
+import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import { errorCodes } from '../../spec/protocol/errors.ts';
+import { openEqualNodes } from '../support/equal-nodes.ts';
+import { repeating, seed } from '../support/sim-run.ts';
+
+const command = repeating('tests/guarantees/soak-endings.test.ts');
+
+async function soakWith(api, path, change, from = 'kill') {
+  let isWrong = from === 'start';
+  const response = (body) => (isWrong ? withRows(body, path, change) : body);
+  const inner = withLimitations(await openEqualNodes(seed), [{ apis: [api], response }]);
+  const call = async (name, args) => {
+    isWrong ||= from === 'kill' && name === 'node.stop';
+    // In the simulator the pauses of all clients add up.
+    if (name === 'time.advance') return await inner.call(name, { ms: Math.ceil(args.ms / 5) });
+    return await inner.call(name, args);
+  };
+  const capabilities = new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash']);
+  const session = await startCluster(
+    { ...inner, capabilities, call },
+    { config: {}, brokers: 3, release: '4.3.1' },
+  );
+  return await soakCluster(session, {
+    kills: from === 'end' ? 1 : 2,
+    records: 300,
+    seed,
+    hasOnlyRecords: true,
+    progress(line) {
+      isWrong ||= line.includes('reading everything again');
+    },
+  });
+}
+
+const withOnlyLeader = (row) => ({ ...row, isrNodes: [row.leaderId] });
+
+test('it goes on after unexpected errors of Produce', async () => {
+  let left = 12;
+  const result = await soakWith('Produce', 'responses.partitionResponses', (row) =>
+    left-- > 0 ? { ...row, errorCode: errorCodes.UNKNOWN_SERVER_ERROR } : row,
+  );
+  expect(result, command).toMatchObject({ durability: 'kept', counts: { kills: 2 } });
+  expect(soakSummary(result), command).toMatch(
+    /UNKNOWN_SERVER_ERROR.*read back after 2 kills; 0 could not be read/s,
+  );
+});
+
+test('it reads from the leaders when a replica stays out of the ISR', async () => {
+  const result = await soakWith('Metadata', 'topics.partitions', withOnlyLeader);
+  expect(result, command).toMatchObject({
+    durability: 'kept',
+    undecided: expect.stringContaining('in sync'),
+  });
+  expect(result.finalRead.read, command).toBeGreaterThanOrEqual(result.acknowledged);
+});
+
+test('an ISR that is always wrong is one problem, and prevents no fault', async () => {
+  const result = await soakWith('Metadata', 'topics.partitions', withOnlyLeader, 'start');
+  expect(result, command).toMatchObject({
+    durability: 'kept',
+    counts: { kills: 2 },
+    problems: [expect.stringContaining('GUA-064')],
+  });
+});
+
+test('a topic that has vanished is a loss', async () => {
+  const unknown = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] };
+  const result = await soakWith('Metadata', 'topics', (row) => ({ ...row, ...unknown }), 'end');
+  expect(result, command).toMatchObject({ durability: 'lost', finalRead: { read: 0 } });
+});
+
+test('records that cannot be read are neither lost nor kept', async () => {
+  const result = await soakWith(
+    'Fetch',
+    'responses.partitions',
+    (row) => (row.partitionIndex === 1 ? { ...row, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } : row),
+    'end',
+  );
+  expect(result.durability, command).toBe('unknown');
+  expect(result.finalRead.read, command).toBeGreaterThan(result.acknowledgedIn[0]);
+  expect(result.finalRead.unread, command).toBeGreaterThanOrEqual(result.acknowledgedIn[1]);
+});
