@@ -4,13 +4,15 @@
  * Shape   afterwards the questions go to the current leaders, and again with the disturbed broker as the leader.
  * Errors  a part that would end the case is noted in `workload.endings`; see `throwFirstEnding`.
  */
-import { promised } from '../driver/waits.ts';
+
+import { endAfterTimeout, preparation, promised } from '../driver/waits.ts';
 import type { Question, Scene, Situation } from './scene.ts';
 import { durableLogs, untilFailedOver } from './steps/failover.ts';
 import { moveLeaders } from './steps/moves.ts';
 import { endTransactions, openTransactions } from './workload/progress.ts';
 import { describe, ledBy } from './workload/requests.ts';
 import { afterLoss, undisturbed } from './workload/rules.ts';
+import { needsIsr } from './workload/topics.ts';
 import type { Workload } from './workload/workload.ts';
 
 const [writeAttempts, attemptMs] = [6, 500];
@@ -29,6 +31,7 @@ export async function play(
   scene.next = second;
   try {
     await workload.untilInSync();
+    if (brokers.hasIncompleteIsr) doWithoutIsr(workload);
     await awaitStalled(workload);
     for (const [name, { open, checks, needsReplicas }] of Object.entries(questions))
       if (!needsReplicas || durableLogs(scene).length > 0)
@@ -58,6 +61,13 @@ export async function play(
     await scene.repair().catch(() => undefined);
     for (const { close } of scene.questions.values()) await close?.().catch(() => undefined);
   }
+}
+
+function doWithoutIsr({ logs, judge }: Workload): void {
+  for (const log of logs) log.isRetired ||= needsIsr(log.state);
+  judge.leaveOut(
+    'the checks of failovers and followers, because Metadata does not show all replicas in sync',
+  );
 }
 
 /** What fails without a fault is not blamed on it. The simplest partition and the one with most features show that. */
@@ -117,10 +127,15 @@ async function makeAndRecover(scene: Scene, { needs, make }: Situation): Promise
 }
 
 async function recover(scene: Scene): Promise<void> {
-  const { workload, killed } = scene;
+  const { workload, brokers, killed } = scene;
   await scene.repair();
   await scene.ask('anyTime');
-  await workload.attempt('recovery', async () => await workload.untilInSync());
+  await workload.attempt('recovery', async () => {
+    const wasInSync = !brokers.hasIncompleteIsr;
+    await workload.untilInSync();
+    if (wasInSync && brokers.hasIncompleteIsr)
+      endAfterTimeout(preparation('all replicas in sync'), 'after the fault');
+  });
   for (const log of workload.logs) log.divergesAt = undefined;
   // A follower learns the log start offset from a response of its leader, which these records bring about.
   let stalled = workload.intact.filter(({ state }) => !state.isIdle);
@@ -128,7 +143,7 @@ async function recover(scene: Scene): Promise<void> {
     if (count > 0) await scene.judge.client.sleep(attemptMs);
     stalled = await workload.plain.tryWriteAll(stalled, attemptMs);
   }
-  const views = await describe(scene.brokers, workload.intact);
+  const views = await describe(brokers, workload.intact);
   for (const log of workload.intact) {
     log.isStalled = stalled.includes(log);
     if (log.isStalled || killed.has(views.get(log)?.leader ?? scene.victim)) log.startAtLeast = 0n;

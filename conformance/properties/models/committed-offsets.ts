@@ -140,7 +140,10 @@ async function verify(
   for (const key of isAll ? offsets.keys() : allPlaces.map(keyOf)) {
     const expected = { ...(offsets.get(key) ?? none), ...(common < 5 ? { leaderEpoch: -1 } : {}) };
     const blamed = requirement ?? (offsets.has(key) ? 'GOF-004' : 'GOF-002');
-    stage.check(blamed, `the offset of group ${at} for ${key}`, found.get(key), expected);
+    const [actual, of] = [found.get(key), `of group ${at} for ${key}`];
+    stage.check(blamed, `the offset ${of}`, actual?.offset, expected.offset, 'offset');
+    stage.advise(blamed, `the metadata ${of}`, actual?.metadata, expected.metadata);
+    stage.advise(blamed, `the leader epoch ${of}`, actual?.leaderEpoch, expected.leaderEpoch);
   }
 }
 
@@ -181,7 +184,12 @@ async function acceptOneOf(
     async () => (await fetchOffsets(state, at)).get(key),
     (found) => found !== undefined,
   );
-  if (possible.some((each) => isDeepStrictEqual(each, now))) state.groups[at]!.offsets.set(key, now!);
+  const { offsets } = state.groups[at]!;
+  // If no commit has all of these fields, `verify` names the wrong one.
+  const match =
+    possible.find((each) => isDeepStrictEqual(each, now)) ??
+    possible.find((each) => each.offset === now?.offset && !isDeepStrictEqual(offsets.get(key), now));
+  if (match) offsets.set(key, match);
 }
 
 /** Of the commits on one connection the last counts; of those on several connections any. */

@@ -47,6 +47,7 @@ export class Failover {
     this.lost = undefined;
     await (lost.how === 'kill' ? brokers.start(lost.node) : brokers.resume(lost.node));
     for (const topic of this.#topics) {
+      if (brokers.hasIncompleteIsr) return;
       const view = await brokers.eventually(async () => await viewOf(brokers, topic), isInSync);
       if (lost.how === 'kill')
         this.#stage.check(

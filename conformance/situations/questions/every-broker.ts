@@ -106,7 +106,7 @@ export function followers(scene: Scene): Moments {
       }
     },
     async settled(logs) {
-      if (brokers.client.version('Fetch', 12) < 11) return;
+      if (brokers.client.version('Fetch', 12) < 11 || brokers.hasIncompleteIsr) return;
       for (const node of brokers.running) {
         const followed = async (): Promise<Logs> => await ledElsewhere(scene, logs, node);
         const errors = async (): Promise<ByLog<string>> => {

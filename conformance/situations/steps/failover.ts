@@ -4,7 +4,7 @@
  * Shape   only the loss of one broker of a cluster in sync promises a failover.
  */
 
-import { promised } from '../../driver/waits.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import type { PartitionView } from '../../testkit/cluster/durable-topics.ts';
 import type { Scene } from '../scene.ts';
 import { committedOffset } from '../workload/group.ts';
@@ -49,7 +49,8 @@ export async function getLeaders(scene: Scene, logs: Logs): Promise<boolean> {
 /** After a clean stop. */
 export async function expectHandOver(scene: Scene): Promise<void> {
   const { judge, workload } = scene;
-  if (!judge.enforces('REG-006') || workload.violated.has('REG-006')) return;
+  if (!judge.enforces('REG-006') || workload.violated.has('REG-006') || scene.brokers.hasIncompleteIsr)
+    return;
   const awaited = promised('REG-006', `new leaders right after the clean stop of broker ${scene.victim}`);
   const read = async (): Promise<string[]> => await leaderless(scene, durableLogs(scene));
   await workload.attempt('hand-over', () =>
@@ -60,7 +61,9 @@ export async function expectHandOver(scene: Scene): Promise<void> {
 export async function untilFailedOver(scene: Scene): Promise<void> {
   const { brokers, workload, away } = scene;
   const after = brokers.isWhole ? '' : ` after the loss of broker ${away.join(', ')}`;
-  const leaders = promised(brokers.isWhole ? 'GUA-003' : 'GUA-013', `leaders${after}`);
+  const leaders = brokers.hasIncompleteIsr
+    ? preparation(`leaders${after}`)
+    : promised(brokers.isWhole ? 'GUA-003' : 'GUA-013', `leaders${after}`);
   await workload.untilNone(leaders, async () => await leaderless(scene, durableLogs(scene)));
   await scene.ask('anyTime');
   await untilShrunk(scene, after);
@@ -69,7 +72,7 @@ export async function untilFailedOver(scene: Scene): Promise<void> {
 
 async function untilShrunk(scene: Scene, after: string): Promise<void> {
   const { brokers, workload, judge, away } = scene;
-  if (brokers.isWhole || !judge.enforces('ISR-008')) return;
+  if (brokers.isWhole || brokers.hasIncompleteIsr || !judge.enforces('ISR-008')) return;
   const replicated = workload.intact.filter(({ state }) => state.replicas > 1);
   const read = async (): Promise<string[]> => await leaderless(scene, replicated);
   await workload.untilNone(promised('ELE-033', `leaders${after}`), read);

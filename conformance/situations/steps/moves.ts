@@ -108,6 +108,7 @@ export async function changeReplicas(
   const { brokers } = workload;
   const logs = [...assignments.keys()];
   if (!workload.offers('AlterPartitionReassignments') || logs.length === 0) return false;
+  if (brokers.hasIncompleteIsr) return false; // Its end would not show.
   for (const log of logs) log.wasReassigned = true;
   if (workload.rules === undisturbed) workload.rules = afterMove;
   if (!(await reassign(workload, assignments))) {

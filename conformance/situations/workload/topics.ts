@@ -42,7 +42,7 @@ const usualConfigs: Configs = {
 export const adminTimeoutMs = 3_000;
 
 /** Only with in-sync replicas does the minimum tell whether such a partition is available. */
-const needsIsr = (state: State): boolean => state.replicas > 1 && !isDurable(state);
+export const needsIsr = (state: State): boolean => state.replicas > 1 && !isDurable(state);
 
 export class Topics {
   /** Those that have not been deleted. */

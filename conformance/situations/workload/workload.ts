@@ -33,6 +33,8 @@ const firstUseMs = 5_000;
 
 export const lower = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 
+const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
+
 export class Workload {
   readonly judge: Judge;
   readonly brokers: Brokers;
@@ -191,30 +193,32 @@ export class Workload {
   /** Waits until nothing is pending. For a requirement that is violated anyway, only as long as a failover takes. */
   async untilNone(awaited: Awaited, pending: () => Promise<readonly unknown[]>): Promise<void> {
     const { brokers } = this;
-    const isEmpty = ({ length }: readonly unknown[]): boolean => length === 0;
     const limits = { timeoutMs: brokers.failoverMs, intervalMs: 200 };
-    try {
-      if (this.violated.has(awaited.promisedBy ?? ''))
-        await brokers.client.waitFor(awaited, pending, isEmpty, limits);
-      else await brokers.waitFor(awaited, pending, isEmpty);
-    } catch (error) {
-      if (error instanceof CaseEnded && error.ending.kind === 'unexpected') await this.requireTopics();
-      throw error;
-    }
+    const wait = this.violated.has(awaited.promisedBy ?? '')
+      ? brokers.client.waitFor(awaited, pending, isEmpty, limits)
+      : brokers.waitFor(awaited, pending, isEmpty);
+    await wait.catch(this.#explainTimeout);
   }
 
-  /** Waits until every broker says so. */
+  /** Waits until every broker says so. Otherwise the work goes on with `brokers.hasIncompleteIsr`. */
   async untilInSync(): Promise<void> {
     const { brokers, intact } = this;
+    const awaited = replicasInSync(brokers, 'the topics');
+    const areLed = (views: readonly { leader: number }[]): boolean =>
+      views.every(({ leader }) => leader >= 0);
     for (const node of brokers.running) {
-      const behind = async (): Promise<object[]> => {
+      const behind = async (): Promise<{ leader: number }[]> => {
         const views = await describe(brokers, intact, node);
         return intact.flatMap((log) => {
           const { leader = -1, replicas = [], isr = [] } = views.get(log) ?? {};
           return leader >= 0 && replicas.every((id) => isr.includes(id)) ? [] : { of: log.name, leader, isr };
         });
       };
-      await this.untilNone(replicasInSync(brokers, 'the topics'), behind);
+      if (this.violated.has(awaited.promisedBy ?? ''))
+        brokers.hasIncompleteIsr ||= !isEmpty(
+          await brokers.client.within(brokers.failoverMs, behind, isEmpty),
+        );
+      await brokers.waitForIsr(awaited, behind, isEmpty, areLed).catch(this.#explainTimeout);
     }
   }
 
@@ -242,6 +246,12 @@ export class Workload {
     const starts = this.transactional.flatMap(({ open }) => open?.addedAt.get(log) ?? []);
     return starts.length > 0 ? starts.reduce(lower) : undefined;
   }
+
+  readonly #explainTimeout = async (error: unknown): Promise<never> => {
+    if (error instanceof CaseEnded && ['unexpected', 'inconclusive'].includes(error.ending.kind))
+      await this.requireTopics();
+    throw error;
+  };
 
   #noting(check: Check): Check {
     return (named, what, actual, expected, meaning) => {
