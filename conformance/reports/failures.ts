@@ -13,12 +13,15 @@ import { playedClients } from '../played-clients/clients.ts';
 import { isGone } from '../runner/attempts.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
+import { mayBeTopicRace, topicRace } from '../runner/repetitions.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
 import { servedVersions } from '../runner/unserved-versions.ts';
+import { printedCause } from '../timeline/node-output.ts';
 import { accountLines } from './account-text.ts';
 import type { Senders } from './affected-clients.ts';
 import { frequencyText } from './attempts-text.ts';
-import { causeTitle, correction, foundIn, remedy, remedyOfCell } from './causes.ts';
+import { causeTitle, correction, remedy, remedyOfCell } from './causes.ts';
+import { foundIn } from './found-text.ts';
 
 export interface Failure {
   /** The requirement, or what the broker does in place of a response. */
@@ -48,6 +51,8 @@ export interface Failure {
   readonly clients: readonly string[];
   /** The cause, if the case ended before it could check its requirements. */
   readonly endedBy?: string | undefined;
+  /** The other requirements of the case that it has left without a verdict. */
+  readonly unchecked?: readonly string[];
 }
 
 export function failuresOfCell(cell: ClientCell): Failure[] {
@@ -79,9 +84,28 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
     (check) => isViolation(check) && (!hasEnded || isAboutData(check.consequence)),
   );
   const byRequirement = [...grouped(broken, (check) => (isCutShort(check) ? '' : check.req)).values()];
-  return [...byRequirement.map((own) => failureOf(result, own, senders)), ...endingOf(result, senders)].map(
-    (failure) => ({ ...failure, caseId, result, frequency: frequencyText(result) }),
+  const failures = [
+    ...byRequirement.map((own) => failureOf(result, own, senders)),
+    ...endingOf(result, senders),
+  ];
+  // A failed check may also stop its case.
+  const mayHaveStopped = verdict === 'fail' && failures.length === 1 && !result.isDrawn && !result.leftOut;
+  const unchecked = result.reqs.filter((id) => !checks.some(({ req }) => req === id));
+  const accepted = failures.filter(
+    ({ trigger, consequence }) => trigger === 'invalid' && consequence === 'accepted',
   );
+  return failures.map((failure) => ({
+    ...failure,
+    caseId,
+    result,
+    frequency: frequencyText(result),
+    unchecked: failure.endedBy !== undefined || mayHaveStopped ? unchecked : [],
+    followsFrom: [
+      ...(failure.followsFrom ?? []),
+      // The response to a request that should have been refused also lacks the details of a refusal.
+      ...(failure.consequence === 'detail' ? accepted.map(({ key }) => key) : []),
+    ],
+  }));
 }
 
 const undecided: readonly Verdict[] = ['kit-fault', 'harness-fault', 'inconclusive'];
@@ -102,14 +126,19 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
       trigger: isRace && trigger !== 'node-loss' ? 'fault' : trigger,
       consequence: 'crash',
     } as const;
-    return [{ ...ended, ...crash, key: `${verdict} ${exit}`, title: caseId, clients: senders(result) }];
+    const printed = printedCause(result.evidence.flatMap(({ account }) => account?.lines ?? []));
+    const title = printed ?? (ending?.exit ? `the broker ${ending.exit}` : caseId);
+    return [{ ...ended, ...crash, key: `${verdict} ${exit}`, title, clients: senders(result) }];
   }
   if (!undecided.includes(verdict)) return [];
   const isRefused = ['refused', 'no-topic', 'inconclusive'].includes(cause);
   const refusal = isRefused ? causeTitle('refused', exchange) : undefined;
   const isCommon = ['no-topic', 'not-started', 'time-limit', 'machine', 'harness-fault'].includes(cause);
   const own = { key: isCommon ? cause : `${cause} ${exchange?.api ?? caseId}`, title: caseId };
-  return [{ ...ended, ...(refusal ? { key: refusal, exchange } : own), trigger: 'fault', clients: [] }];
+  const followsFrom = cause === 'not-repeated' && result.checks.some(mayBeTopicRace) ? [topicRace] : [];
+  return [
+    { ...ended, followsFrom, ...(refusal ? { key: refusal, exchange } : own), trigger: 'fault', clients: [] },
+  ];
 }
 
 /** One failure for the checks of one requirement. */

@@ -16,6 +16,8 @@ export interface FindingLine {
     | 'Found'
     | 'Seen'
     | 'Effect'
+    | 'Worst'
+    | 'Blocks'
     | 'Change'
     | 'Why'
     | 'Also'
@@ -60,6 +62,11 @@ export function linesOf(finding: Finding): FindingLine[] {
     ['Received', exchange?.field ? `${exchange.field} in ${exchange.response}` : exchange?.response],
     ['Message', exchange?.errorMessage],
     ['Effect', effectText(finding)],
+    ['Worst', worstText(finding)],
+    [
+      'Blocks',
+      finding.unchecked.length > 0 && `No case has checked ${someOf(finding.unchecked, shownFollowers)}.`,
+    ],
     ['Change', `${action}.`],
     ['Why', finding.consequence === 'lost' && requirements[finding.requirement as RequirementId]?.why],
     ['Also', followers.length > 0 && `Check ${others} again after this change.`],
@@ -69,6 +76,11 @@ export function linesOf(finding: Finding): FindingLine[] {
   return lines.flatMap(([label, text]) => (text ? [{ label, text }] : []));
 }
 
+function worstText({ worst }: Finding): string | undefined {
+  if (worst?.consequence === undefined) return undefined;
+  return `${triggerTexts[worst.trigger]}, ${consequenceTexts[worst.consequence]}: see ${worst.caseId}.`;
+}
+
 /** For example `3 failures in 2 cases`; empty where only played clients have failed. */
 export function timesText({ failures, cases }: Finding): string {
   if (failures === 0) return '';
@@ -76,16 +88,15 @@ export function timesText({ failures, cases }: Finding): string {
 }
 
 export function effectText({
-  isBlocking,
-  cases,
+  blocked: count,
   cells,
   trigger,
   consequence,
   affects,
   clients,
 }: Finding): string {
-  const blocked = isBlocking ? ` It leaves ${cases.length} cases without a verdict.` : '';
-  if (consequence === undefined) return blocked.trim() || 'Nothing was decided.';
+  const blocked = count > 0 ? ` It leaves ${count} ${count === 1 ? 'case' : 'cases'} unfinished.` : '';
+  if (consequence === undefined) return `Nothing was decided.${blocked}`;
   const what = consequenceTexts[consequence];
   if (what.endsWith('.')) return `${what}${blocked}`;
   const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger !== 'ordinary');

@@ -83,7 +83,7 @@ test('shows the worst check of a requirement, and where long lists differ', () =
     check('TXN-004', log.with(63, record(63, 'x')), 'committed records').equals(log);
   });
   expect(findings(both)[0].found).toBe(
-    'committed records: 1 missing, 1 unexpected; [63].value is "x", expected "v63"',
+    'committed records: 1 missing, 1 unexpected; value of record 63 is "x", expected "v63"',
   );
 });
 
@@ -97,7 +97,7 @@ test('says what differs, what was sent and came back, what an application sees a
     errorMessage: 'no id',
   };
   expect(lines(differs('GRP-004', [79, -1], [0, -1], ['error'], exchange('JoinGroup', 5, seen)))).toEqual([
-    'Found: x: [0] is MEMBER_ID_REQUIRED, expected NONE',
+    'Found: x: errorCode is MEMBER_ID_REQUIRED, expected NONE',
     'Sent: JoinGroup v5 {groupId: "g"}',
     'Received: errorCode: MEMBER_ID_REQUIRED in {…}',
     'Message: no id',

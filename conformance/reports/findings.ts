@@ -1,13 +1,14 @@
 /**
  * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
  *
- * Shape   first lost records, then what breaks the played clients, then a cause that blocks many cases, then
+ * Shape   first lost records and crashes, then what breaks the played clients, then a cause that blocks many cases, then
  *         the rest by trigger and consequence (failures.ts).
  *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients.
  */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/consequences.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
+import { grouped } from '../runner/grouped.ts';
 import type { CaseResult, ClientCell, Header } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
@@ -15,7 +16,7 @@ import { lacksText } from './causes.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss, severityOf } from './failures.ts';
 import { groupedByCause } from './follow-ups.ts';
 
-/** Failures with one cause, and the worst of them as the example. */
+/** Failures with one cause, and the simplest of them as the example. */
 export interface Finding
   extends Pick<
     Failure,
@@ -26,8 +27,12 @@ export interface Finding
   readonly title: string;
   /** Runs of cases, one for each value of their axes. */
   readonly failures: number;
-  /** Most failures first. */
-  readonly cases: readonly { readonly id: string; readonly failures: number }[];
+  /** That of the example first, then by their failures. Each has the axis values of a result that shows it. */
+  readonly cases: readonly {
+    readonly id: string;
+    readonly axes: CaseResult['axes'];
+    readonly failures: number;
+  }[];
   /** The cells of the table of clients that it breaks. */
   readonly cells: readonly ClientCell[];
   /** Other requirements whose failures follow from it. */
@@ -35,8 +40,13 @@ export interface Finding
   /** How many clients it affects, and in words which. */
   readonly clients: number;
   readonly affects: string;
-  /** Whether it keeps many cases from testing anything. */
+  /** How many cases it has ended before their other checks, and the requirements that no case has decided for it. */
+  readonly blocked: number;
+  readonly unchecked: readonly string[];
+  /** Whether these cases are many, or would have shown whether records survive a fault. */
   readonly isBlocking: boolean;
+  /** The failure by which it ranks, if the example is milder. */
+  readonly worst: Failure | undefined;
   /** Its requirement, or else its number in the list. */
   readonly name: string;
   /** The failure that is best to repeat; absent if only played clients fail. */
@@ -59,6 +69,7 @@ export interface Findable {
 
 /** A cause blocks from this number of cases on. */
 const manyCases = 10;
+const severalFaultCases = 3;
 const fewClients = 2;
 
 /** The findings, worst first. */
@@ -72,16 +83,19 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
     ...cells.flatMap(failuresOfCell),
     ...ofCases.map((each) => agreeingWith(cells, each)),
   ]);
+  const decided = new Set(cases.flatMap(({ checks }) => checks.map(({ req }) => req)));
   return [...groupedByCause(failures)]
-    .map(([key, group]) => findingOf(key, group))
+    .map(([key, group]) => findingOf(key, group, decided))
     .sort(
       (a, b) =>
         Number(b.verdict === 'kit-fault') - Number(a.verdict === 'kit-fault') ||
         Number(isLoss(b)) - Number(isLoss(a)) ||
+        Number(isCrash(b)) - Number(isCrash(a)) ||
         b.cells.length - a.cells.length ||
         blockedBy(b) - blockedBy(a) ||
         rankOf(a) - rankOf(b) ||
         Number(a.verdict === 'warn') - Number(b.verdict === 'warn') ||
+        b.blocked - a.blocked ||
         b.clients - a.clients ||
         b.failures - a.failures,
     )
@@ -117,12 +131,45 @@ function underOwnRules(failures: readonly Failure[]): Failure[] {
   );
 }
 
-const blockedBy = ({ isBlocking, cases, clients, consequence }: Unranked): number =>
-  isBlocking && (consequence === undefined || (clients > 0 && !isHarmless(consequence))) ? cases.length : 0;
+/** The process ends without invalid input. */
+const isCrash = ({ verdict, trigger }: Unranked): boolean => verdict === 'crash' && trigger !== 'invalid';
+
+const blockedBy = ({ isBlocking, blocked }: Unranked): number => (isBlocking ? blocked : 0);
+
+function isAboutFaults(id: string): boolean {
+  const { harm, trigger } = requirements[id as RequirementId] ?? {};
+  return harm === 'data' && trigger === 'node-loss';
+}
+
+function blockingOf(
+  group: readonly Failure[],
+  decided: ReadonlySet<string>,
+): Pick<Finding, 'blocked' | 'unchecked' | 'isBlocking'> {
+  const casesIn = (some: readonly Failure[]): number => new Set(some.map(({ caseId }) => caseId)).size;
+  // Cases that run into their time limit have no cause in common.
+  const stopped = group.filter(
+    ({ endedBy, unchecked = [], key, requirement }) =>
+      endedBy !== 'time-limit' && (unchecked.length > 0 || (endedBy !== undefined && key !== requirement)),
+  );
+  const harmful = stopped.filter(
+    ({ consequence, clients }) =>
+      consequence === undefined || (clients.length > 0 && !isHarmless(consequence)),
+  );
+  const ofFaults = stopped.filter(({ unchecked = [] }) => unchecked.some(isAboutFaults));
+  return {
+    blocked: casesIn(stopped),
+    unchecked: [...new Set(stopped.flatMap(({ unchecked = [] }) => unchecked))].filter(
+      (id) => !decided.has(id),
+    ),
+    isBlocking:
+      (harmful.length > 0 && casesIn(stopped) >= manyCases) || casesIn(ofFaults) >= severalFaultCases,
+  };
+}
 
 /** A request is rare if few of the known clients send it to this broker, and counts as invalid if none does. */
-function rankOf(finding: Unranked): number {
-  const { exchange, trigger, clients } = finding;
+function rankOf({ worst, clients, ...example }: Unranked): number {
+  const finding = worst ?? example;
+  const { exchange, trigger } = finding;
   if (isLoss(finding)) return severityOf(finding);
   if ((exchange || trigger === 'ordinary') && clients === 0)
     return severityOf({ ...finding, trigger: 'invalid' });
@@ -131,28 +178,23 @@ function rankOf(finding: Unranked): number {
   );
 }
 
-function findingOf(key: string, group: readonly Failure[]): Unranked {
+function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<string>): Unranked {
   const own = group.filter((failure) => failure.key === key);
+  const { example, worst } = examplesOf(own.length > 0 ? own : group);
   const { verdict, trigger, consequence, found, frequency, exchange, account, action, title, heading } =
-    exampleOf(own.length > 0 ? own : group);
+    example;
   const cells = group.flatMap(({ cell }) => cell ?? []);
-  const cases = counted(group.flatMap((failure) => failure.caseId ?? []));
+  const cases = casesOf(group, example);
   const violated = [...new Set(group.flatMap((failure) => failure.requirement ?? []))];
   const requirement = violated.includes(key) ? key : undefined;
   const clients = [...new Set(own.flatMap((failure) => failure.clients))];
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
-  // Cases that run into their time limit have no cause in common.
-  const stopped = new Set(
-    group
-      .filter(({ endedBy }) => endedBy !== undefined && endedBy !== 'time-limit')
-      .map((failure) => failure.caseId),
-  );
   return {
     verdict,
     ...(requirement === undefined ? {} : { requirement }),
     title: heading ?? requirements[requirement as RequirementId]?.title ?? title ?? key,
-    failures: cases.reduce((sum, [, times]) => sum + times, 0),
-    cases: cases.map(([id, times]) => ({ id, failures: times })),
+    failures: cases.reduce((sum, { failures }) => sum + failures, 0),
+    cases,
     cells,
     followers: violated.filter((id) => id !== requirement).sort(),
     trigger,
@@ -164,7 +206,8 @@ function findingOf(key: string, group: readonly Failure[]): Unranked {
     action: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}` : action,
     clients: clients.length,
     affects: affectedText(clients),
-    isBlocking: stopped.size >= manyCases,
+    ...blockingOf(group, decided),
+    worst: worst.consequence === consequence ? undefined : worst,
     sample: sampleOf(own.length > 0 ? own : group),
   };
 }
@@ -179,20 +222,36 @@ function sampleOf(failures: readonly Failure[]): Finding['sample'] {
       (a, b) =>
         severityOf(a) - severityOf(b) ||
         byChance(a) - byChance(b) ||
+        needsFault(a) - needsFault(b) ||
         a.result.durationMs - b.result.durationMs,
     )[0];
 }
 
-/** The worst failure. Of equal ones that of a played client, or else the first that affects most clients. */
-const exampleOf = (failures: readonly Failure[]): Failure =>
-  failures.reduce((best, each) => {
-    const order = severityOf(each) - severityOf(best) || Number(!each.cell) - Number(!best.cell);
-    return (order || best.clients.length - each.clients.length) < 0 ? each : best;
-  });
+const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinary');
 
-/** Each text once with its number, the most frequent first. */
-function counted(texts: readonly string[]): [string, number][] {
-  const counts = new Map<string, number>();
-  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a);
+/** A played client is simpler than a case, and a case with few requirements simpler than a drawn one. */
+const simplerFirst = (a: Failure, b: Failure): number =>
+  needsFault(a) - needsFault(b) ||
+  Number(!a.cell) - Number(!b.cell) ||
+  Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
+  b.clients.length - a.clients.length ||
+  (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
+
+/** What also fails without a fault is shown without it. A loss is always shown. */
+function examplesOf(failures: readonly Failure[]): Record<'example' | 'worst', Failure> {
+  const sorted = failures.toSorted((a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b));
+  const worst = sorted[0]!;
+  const ordinary = sorted.find((each) => each.trigger === 'ordinary' && !isHarmless(each.consequence));
+  return { example: isLoss(worst) ? worst : (ordinary ?? worst), worst };
+}
+
+function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {
+  const results = [example, ...group.filter((each) => each !== example)].flatMap(
+    ({ result }) => result ?? [],
+  );
+  return [...grouped(results, ({ caseId }) => caseId)]
+    .map(([id, own]) => ({ id, axes: own[0]!.axes, failures: own.length }))
+    .sort(
+      (a, b) => Number(b.id === example.caseId) - Number(a.id === example.caseId) || b.failures - a.failures,
+    );
 }

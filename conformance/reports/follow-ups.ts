@@ -20,7 +20,8 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
 }
 
 function explains(cause: Failure, follower: Failure): boolean {
-  if (cause.trigger === 'invalid' || severityOf(cause) > severityOf(follower)) return false;
+  if (cause.trigger === 'invalid' && follower.trigger !== 'invalid') return false;
+  if (severityOf(cause) > severityOf(follower)) return false;
   if (isHarmless(cause.consequence)) return cause.consequence === follower.consequence;
   return (
     follower.consequence !== 'records' || cause.consequence === 'records' || cause.consequence === 'lost'

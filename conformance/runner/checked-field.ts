@@ -46,13 +46,18 @@ export function checkedField(
     (node) => node.path === at || nameOf(node) === field,
   );
   const isNamed = (node: TraceNode): boolean =>
-    difference?.path?.endsWith(nameOf(node)) || at.toLowerCase().includes(wordsOf(node));
+    difference?.path?.endsWith(nameOf(node)) || at.toLowerCase().replaceAll('_', ' ').includes(wordsOf(node));
   const isTyped = difference?.kind === 'error' || isOffset(difference);
   // Of the error codes of a response and of its only partition, the latter.
   const innermost = withValue.filter(({ path }) => difference?.kind === 'error' && path !== 'errorCode');
+  // Unlike a number, a text or null in a tuple is hardly ever computed.
+  const isCopied = difference?.path?.endsWith(']') && /^(null$|")/.test(difference.actual);
+  const ofOneName = isCopied && new Set(withValue.map(nameOf)).size === 1 ? withValue.slice(0, 1) : [];
   return (
     stated ??
-    [withValue.filter(isNamed), isTyped ? withValue : [], innermost].find(({ length }) => length === 1)?.[0]
+    [withValue.filter(isNamed), isTyped ? withValue : [], innermost, ofOneName].find(
+      ({ length }) => length === 1,
+    )?.[0]
   );
 }
 

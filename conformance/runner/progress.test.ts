@@ -4,12 +4,12 @@ import { Progress } from '../reports/terminal.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-function shown(isTTY: boolean): string[] {
+function shown(isTTY: boolean, limitMs?: number): string[] {
   vi.useFakeTimers();
   const written: string[] = [];
   const progress = new Progress({ write: (text) => written.push(text), isTTY, colour: false, columns: 200 });
   progress.tally.plan('a/quick', 2, 1_000);
-  progress.tally.plan('a/slow', 1, 3_000);
+  progress.tally.plan('a/slow', 1, 3_000, limitMs);
   progress.started('a/slow');
   for (const verdict of ['fail', 'inconclusive']) {
     progress.started(`a/quick[as=${verdict}]`);
@@ -36,4 +36,8 @@ test('a log gets a line every 15 seconds, also while no case ends', () => {
 
 test('a terminal gets one line that is written again every second', () => {
   expect(shown(true).at(-1)).toBe('2 of 3 done, 1 failed, 31 s, about 93 s left; running a/slow');
+});
+
+test('the estimate is at most the time limit of the remaining case', () => {
+  expect(shown(true, 60_000).at(-1)).toContain('about 60 s left');
 });

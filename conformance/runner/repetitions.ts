@@ -8,9 +8,20 @@
  */
 import { hasFailed, isLate } from './attempts.ts';
 import { grouped } from './grouped.ts';
-import type { CaseResult } from './result.ts';
+import type { CaseResult, CheckResult } from './result.ts';
 
 const mostConfirmed = 5;
+
+export const topicRace = 'TOP-059';
+
+/** Whether a valid change of a topic was refused, as happens beside other cases on a broker that violates `topicRace`. */
+export const mayBeTopicRace = ({ req, consequence, exchange }: CheckResult): boolean =>
+  req !== topicRace &&
+  consequence === 'error' &&
+  ['CreateTopics', 'DeleteTopics'].includes(exchange?.api ?? '');
+
+const isRefusedChange = ({ verdict, checks, isDrawn, ending }: CaseResult): boolean =>
+  verdict === 'fail' && !isDrawn && ending === undefined && checks.some(mayBeTopicRace);
 
 interface Failure {
   readonly definition: { readonly destructive?: boolean };
@@ -20,6 +31,7 @@ interface Failure {
 /** The failures of one run. */
 export class Repetitions {
   readonly #confirmed = new Set<string>();
+  readonly #refused = new Set<string>();
 
   readonly #hasSeveralClusters: boolean;
   readonly #results: readonly CaseResult[];
@@ -32,6 +44,8 @@ export class Repetitions {
 
   needsRepetition({ definition, result }: Failure): boolean {
     const { caseId, verdict, ending } = result;
+    // A refusal takes no waiting, so its repetitions are not limited.
+    if (!definition.destructive && isRefusedChange(result)) return !this.#refused.has(caseId);
     if (ending?.cause === 'timed-out' && this.#failedCases() >= mostConfirmed) return false;
     const isDisturbed =
       verdict === 'inconclusive' &&
@@ -45,11 +59,12 @@ export class Repetitions {
   nextRepetitions<Found extends Failure>(failures: readonly Found[], most: number): Found[] {
     const due = failures.filter((each) => this.needsRepetition(each));
     const ofEachCase = [...grouped(due, ({ result }) => result.caseId).values()].map(([first]) => first!);
-    return ofEachCase.slice(0, Math.min(most, mostConfirmed - this.#confirmed.size));
+    return ofEachCase.slice(0, Math.min(most, Math.max(1, mostConfirmed - this.#confirmed.size)));
   }
 
-  note({ caseId, verdict }: CaseResult): void {
-    if (verdict !== 'pass') this.#confirmed.add(caseId);
+  note(result: CaseResult): void {
+    if (result.verdict !== 'pass')
+      (isRefusedChange(result) ? this.#refused : this.#confirmed).add(result.caseId);
   }
 
   #failedCases(): number {

@@ -15,6 +15,8 @@ const shownCases = 3;
 interface Count {
   /** For all its results. */
   ms: number;
+  /** The time limit of one result. */
+  limitMs: number;
   planned: number;
   done: number;
 }
@@ -27,10 +29,11 @@ export class Tally {
   #limitMs = Number.POSITIVE_INFINITY;
 
   /** A case that cannot run has no results here. */
-  plan(caseId: string, results: number, ms?: number): void {
+  plan(caseId: string, results: number, ms?: number, limitMs?: number): void {
     const count = this.#countOf(caseId);
     count.planned = results;
     count.ms = ms ?? count.ms;
+    count.limitMs = limitMs ?? count.limitMs;
   }
 
   /** The run ends at this time at the latest. */
@@ -59,7 +62,14 @@ export class Tally {
     const total = sum((count) => Math.max(count.done, count.planned));
     const doneMs = sum((count) => count.planned && count.ms * Math.min(1, count.done / count.planned));
     const share = doneMs / sum((count) => count.planned && count.ms);
-    const leftMs = Math.min((elapsedMs * (1 - share)) / share, Math.max(0, this.#limitMs - elapsedMs));
+    const mostMs = sum((count) =>
+      count.planned > count.done ? (count.planned - count.done) * count.limitMs : 0,
+    );
+    const leftMs = Math.min(
+      (elapsedMs * (1 - share)) / share,
+      mostMs,
+      Math.max(0, this.#limitMs - elapsedMs),
+    );
     const parts = [
       sum((count) => count.planned) > 0 ? `${done} of ${total} done` : `${done} done`,
       `${this.failed} failed`,
@@ -77,7 +87,12 @@ export class Tally {
   }
 
   #countOf(caseId: string): Count {
-    const count = this.#cases.get(caseId) ?? { ms: 0, planned: 0, done: 0 };
+    const count = this.#cases.get(caseId) ?? {
+      ms: 0,
+      limitMs: Number.POSITIVE_INFINITY,
+      planned: 0,
+      done: 0,
+    };
     this.#cases.set(caseId, count);
     return count;
   }

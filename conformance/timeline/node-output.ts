@@ -18,6 +18,7 @@ import type { Journal } from './journal.ts';
 const [exitMs, exitPollMs] = [5_000, 100];
 const longestQuote = 160;
 const timeWidth = 10;
+const quoteLead = 'prints: ';
 
 /** Waits for the end of a node that no longer listens, if the subject keeps its output. */
 export async function untilEnded(subject: Subject, node: number): Promise<void> {
@@ -48,10 +49,17 @@ export function exitEvents({ node, lines }: NodeOutput, faults: readonly FaultEv
       Infinity;
     const exit = { atMs, node, kind: 'exit', text, caption: 'ended', untilMs, endsProcess: true } as const;
     if (!why) return [exit];
-    const quote = `prints: ${withoutSecrets(why.text).trim().slice(0, longestQuote)}`;
+    const quote = `${quoteLead}${withoutSecrets(why.text).trim().slice(0, longestQuote)}`;
     return [{ atMs: why.atMs, node, kind: 'exit', text: quote, caption: 'output' }, exit];
   });
 }
+
+/** The panic or fatal error that an account quotes, for display. */
+export const printedCause = (lines: readonly { readonly text: string }[]): string | undefined =>
+  lines
+    .filter(({ text }) => text.startsWith(quoteLead))
+    .map(({ text }) => text.slice(quoteLead.length))
+    .findLast((text) => causeOfExit.test(text));
 
 /** The lines as text of about `mostCharacters`, with a remark wherever some are left out. */
 export function outputText(

@@ -41,6 +41,7 @@ export const bat = area('BAT', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'invalid',
+    followsFrom: ['PRD-010'],
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -93,6 +94,7 @@ export const bat = area('BAT', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'invalid',
+    followsFrom: ['VAL-004'],
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -177,6 +179,7 @@ export const bat = area('BAT', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'invalid',
+    followsFrom: ['BAT-005', 'VAL-011'],
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [`${record}/DefaultRecord.java#readPartiallyFrom`, redpandaValidation],

@@ -105,7 +105,7 @@ export const grp = area('GRP', {
   'GRP-007': must({
     title: 'A member that is silent for its session timeout is removed',
     text: `A member of a stable group that sends neither Heartbeat nor OffsetCommit for its session timeout MUST be removed,
-      and a rebalance MUST start. A member that sends one of them more often MUST stay.`,
+      and a rebalance MUST start. A member that sends Heartbeat or only OffsetCommit within each session timeout MUST stay in its group.`,
     why: 'The partitions of a crashed consumer have to go to another one.',
     profile: 'protocol',
     harm: 'client',

@@ -140,6 +140,7 @@ export const lof = area('LOF', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
+    followsFrom: ['FET-010'],
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire'],
     source: [`${partition}#checkCurrentLeaderEpoch`, 'KIP-320'],
@@ -177,6 +178,7 @@ export const lof = area('LOF', {
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
+    followsFrom: ['LOF-011', 'FET-010'],
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire'],
     source: [

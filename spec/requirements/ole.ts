@@ -83,6 +83,7 @@ export const ole = area('OLE', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
+    followsFrom: ['FET-010', 'LOF-011'],
     applies: kraft,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],

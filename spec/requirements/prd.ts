@@ -16,9 +16,9 @@ const unifiedLog = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala
 /** Append only: a number is never given twice. */
 export const prd = area('PRD', {
   'PRD-001': must({
-    title: 'Produce with acks=0 gets no response',
+    title: 'Produce with acks=0 is appended and gets no response',
     text: `A broker MUST NOT send a byte in response to a Produce request with acks=0. If any of its partitions
-      fails, the broker MUST close the connection.`,
+      fails, the broker MUST close the connection. The records of a valid request with acks=0 MUST be appended.`,
     why: `The client would read the response as that of its next request. Closing the connection is the only way
       to report an error.`,
     profile: 'protocol',

@@ -316,6 +316,7 @@ export const txn = area('TXN', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
+    followsFrom: ['PIPE-001'],
     applies: always,
     seenBy: ['wire'],
     source: [`${COORDINATOR}#handleAddPartitionsToTransaction`],

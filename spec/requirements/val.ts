@@ -342,7 +342,7 @@ export const val = area('VAL', {
     applies: both,
     seenBy: ['wire'],
     source: [`${validator}#validateMessagesAndAssignOffsetsCompressed`, redpandaValidation],
-    followsFrom: ['VAL-009'],
+    followsFrom: ['VAL-009', 'VAL-009'],
     splitFrom: ['VAL-009'],
   }),
 });

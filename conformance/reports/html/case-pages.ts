@@ -9,6 +9,7 @@ import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../runner/result.ts';
 import { frequencyText } from '../attempts-text.ts';
+import { findingsOf } from '../findings.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
 import { knownFaultView } from './known-faults.ts';
@@ -54,7 +55,10 @@ export function casePages(
   cases: readonly CaseView[],
   frames: ReadonlyMap<string, Uint8Array>,
 ): VNode[] {
-  return cases.map((each) => casePage(report, each, frames));
+  const ofEntries = new Set(
+    findingsOf(report).flatMap((entry) => entry.cases.map(({ id, axes }) => caseName(id, axes))),
+  );
+  return cases.map((each) => casePage(report, each, frames, ofEntries));
 }
 
 const noteworthy = (run: CaseResult): boolean =>
@@ -64,9 +68,11 @@ function casePage(
   { header, summary }: Report,
   view: CaseView,
   frames: ReadonlyMap<string, Uint8Array>,
+  ofEntries: ReadonlySet<string>,
 ): VNode {
   const first = view.runs[0]!;
   const failing = view.runs.filter(noteworthy);
+  const shown = failing.filter((run, at) => at < 12 || ofEntries.has(caseName(run.caseId, run.axes)));
   const { challenges = [] } = summary;
   const sentences = h(
     'ul',
@@ -80,11 +86,11 @@ function casePage(
       ` ${first.level}, mechanism ${mechanismOf(view.id)}, ${view.runs.length === 1 ? '1 run' : `${view.runs.length} runs`}`,
     ]),
     ...(hasPicture ? [] : [sentences]),
-    ...failing
-      .slice(0, 12)
-      .map((run, i) => failure(run, { frames, argv: header.invocation.argv, open: i === 0, challenges })),
-    ...(failing.length > 12
-      ? [h('p', {}, `${failing.length - 12} more failing runs are listed below.`)]
+    ...shown.map((run, i) =>
+      failure(run, { frames, argv: header.invocation.argv, open: i === 0, challenges }),
+    ),
+    ...(failing.length > shown.length
+      ? [h('p', {}, `${failing.length - shown.length} more failing runs are listed below.`)]
       : []),
     ...(hasPicture ? [h('h3', {}, 'Requirements'), sentences] : []),
     ...otherAttempts(view, frames),
@@ -149,7 +155,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
   const disputed = challenges.filter((challenge) =>
     broken.some((check) => isAbout(challenge, run.caseId, check)),
   );
-  return h('details', { class: 'failure', open }, [
+  return h('details', { class: 'failure', open, 'data-axes': caseName('', run.axes) }, [
     h('summary', {}, [badge(run.verdict), ' ', axesText(run), frequency ? ` (${frequency})` : '']),
     ...(run.reason ? [h('p', {}, run.reason)] : []),
     ...(run.leftOut ?? []).map((part) => h('p', {}, `Left out: ${part}.`)),

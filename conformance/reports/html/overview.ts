@@ -13,7 +13,7 @@ import { leftOutText, notRunNotice } from '../not-run.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
 import { headline } from './model.ts';
-import { badge, caseLink, command, page, requirementLink, row, table, toneOf } from './parts.ts';
+import { badge, caseLink, command, page, requirementLink, resultLink, row, table, toneOf } from './parts.ts';
 
 const groups: readonly [string, readonly Verdict[]][] = [
   ['pass', ['pass']],
@@ -171,8 +171,8 @@ function wrongs(report: Report): VNode[] {
 
 function findingItem(finding: Finding): VNode {
   const { verdict, requirement, title, cases } = finding;
-  const links = cases.map(({ id, failures: times }) =>
-    h('span', {}, [caseLink(id), ...(times > 1 ? [` × ${times}`] : [])]),
+  const links = cases.map(({ id, axes, failures: times }) =>
+    h('span', {}, [resultLink(id, axes), ...(times > 1 ? [` and ${times - 1} more`] : [])]),
   );
   const rest = links.slice(shownCases);
   const more = h('details', {}, [h('summary', {}, `${rest.length} more cases`), h('div', {}, joined(rest))]);

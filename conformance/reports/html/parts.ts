@@ -1,6 +1,8 @@
 /** Small pieces of the page that everything else is made of. */
+
 import type { ComponentChild, VNode } from 'preact';
-import type { RequirementState, Verdict } from '../../runner/result.ts';
+import { caseName } from '../../runner/case-result.ts';
+import type { CaseResult, RequirementState, Verdict } from '../../runner/result.ts';
 import { h } from './element.ts';
 
 /** A verdict as a coloured word, with a sign for readers who do not see the colour. */
@@ -42,6 +44,14 @@ export const requirementLink = (id: string): VNode =>
   h('a', { href: `#/requirements/${id}`, class: 'id' }, id);
 
 export const caseLink = (id: string): VNode => h('a', { href: `#/cases/${id}` }, id);
+
+/** Opens the page of the case at this result. */
+export function resultLink(caseId: string, axes: CaseResult['axes']): VNode {
+  const name = caseName(caseId, axes);
+  return name === caseId
+    ? caseLink(caseId)
+    : h('a', { href: `#/cases/${caseId}?${encodeURI(name.slice(caseId.length))}` }, name);
+}
 
 /** A command with a button that copies it. */
 export const command = (text: string): VNode =>

@@ -15,6 +15,9 @@ function route() {
   document.title = title.textContent + ' · ' + base;
   if (search !== undefined) { const field = found.querySelector('input'); if (field) { field.value = search; field.dispatchEvent(new Event('input')); } }
   if (routed) { title.focus({ preventScroll: true }); scrollTo(0, 0); }
+  const runs = [...found.querySelectorAll('details[data-axes]')];
+  const named = runs.find((run) => run.dataset.axes === search);
+  if (named) { for (const run of runs) run.open = run === named; if (named !== runs[0]) named.scrollIntoView(); }
   routed = true;
 }
 let routed = false;

@@ -25,12 +25,15 @@ export default defineCase({
     expect('GRP-007.1', code, 'Heartbeat after a member was silent').isError('REBALANCE_IN_PROGRESS');
     expect('GRP-007.2', committed, 'OffsetCommit of a member that only commits', {
       api: 'OffsetCommit',
+      trigger: 'fault',
     }).isError('NONE');
     expect('GRP-007.1', await silent!.heartbeat(), 'Heartbeat of the silent one').isError(
       'UNKNOWN_MEMBER_ID',
     );
     const alive = await committing!.heartbeat();
-    expect('GRP-007.2', alive, 'Heartbeat of the member that commits').isError('REBALANCE_IN_PROGRESS');
+    expect('GRP-007.2', alive, 'Heartbeat of the member that only commits', { trigger: 'fault' }).isError(
+      'REBALANCE_IN_PROGRESS',
+    );
     evidence('removed');
   },
 });

@@ -22,7 +22,7 @@ export default defineCase({
     if (reply.kind === 'timeout') untestable('the next request on the connection got no response');
     expect('PRD-001.1', reply, 'the first bytes after three requests with acks=0').isAnswer().orStop();
     const end = await endOffset(client, topic);
-    expect('PRD-001', end, 'log end offset after three Produce requests with acks=0', 'records').equals(3n);
+    expect('PRD-001.3', end, 'log end offset after three Produce requests with acks=0', 'records').equals(3n);
     evidence('appended', Number(end));
   },
 });

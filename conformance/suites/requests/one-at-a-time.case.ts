@@ -7,6 +7,8 @@ export default defineCase({
   id: 'requests/one-at-a-time',
   why: 'A waiting request delays the following ones on its connection.',
   checks: ['PIPE-001'],
+  // Clients fetch and produce on different connections.
+  trigger: 'fault',
   minEvidence: { rounds: 3 },
 
   async run({ client, expect, evidence, topicName }) {
@@ -26,7 +28,12 @@ export default defineCase({
         'response to the Produce',
       );
       // If the broker had handled the Produce already, it would have completed the Fetch.
-      expect('PIPE-001.1', readFetch(fetched).records.length, 'bytes that the Fetch returned').equals(0);
+      expect(
+        'PIPE-001.1',
+        readFetch(fetched).records.length,
+        'bytes of later records that the Fetch returned',
+        { consequence: 'records', api: 'Fetch' },
+      ).equals(0);
       expect('PIPE-001.1', readProduce(produced).baseOffset, 'offset of the Produce after it').equals(offset);
       evidence('rounds');
     }

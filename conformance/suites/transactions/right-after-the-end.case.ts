@@ -29,6 +29,8 @@ export default defineCase({
   id: 'transactions/right-after-the-end',
   why: 'A producer begins its next transaction as soon as EndTxn returns, which is before the markers are written.',
   checks: ['TXN-023'],
+  // Clients wait for the response to EndTxn.
+  trigger: 'fault',
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
   axes: { next: ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'InitProducerId'] },
 

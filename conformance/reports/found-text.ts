@@ -1,0 +1,44 @@
+/** What a failed check has found, in one line. It names a field where it can, and never a position in a tuple. */
+import { faultOfTheClient } from '../client/expect-none.ts';
+import type { Difference, RecordCounts } from '../driver/difference.ts';
+import type { CheckResult } from '../runner/result.ts';
+
+const shortValues = 60;
+/** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
+const shortLabel = 100;
+
+/** The label may be a plural or a whole phrase, so no verb follows it. */
+export function foundIn(check: CheckResult): string {
+  const { message, path: label = 'the value', difference } = check;
+  if (difference === undefined || label === faultOfTheClient) return message;
+  const { path, records } = difference;
+  const values = withoutUndefined(valuesText(check, difference));
+  const found = records && path !== undefined ? `${countsText(records)}; ${values}` : values;
+  return label.length <= shortLabel ? `${label}: ${found}` : `${found}: ${label}`;
+}
+
+function valuesText(check: CheckResult, difference: Difference): string {
+  const { actual: whole = '', expected: wanted = '' } = check;
+  const { kind, actual, expected } = difference;
+  const name = nameOfPart(check, difference);
+  const isShort = kind !== 'error' && whole.length + wanted.length <= shortValues;
+  if (isShort || kind === 'reply') return `got ${whole}, expected ${wanted}`;
+  return `${name ? `${name} is` : 'got'} ${actual}, expected ${expected}`;
+}
+
+function nameOfPart({ exchange }: CheckResult, { path, records }: Difference): string | undefined {
+  if (path === undefined) return undefined;
+  if (path.endsWith(']')) return /^[^:]*?(\w+):/.exec(exchange?.field ?? '')?.[1];
+  const position = records && /^\[(\d+)\]\.\w+$/.exec(path)?.[1];
+  const name = path.replace(/\[\d+\]/g, '').replace(/^\./, '');
+  return position ? `${name} of record ${position}` : name;
+}
+
+/** Quoted text stays as it is. */
+const withoutUndefined = (text: string): string =>
+  text.replace(/"(?:[^"\\]|\\.)*"|\bundefined\b/g, (word) => (word === 'undefined' ? 'none' : word));
+
+function countsText({ missing, extra, changed }: RecordCounts): string {
+  const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);
+  return counts.map(([word, count]) => `${count} ${word}`).join(', ') || 'at other offsets';
+}

@@ -1,0 +1,83 @@
+/** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
+import { expect, test } from 'vitest';
+import { decide } from '../runner/attempts.ts';
+import { Repetitions } from '../runner/repetitions.ts';
+import { checked, ended } from '../self/made-results.ts';
+import { linesOf } from './finding-text.ts';
+import { findingsOf } from './findings.ts';
+
+const differs = (req, actual, expected, meaning?, more?) =>
+  checked((check) => check(req, actual, 'x', meaning).equals(expected), more);
+const accepts = (req) => differs(req, 0, 2, 'error');
+const findings = (...cases) => findingsOf({ cases });
+const lines = (...cases) =>
+  Object.fromEntries(linesOf(findings(...cases)[0]).map(({ label, text }) => [label, text]));
+const ordinary = differs('LOF-003', -1n, 2n, {}, { id: 'a/plain' });
+
+test('what also fails without a fault is shown without it, unless records are lost', () => {
+  const afterFault = (consequence) => differs('LOF-003', 1, 2, { consequence, trigger: 'node-loss' });
+  expect(lines(afterFault('offset'), ordinary).Effect).toMatch(/^In ordinary/);
+  expect(lines(afterFault('records'), ordinary)).toMatchObject({
+    Effect: expect.stringMatching(/^In ordinary/),
+    Worst: expect.stringMatching(/^When a broker is lost.*a\/b/),
+  });
+  expect(lines(afterFault('lost'), ordinary).Effect).toMatch(/^When a broker is lost.*are lost/);
+});
+
+test.each([
+  ['FET-010', 'LOF-011', 'LOF-014', 'OLE-006'],
+  ['PRD-010', 'BAT-002'],
+  ['VAL-009', 'VAL-024'],
+])('%s and its siblings are one entry', (requirement, ...followers) => {
+  expect(findings(...[...followers, requirement].map(accepts))).toMatchObject([{ requirement, followers }]);
+});
+
+test('an entry that ends cases before their faults says so, and only a loss comes before it', () => {
+  const wait = { kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement: 'GUA-064' };
+  const blocked = ['a', 'b', 'c'].map((name) => ended(wait, { id: `a/${name}`, checks: ['GUA-016'] }));
+  const others = [differs('TXN-004', ['x'], [], 'records'), differs('GUA-014', 0, 1, 'lost-records')];
+  expect(findings(...others, ...blocked).map(({ name }) => name)).toEqual(['GUA-014', 'GUA-064', 'TXN-004']);
+  expect(lines(...blocked)).toMatchObject({
+    Effect: expect.stringContaining('It leaves 3 cases'),
+    Blocks: 'No case has checked GUA-016.',
+  });
+});
+
+test('a panic of a background task comes first, under its own words', () => {
+  const panic = "thread 'retention' panicked at log.rs:7";
+  const account = {
+    reqs: [],
+    about: 'the cluster',
+    lines: [{ atMs: 1, who: 'node 1', text: `prints: ${panic}` }],
+  };
+  const crash = ended({ kind: 'gone', how: 'crash', message: 'DescribeGroups was not answered' });
+  const raced = { ...crash, ending: { ...crash.ending, isRace: true }, evidence: [{ account }] };
+  expect(findings(ordinary, raced)[0].title).toBe(panic);
+});
+
+test('a topic that is refused only beside other cases counts under the race', () => {
+  const refused = (req) => differs(req, -1, 0, 'error', { exchange: { api: 'CreateTopics', version: 7 } });
+  const result = refused('TOP-021');
+  expect(new Repetitions(false, []).needsRepetition({ definition: {}, result })).toBe(true);
+  const repeated = decide([result, { ...differs('TOP-021', 0, 0), attempt: 2 }]);
+  expect(findings(repeated, refused('TOP-059'))).toMatchObject([{ requirement: 'TOP-059', failures: 2 }]);
+});
+
+test('each entry names the result that shows it', () => {
+  const at = (situation, req) => ({ ...differs(req, 1, 2), axes: { situation } });
+  const entries = findings(at('killed', 'LOF-003'), at('paused', 'GRP-007'));
+  expect(Object.fromEntries(entries.map(({ name, cases }) => [name, cases[0].axes.situation]))).toEqual({
+    'LOF-003': 'killed',
+    'GRP-007': 'paused',
+  });
+});
+
+const rows = (metadata) => ({ ['topic'.repeat(9)]: [[0, -1n, -1, metadata]] });
+test.each([
+  [rows(null), rows(''), 'topics[0].partitions[0].metadata: null', 'x: metadata is null, expected ""'],
+  [rows(null), rows(''), undefined, 'x: got null, expected ""'],
+  ['undefined', undefined, undefined, 'x: got "undefined", expected none'],
+])('an entry has no position in a tuple and no undefined (%#)', (actual, expected, field, text) => {
+  const exchange = { api: 'OffsetFetch', version: 7, field };
+  expect(lines(differs('GOF-002', actual, expected, {}, { exchange })).Found).toBe(text);
+});
