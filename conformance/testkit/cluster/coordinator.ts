@@ -113,6 +113,7 @@ export class Coordinator {
       async () => await viewOf(brokers, topic),
       (view) => view.partitions.length === 0 || isInSync(view),
       (view) => view.partitions.length === 0 || isLed(view),
+      firstOutOfSync,
     );
     if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }

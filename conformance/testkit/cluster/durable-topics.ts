@@ -106,7 +106,9 @@ export async function untilInSync(brokers: Brokers, topic: string): Promise<View
     isInSync(view) && brokers.running.every((id) => isListed(view, id));
   for (const node of brokers.running) {
     const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
-    views.push(await brokers.waitForIsr(replicasInSync(brokers, topic), read, isComplete, isLed));
+    views.push(
+      await brokers.waitForIsr(replicasInSync(brokers, topic), read, isComplete, isLed, firstOutOfSync),
+    );
   }
   return views[0]!;
 }
