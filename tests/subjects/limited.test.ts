@@ -25,6 +25,7 @@ test.each([
   ['hides:DeleteTopics,ignores:retention.ms', 'guarantees/every-broker', 'pass'],
   ['max:Metadata:7,hides:OffsetForLeaderEpoch', 'guarantees/leader-epochs', 'pass'],
   ['max:Produce:3,max:Fetch:4,hides:InitProducerId,hides:ListOffsets', 'properties/one-partition', 'pass'],
+  ['max:OffsetFetch:1', 'properties/committed-offsets', 'pass'],
   ['hides:CreatePartitions,hides:IncrementalAlterConfigs', 'properties/topics', 'pass'],
   ['hides:DeleteTopics,hides:DescribeConfigs', 'properties/topics-with-faults', 'pass'],
   ['max:Metadata:1', 'metadata/agrees-with-itself', 'pass'],

@@ -87,10 +87,11 @@ function commitRequest(state: State, at: number, offsets: readonly Offset[], ver
   ];
 }
 
-const storedBy = ({ offset, metadata, leaderEpoch }: Offset, version: number): Stored => ({
+/** No OffsetFetch below version 5 shows the epoch. */
+const storedBy = ({ stage }: State, { offset, metadata, leaderEpoch }: Offset, version: number): Stored => ({
   offset,
   metadata: metadata ?? '',
-  leaderEpoch: version >= 6 ? leaderEpoch : -1,
+  leaderEpoch: version >= 6 && stage.version('OffsetFetch', newest) >= 5 ? leaderEpoch : -1,
 });
 
 /** From version 8 on the request names both groups. With `all` it names no topics. */
@@ -162,7 +163,7 @@ async function commitOffsets(
     return known.map((each) => rows.get(keyOf(each))?.errorCode ?? -1);
   });
   for (const each of offsets)
-    if (known.includes(each)) state.groups[at]!.offsets.set(keyOf(each), storedBy(each, version));
+    if (known.includes(each)) state.groups[at]!.offsets.set(keyOf(each), storedBy(state, each, version));
     else check('GOF-007', `the error code for ${keyOf(each)}`, rows.get(keyOf(each))?.errorCode, 3, 'error');
 }
 
@@ -214,7 +215,7 @@ const commitTogether = stepKind(
     );
     if (answers.some((answer) => partitionsIn(state, answer).get(keyOf(step))?.errorCode !== 0))
       await commitOffsets(state, step.group, sent.slice(-1), version);
-    const stored = sent.map((each) => storedBy(each, version));
+    const stored = sent.map((each) => storedBy(state, each, version));
     offsets.set(keyOf(step), stored.at(-1)!);
     if (step.connections === 'several') await acceptOneOf(state, step.group, keyOf(step), stored);
     await verify(state, step.group);
@@ -288,8 +289,8 @@ const duringCommit = interruptions('commit', { group, ...offset }, async (state:
   // Once a new coordinator has answered with RequireStable, its high watermark has caught up (AMB-GOF-2).
   for (const each of groups) await fetchStableOffset(stage.client, each.id, topics[0]!.name);
   if (partitionsIn(state, answer).get(keyOf(step))?.errorCode === 0)
-    offsets.set(keyOf(step), storedBy(step, version));
-  await acceptOneOf(state, step.group, keyOf(step), [storedBy(step, version)]);
+    offsets.set(keyOf(step), storedBy(state, step, version));
+  await acceptOneOf(state, step.group, keyOf(step), [storedBy(state, step, version)]);
   for (const at of groups.keys()) await verify(state, at, 'GOF-001');
 });
 
@@ -297,7 +298,7 @@ export const committedOffsets: Model<State> = {
   name: 'committed-offsets',
   why: 'A consumer continues at the offset that its group committed last, whatever was committed and deleted before.',
   checks: ['GOF-004', 'GOF-002', 'GOF-007', 'GOF-009', 'GOF-012', 'GRP-021'],
-  apis: { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 5 },
+  apis: { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 },
   steps: {
     commit,
     'commit-together': racing(commitTogether),
