@@ -18,6 +18,8 @@ import { show } from './values.ts';
 export interface Awaited {
   readonly what: string;
   readonly promisedBy?: RequirementId | OwnRequirementId;
+  /** The part of the last value that `waitOrReport` shows. */
+  readonly shown?: (value: never) => unknown;
 }
 
 /** A state that the requirement promises. The case need not declare the requirement. */
@@ -46,8 +48,6 @@ type Read<Value> = () => Promise<Value>;
 export interface Dispensable<Value> extends WaitLimits {
   /** Whether the case can go on from this value. By default it can. */
   readonly isEnough?: (value: Value) => boolean;
-  /** The part of the value that the failed check shows. */
-  readonly shown?: ((value: Value) => unknown) | undefined;
   readonly meaning?: Meaning;
 }
 
@@ -187,7 +187,7 @@ export class CaseWaits implements Waiter {
   };
 
   readonly waitOrReport: Waiter['waitOrReport'] = async (awaited, read, isDone, options = {}) => {
-    const { isEnough = () => true, shown, meaning, ...limits } = options;
+    const { isEnough = () => true, meaning, ...limits } = options;
     const isReached = (seen: Parameters<typeof isDone>[0] | undefined): boolean =>
       seen !== undefined && isDone(seen);
     if (this.#reported.has(awaited.promisedBy)) {
@@ -202,7 +202,7 @@ export class CaseWaits implements Waiter {
     // The case no longer relies on the state, so a shortened wait explains none of its later failures.
     if (this.ended.at(-1)?.outcome === 'shortened') this.ended.pop();
     this.#reported.add(promisedBy);
-    this.report(promisedBy as RequirementId, shown?.(value) ?? value, what, meaning).holds(
+    this.report(promisedBy as RequirementId, awaited.shown?.(value as never) ?? value, what, meaning).holds(
       () => false,
       'this state within the timeout',
     );

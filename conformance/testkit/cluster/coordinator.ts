@@ -12,14 +12,7 @@ import { type Awaited, endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { BROKER } from '../admin/configs.ts';
 import type { Brokers } from './brokers.ts';
-import {
-  firstOutOfSync,
-  isInSync,
-  isLed,
-  replicasInSync,
-  survivesOneLoss,
-  viewOf,
-} from './durable-topics.ts';
+import { isInSync, isLed, survivesOneLoss, viewInSync, viewOf } from './durable-topics.ts';
 
 const kinds = {
   group: { topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
@@ -109,11 +102,10 @@ export class Coordinator {
     const { brokers } = this;
     const { topic } = kinds[this.#kind];
     const { partitions } = await brokers.waitForIsr(
-      replicasInSync(brokers, topic),
+      viewInSync(brokers, topic),
       async () => await viewOf(brokers, topic),
       (view) => view.partitions.length === 0 || isInSync(view),
       (view) => view.partitions.length === 0 || isLed(view),
-      firstOutOfSync,
     );
     if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }

@@ -96,8 +96,11 @@ export const isLed = ({ partitions }: View): boolean =>
 /** Every partition has a leader, and all of its replicas are in sync. */
 export const isInSync = (view: View): boolean => isLed(view) && view.partitions.every(hasWholeIsr);
 
-export const firstOutOfSync = ({ partitions }: View): PartitionView | undefined =>
-  partitions.find((one) => !hasWholeIsr(one));
+/** `replicasInSync` for a wait that reads a `View`. */
+export const viewInSync = (brokers: Brokers, topic: string): Awaited => ({
+  ...replicasInSync(brokers, topic),
+  shown: ({ partitions }: View) => partitions.find((one) => !hasWholeIsr(one)),
+});
 
 /** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
 export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
@@ -106,9 +109,7 @@ export async function untilInSync(brokers: Brokers, topic: string): Promise<View
     isInSync(view) && brokers.running.every((id) => isListed(view, id));
   for (const node of brokers.running) {
     const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
-    views.push(
-      await brokers.waitForIsr(replicasInSync(brokers, topic), read, isComplete, isLed, firstOutOfSync),
-    );
+    views.push(await brokers.waitForIsr(viewInSync(brokers, topic), read, isComplete, isLed));
   }
   return views[0]!;
 }
