@@ -417,4 +417,12 @@ export const fetchMutants: readonly Mutant[] = [
     to: 'result.records ?? (result.target.fetchOffset < result.highWatermark ? null : NO_RECORDS)',
     killedBy: 'fetch/progress',
   },
+  {
+    id: 'FET-044-a',
+    requirement: 'FET-044',
+    file: 'reference/partitions/fetch/read-partition.ts',
+    from: '  const readLimits = {',
+    to: "  if (maxBytes === 0 && params.isolation === 'read_committed') return failed(target, -1);\n  const readLimits = {",
+    killedBy: 'fetch/no-room-left',
+  },
 ];

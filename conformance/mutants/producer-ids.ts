@@ -72,4 +72,20 @@ export const producerIdMutants: readonly Mutant[] = [
     to: 'this.#left = block.length + 1;',
     killedBy: 'controller/producer-ids-at-once',
   },
+  {
+    id: 'TOP-024-d',
+    requirement: 'TOP-024',
+    file: 'reference/coordinators/apis/init-producer-id.ts',
+    from: 'producerId: next,',
+    to: 'producerId: producerId === -1 ? next : producerId,',
+    killedBy: 'controller/producer-ids',
+  },
+  {
+    id: 'TOP-061-a',
+    requirement: 'TOP-061',
+    file: 'reference/cluster/controller/create-topics.ts',
+    from: 'context.configs.describe(overrides)',
+    to: 'context.configs.describe(overrides).filter(({ name }) => overrides.has(name))',
+    killedBy: 'protocol/fields-created-topic',
+  },
 ];

@@ -490,4 +490,17 @@ export const fet = area('FET', {
       inkless('consume/FetchCompleter.java'),
     ],
   }),
+  'FET-044': must({
+    title: 'A partition for which max_bytes leaves no room has no error',
+    text: `If the earlier partitions of a Fetch have used up max_bytes, a partition that could otherwise be read MUST have
+      the error code NONE, at both isolation levels.`,
+    why: 'Most responses to a consumer that lags are full. An error ends its poll.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    followsFrom: ['FET-004'],
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${server}/ReplicaManager.scala#readFromLog`, 'KIP-74'],
+  }),
 });

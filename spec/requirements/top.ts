@@ -219,7 +219,8 @@ export const top = area('TOP', {
   'TOP-024': must({
     title: 'InitProducerId never returns a producer id twice',
     text: `InitProducerId without a transactional id MUST return a non-negative producer id that was never returned
-      before, on any connection and across restarts, with producer epoch 0. While the broker has no ids, it
+      before, on any connection and across restarts, with producer epoch 0, even if the request names an earlier id and epoch.
+      While the broker has no ids, it
       MAY return COORDINATOR_LOAD_IN_PROGRESS (14).`,
     why: `With the same id, the records of one producer would be dropped as duplicates of the other's.`,
     profile: 'protocol',
@@ -740,5 +741,17 @@ export const top = area('TOP', {
       warpstream('kafka-vs-warpstream-configuration-reference'),
     ],
     splitFrom: ['TOP-006', 'TOP-019', 'TOP-020'],
+  }),
+  'TOP-061': must({
+    title: 'The configurations in a CreateTopics response include the defaults',
+    text: `If a CreateTopics response lists configurations for a new topic, it MUST list all that DescribeConfigs lists for it,
+      including those that the request has not set.`,
+    why: 'Clients read defaults such as cleanup.policy from this list, and cannot tell that it is incomplete.',
+    profile: 'protocol',
+    harm: 'other',
+    trigger: 'fault',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: ['KIP-525'],
   }),
 });

@@ -16,8 +16,10 @@ export default defineCase({
     const given: bigint[] = [];
     for (const connection of [await client.connect(), await client.connect()]) {
       for (let i = 0; i < each; i++) {
+        // After an error, a producer may name its earlier id and epoch.
+        const earlier = version >= 3 && i === each - 1 ? { producerId: given.at(-1)!, producerEpoch: 0 } : {};
         const answer = await client.eventually(
-          async () => await connection.call('InitProducerId', version, body),
+          async () => await connection.call('InitProducerId', version, { ...body, ...earlier }),
           ({ errorCode }) => errorCode !== COORDINATOR_LOAD_IN_PROGRESS,
           { timeoutMs: 60_000 },
         );

@@ -6,7 +6,7 @@ import { expectFields, valuesAt } from './response-fields.ts';
 export default defineCase({
   id: 'protocol/fields-created-topic',
   why: 'Tools show what they have created from the response, without a second request.',
-  checks: ['RSP-006'],
+  checks: ['RSP-006', 'TOP-061'],
   apis: { DescribeConfigs: 1 },
   axes: { version: { api: 'CreateTopics', from: 5 } },
 
@@ -27,6 +27,14 @@ export default defineCase({
     const own = (valuesAt(created, 'topics.configs') as (Tree | null)[]).filter(
       (row) => row?.name === 'retention.ms',
     );
+    const listed = created.topics[0]!.configs?.map((row) => row.name) ?? [];
+    const missing = described.results[0]?.configs
+      .map((row) => row.name)
+      .filter((one) => !listed.includes(one));
+    if (listed.length > 0)
+      context
+        .expect('TOP-061', missing, 'configurations that only DescribeConfigs lists', { api: 'CreateTopics' })
+        .equals([]);
     const subject = ['CreateTopics', version] as const;
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],

@@ -122,7 +122,7 @@ function createOne(topic: NewTopic, context: CreateTopicsContext): NewlyMade | T
       errorMessage: null,
       numPartitions: assignment.replicas.length,
       replicationFactor: assignment.replicationFactor,
-      configs: context.configs.describe(overrides),
+      configs: context.configs.describe(overrides), // TOP-061
     },
     records: recordsOf(topic.name, topicId, overrides, assignment, image),
   };

@@ -128,7 +128,7 @@ export function readPartition(
     return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
   }
   const readLimits = {
-    maxBytes: Math.max(0, maxBytes),
+    maxBytes: Math.max(0, maxBytes), // FET-044
     minOneBatch: limits.minOneBatch, // FET-004
     upperBoundOffset,
   };

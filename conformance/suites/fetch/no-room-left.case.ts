@@ -1,0 +1,32 @@
+import { defineCase } from '../../case.ts';
+import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+
+export default defineCase({
+  id: 'fetch/no-room-left',
+  why: 'A read without records has no range of offsets in which to look for aborted transactions.',
+  checks: ['FET-044', 'FET-005'],
+  apis: { Fetch: 4 },
+  axes: { isolationLevel: [0, 1] },
+  minEvidence: { fullResponses: 1 },
+
+  async run({ client, expect, axis, evidence, topicName }) {
+    const name = topicName();
+    const { topicId: id } = await client.createTopic(name, { partitions: 2, mayHaveMore: true });
+    const [sent] = await fill(client, name, { batches: 1, recordsEach: 2, valueBytes: 300 });
+    await client.store(name, 1, sent!);
+    const version = client.version('Fetch', 12);
+    const asked = [0, 1].map((index) => ({ index, offset: 0n, maxBytes: 1_000_000 }));
+    for (const maxBytes of [1, sent!.length]) {
+      const body = fetchMany(version, { name, id }, asked, { maxBytes });
+      const rows = partitionsOf(
+        await client.call('Fetch', version, { ...body, isolationLevel: Number(axis.isolationLevel) }),
+      );
+      expect('FET-044', rows.get(1)?.errorCode, 'error code of the second partition').isError('NONE');
+      if ((rows.get(0)?.records?.length ?? 0) < maxBytes) continue;
+      evidence('fullResponses');
+      expect('FET-005', rows.get(1)?.records?.length ?? 0, 'bytes of the second partition', 'detail').atMost(
+        0,
+      );
+    }
+  },
+});
