@@ -21,6 +21,7 @@ const simCapabilities = [
   'nodes',
   'pause',
   'wipe',
+  'powerLoss',
   'links',
   'listen',
   'accounts',

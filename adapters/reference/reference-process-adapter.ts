@@ -42,7 +42,7 @@ export const referenceProcessAdapter: Adapter = {
       name: 'kafka-tck reference (process)',
       version: '0.1.0',
       address,
-      capabilities: [...capabilitiesOf({ isZk }), 'tls'],
+      capabilities: [...capabilitiesOf({ isZk }).filter((each) => each !== 'powerLoss'), 'tls'],
       clock: 'real',
       handlers: {
         ...sockets.handlers,

@@ -138,8 +138,12 @@ export function simHandlers(
       world = undefined;
       return {};
     },
-    'node.stop': async ({ node, how }) => {
+    'node.stop': async ({ node, how, powerLoss }) => {
       here().stopNode(node, how);
+      if (powerLoss)
+        here()
+          .disk(node)
+          .loseUnsynced(powerLoss === 'zeros');
       if (how === 'kill') killed.add(node);
       return { bySignal: how === 'kill' };
     },

@@ -39,6 +39,11 @@ const statements: readonly Addition[] = [
     after: 'lifecycle',
   },
   {
+    text: 'control: [powerLoss], with launch on ext4: a node may lose its unsynced data',
+    capabilities: ['powerLoss'],
+    after: 'crash',
+  },
+  {
     text: 'claims: {profiles: [protocol, isr]}: it replicates with in-sync replicas',
     profile: 'isr',
     after: 'nodes',

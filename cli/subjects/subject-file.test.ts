@@ -72,6 +72,8 @@ test.each([
   ['two ways to start', 'launch: {argv: [a]}\ncommands: {start: a, kill: b}\n', 'f:6: launch and commands'],
   ['commands that end no node', 'commands: {start: a}\n', 'add commands.stop or commands.kill'],
   ['a pause without its end', 'commands: {start: a, kill: b, pause: c}\n', 'must have property resume'],
+  ['power loss by commands', 'commands: {start: a, kill: b}\ncontrol: [powerLoss]\n', 'started by launch'],
+  ['power loss without kill', 'launch: {argv: [a]}\ncontrol: [powerLoss]\n', 'add kill'],
   ['a control without its command', 'commands: {start: a, kill: b}\ncontrol: [wipe]\n', 'add commands.wipe'],
   [
     'fewer addresses than nodes',

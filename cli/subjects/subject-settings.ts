@@ -32,6 +32,7 @@ export function settingFault(file: SubjectFile): SettingFault | undefined {
     servicesFault(file) ??
     processFault(file) ??
     commandsFault(file) ??
+    powerFault(file) ??
     claimsFault(file) ??
     listenersFault(file)
   );
@@ -43,6 +44,15 @@ function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
     place: ['topology', 'nodes'],
     reason: `ktck starts at most ${mostNodes} nodes; most cases need 3`,
   };
+}
+
+function powerFault({ commands, control = [] }: SubjectFile): SettingFault | undefined {
+  if (!control.includes('powerLoss')) return undefined;
+  const place = ['control'];
+  if (commands) return { place, reason: 'powerLoss needs nodes that are started by launch: delete it' };
+  return control.includes('kill')
+    ? undefined
+    : { place, reason: 'a power loss kills the node: add kill beside powerLoss' };
 }
 
 function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): SettingFault | undefined {

@@ -1,4 +1,4 @@
-import type { RemoteObject, RemoteTier, Waits } from './operations.ts';
+import type { PowerLoss, RemoteObject, RemoteTier, Waits } from './operations.ts';
 
 /** Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the case as untestable. */
 export interface Cluster {
@@ -20,8 +20,8 @@ export interface Cluster {
   readonly remoteTier?: RemoteTier;
   /** Needs the capability `objects`. */
   readonly remote: RemoteObjects;
-  /** Stops a node. `bySignal` says whether a signal ended the process. */
-  stop(node: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }>;
+  /** Stops a node. `bySignal` says whether a signal ended the process. A kill with `powerLoss` also takes unsynced data. */
+  stop(node: number, how: 'clean' | 'kill', powerLoss?: PowerLoss): Promise<{ bySignal: boolean }>;
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;
   /** Stops and starts the node, and waits until it answers. `between` can read and change the files of the stopped node. */
   restart(node: number, how: 'clean' | 'kill', between?: (disk: NodeDisk) => Promise<void>): Promise<void>;

@@ -6,7 +6,7 @@
  */
 
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
-import { CaseEnded, OperationFailed } from './endings.ts';
+import { CaseEnded, OperationFailed, untestable } from './endings.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
@@ -17,8 +17,12 @@ import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 export function makeCluster(session: Session, forgetConnections: () => void): Cluster {
   const { subject, controllers = [], zookeeper, remoteTier } = session;
   const disk = (node: number, directory?: number): NodeDisk => nodeDisk(session, node, directory);
-  const stop: Cluster['stop'] = async (node, how) => {
-    const answer = await perform(subject, 'node.stop', { node, how }).catch(endIfIneffective);
+  const stop: Cluster['stop'] = async (node, how, powerLoss) => {
+    if (powerLoss && !subject.capabilities.has('powerLoss'))
+      untestable('capability', 'the subject offers no powerLoss');
+    const answer = await perform(subject, 'node.stop', { node, how, ...(powerLoss && { powerLoss }) }).catch(
+      endIfIneffective,
+    );
     forgetConnections();
     if (how === 'kill' && !answer.bySignal) {
       throw new CaseEnded({

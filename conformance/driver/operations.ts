@@ -16,6 +16,8 @@ export const capabilities = [
   'time',
   /** `node.stop` can kill a node. */
   'crash',
+  /** `node.stop` takes `powerLoss`. */
+  'powerLoss',
   /** Clusters of several brokers. */
   'nodes',
   /** `cluster.start` takes `controllers`. */
@@ -115,6 +117,17 @@ export interface LinkFrame {
   frame: string;
 }
 
+/** What becomes of unsynced data at the end of a file: the file is shorter, or has zeros there. */
+export const powerLosses = ['cut', 'zeros'] as const;
+export type PowerLoss = (typeof powerLosses)[number];
+
+/** Bytes of a node's file that a power loss has taken. The end is exclusive. */
+export interface LostRange {
+  readonly path: string;
+  readonly start: number;
+  readonly end: number;
+}
+
 /** Arguments and answers of each operation. */
 export interface Operations {
   /**
@@ -132,8 +145,14 @@ export interface Operations {
     ok: { nodes: NodeAddress[]; controller?: number; controllers?: number[]; zookeeper?: NodeAddress };
   };
   'cluster.stop': { args: Record<never, never>; ok: Record<never, never> };
-  /** `kill` is SIGKILL or its simulation. Returns when the process has ended; `bySignal` says whether a signal ended it. */
-  'node.stop': { args: { node: number; how: 'clean' | 'kill' }; ok: { bySignal: boolean } };
+  /**
+   * `kill` is SIGKILL or its simulation. Returns when the process has ended; `bySignal` says whether a signal ended it.
+   * A kill with `powerLoss` also takes data that was not synced; `lost` may list it.
+   */
+  'node.stop': {
+    args: { node: number; how: 'clean' | 'kill'; powerLoss?: PowerLoss };
+    ok: { bySignal: boolean; lost?: LostRange[] };
+  };
   /** Starts a stopped node on the same data and address. */
   'node.start': { args: { node: number; config?: Record<string, string> }; ok: { node: NodeAddress } };
   'node.alive': { args: { node: number }; ok: { alive: boolean; exit?: string } };

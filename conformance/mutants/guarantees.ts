@@ -381,6 +381,24 @@ export const guaranteeMutants: readonly Mutant[] = [
     killedBy: 'guarantees/lone-leader',
   },
   {
+    // A leader that returns at once keeps leading.
+    id: 'GUA-085-a',
+    requirement: 'GUA-085',
+    file: 'reference/cluster/membership/register-broker.ts',
+    from: 'known?.incarnationId === incarnationId;',
+    to: 'known !== undefined;',
+    killedBy: 'situations/power',
+  },
+  {
+    // The metadata log is not synced.
+    id: 'GUA-086-a',
+    requirement: 'GUA-086',
+    file: 'reference/cluster/quorum/metadata-log.ts',
+    from: 'const refused = this.#log.flush();',
+    to: 'const refused = undefined;',
+    killedBy: 'guarantees/lost-power',
+  },
+  {
     // A controller with a shorter log gets votes.
     id: 'GUA-080-a',
     requirement: 'GUA-080',

@@ -138,6 +138,15 @@ export const logMutants: readonly Mutant[] = [
     killedBy: 'log/roll-with-jitter',
   },
   {
+    // flush.messages is ignored.
+    id: 'RCV-001-b',
+    requirement: 'RCV-001',
+    file: 'reference/storage/log/append.ts',
+    from: 'unflushed >= state.config.flushMessages',
+    to: 'false',
+    killedBy: 'log/killed',
+  },
+  {
     id: 'RCV-001-a',
     requirement: 'RCV-001',
     file: load,

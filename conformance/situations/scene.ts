@@ -65,9 +65,9 @@ export interface SceneOptions {
   readonly keepsLeaders?: boolean;
 }
 
-export type Loss = 'kill' | 'stop' | 'pause' | 'isolate';
+export type Loss = 'kill' | 'power' | 'stop' | 'pause' | 'isolate';
 
-const returns = { kill: 'start', stop: 'start', pause: 'resume', isolate: 'rejoin' } as const;
+const returns = { kill: 'start', power: 'start', stop: 'start', pause: 'resume', isolate: 'rejoin' } as const;
 /** For a state that a broker reaches with its next metadata or its next Fetch. */
 const soonMs = 6_000;
 
@@ -122,14 +122,15 @@ export class Scene {
   }
 
   async lose(how: Loss, ...nodes: number[]): Promise<void> {
+    const isKill = how === 'kill' || how === 'power';
     for (const node of nodes) {
       this.#lost.set(node, how);
-      if (how === 'kill') this.killed.add(node);
+      if (isKill) this.killed.add(node);
       else this.killed.delete(node);
     }
-    this.workload.isAfterKill ||= how === 'kill';
+    this.workload.isAfterKill ||= isKill;
     for (const log of this.workload.logs) log.wasAsked = false;
-    await this.brokers[how](...nodes);
+    await (how === 'power' ? this.brokers.cutPower('cut', ...nodes) : this.brokers[how](...nodes));
   }
 
   /** Starts come last, because a broker may need the others to start. */

@@ -14,11 +14,12 @@ export const means = {
   stop: ['crash', 'lifecycle'],
   pause: ['crash', 'pause'],
   wipe: ['crash', 'pause', 'lifecycle', 'wipe'],
+  power: ['crash', 'powerLoss'],
   controllers: ['crash', 'pause', 'controllers'],
   links: ['crash', 'links'],
 } as const satisfies Record<string, Situation['needs']>;
 
-const { admin, kill, stop, pause, wipe, controllers, links } = means;
+const { admin, kill, stop, pause, wipe, power, controllers, links } = means;
 
 const moves = ['AlterPartitionReassignments', 'ElectLeaders'];
 
@@ -59,6 +60,8 @@ export const situations = {
     make: (scene) => fault.wipe(scene, 'stop').then(() => fault.returnAsLastReplica(scene)),
   },
   wiped: { needs: wipe, make: (scene) => fault.wipe(scene, 'kill') },
+  'lost-power': { needs: power, make: (scene) => fault.losePower(scene, 'after the failover') },
+  'lost-power-briefly': { needs: power, make: (scene) => fault.losePower(scene, 'at once') },
   'new-controller': { needs: controllers, isBrief: true, make: fault.replaceController },
   isolated: { needs: links, make: fault.isolate },
   'slow-link': { needs: links, make: (scene) => fault.disturbLink(scene, 'slow') },

@@ -48,7 +48,7 @@ export const workloadChecks: readonly RequirementId[] = [
 export const faultChecks: readonly RequirementId[] = [
   ...idsOf(afterLoss(), afterRestart('RCV-001')),
   ...(['LOG-012', 'ELE-033', 'ISR-004', 'ISR-020', 'GUA-009', 'GUA-064'] as const),
-  ...(['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'REP-018'] as const),
+  ...(['GUA-012', 'GUA-016', 'GUA-017', 'GUA-018', 'GUA-085', 'REP-018'] as const),
 ].filter((id) => !workloadChecks.includes(id));
 
 /** For one batch to each partition. */

@@ -5,7 +5,7 @@
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
 
-import type { OperationName, Subject } from '../driver/operations.ts';
+import type { LostRange, OperationName, PowerLoss, Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
 
 export interface ControlCall {
@@ -13,6 +13,7 @@ export interface ControlCall {
   readonly args: {
     readonly node?: number;
     readonly how?: 'clean' | 'kill';
+    readonly powerLoss?: PowerLoss;
     readonly from?: number;
     readonly to?: number;
     readonly isCut?: boolean;
@@ -23,6 +24,8 @@ export interface ControlCall {
   };
   readonly atMs: number;
   doneMs?: number;
+  /** What a power loss has taken, if the subject says it. */
+  lost?: readonly LostRange[] | undefined;
   /** The code with which it failed. */
   error?: string;
 }
@@ -95,6 +98,7 @@ export class ClusterWatch {
     this.#underWay.add(performing);
     const answer = await performing.finally(() => this.#underWay.delete(performing));
     call.doneMs = this.nowMs();
+    if ('ok' in answer && kept.powerLoss) call.lost = (answer.ok as Pick<ControlCall, 'lost'>).lost;
     if ('error' in answer) call.error = answer.error.code;
     if ('unsupported' in answer) this.#calls = this.#calls.filter((each) => each !== call);
     return answer;

@@ -14,6 +14,7 @@ export interface FaultEvent extends TimelineEvent {
 
 /** Calls of one row follow each other within this time. */
 const rowGapMs = 50;
+const shownRanges = 3;
 
 export function faultEvents(calls: readonly ControlCall[]): FaultEvent[] {
   return rowsOf(calls).map((row) => {
@@ -51,9 +52,10 @@ const faultNames: Partial<Record<ControlCall['operation'], string>> = {
 export function faultKinds(calls: readonly ControlCall[]): string[] {
   const names = calls
     .filter((call) => call.error === undefined && !isRepair(call))
-    .flatMap(({ operation, args: { how } }) =>
-      how === 'clean' ? 'restart' : (how ?? faultNames[operation] ?? []),
-    );
+    .flatMap(({ operation, args: { how, powerLoss } }) => {
+      if (powerLoss) return 'power loss';
+      return how === 'clean' ? 'restart' : (how ?? faultNames[operation] ?? []);
+    });
   return [...new Set(names)];
 }
 
@@ -112,7 +114,17 @@ function linkWords(row: readonly ControlCall[], node: number | string): Words {
   return [`is cut off from ${peers}`, 'cut off'];
 }
 
-function wordsOf({ operation, args: { how, isCut, isDown, path } }: ControlCall): Words {
+function lossText(lost: ControlCall['lost']): string {
+  if (lost === undefined) return 'loses power';
+  if (lost.length === 0) return 'loses power; all its data was on disk';
+  const largest = lost.toSorted((a, b) => b.end - b.start - (a.end - a.start)).slice(0, shownRanges);
+  const more = lost.length > shownRanges ? `, and ${lost.length - shownRanges} smaller ranges` : '';
+  const ranges = largest.map(({ path, start, end }) => `${end - start} bytes at ${start} of ${path}`);
+  return `loses power, and with it ${ranges.join(', ')}${more}`;
+}
+
+function wordsOf({ operation, args: { how, powerLoss, isCut, isDown, path }, lost }: ControlCall): Words {
+  if (powerLoss) return [lossText(lost), 'power loss'];
   const words: Partial<Record<ControlCall['operation'], Words>> = {
     'node.stop': how === 'kill' ? ['is killed', 'killed'] : ['is stopped cleanly', 'stopped'],
     'node.start': ['is started', 'started'],

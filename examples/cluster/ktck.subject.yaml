@@ -10,7 +10,7 @@ topology:
   nodes: [3]
   controllers: [1, 3]
   reuse: true
-control: [restart, kill, pause, wipe, partition, config]
+control: [restart, kill, pause, wipe, powerLoss, partition, config]
 waits:
   failoverMs: 20000
   retentionMs: 5000

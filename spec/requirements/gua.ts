@@ -564,4 +564,30 @@ export const gua = area('GUA', {
     seenBy: withFault,
     source: ['KIP-595', 'KIP-631', raft, inklessFeatures],
   }),
+  'GUA-085': must({
+    title: 'A power loss of one broker causes no loss of records',
+    text: `If one broker loses power while all replicas of a durable topic are in sync, the topic MUST keep the records
+      that were acknowledged. Except in ZooKeeper mode, this holds even if the broker returns before it was replaced as leader.`,
+    why: 'A broker that does not sync its records may return with a shorter log, and must not lead with it.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'node-loss',
+    followsFrom: ['GUA-014'],
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-966', raft],
+  }),
+  'GUA-086': must({
+    title: 'Topics survive a power loss of all nodes',
+    text: `If all brokers and controllers lose power and are started again, every broker MUST eventually describe each
+      topic whose creation had succeeded, with the same id and number of partitions.`,
+    why: 'A voter that acknowledges metadata before it is synced can forget it, and with a topic all its records are lost.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'node-loss',
+    followsFrom: ['GUA-010'],
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-595', raft],
+  }),
 });

@@ -16,7 +16,7 @@ const ensemble =
 export const rcv = area('RCV', {
   'RCV-001': must({
     title: 'A killed broker loses no flushed record',
-    text: `After the process was killed at any moment and started again, the broker MUST serve every acknowledged
+    text: `After the process was killed or has lost power at any moment and was started again, the broker MUST serve every acknowledged
       and flushed record of a partition with one replica exactly once, at its offset and in order, and MUST NOT serve a record that was never
       sent. With flush.messages=1 every acknowledged record is flushed.`,
     why: 'Replication relies on this guarantee.',

@@ -44,7 +44,12 @@ test('a cluster on shared storage fails no cell of the profile protocol', limits
   const some = ['killed', 'truncated', 'stale-last-replica', 'wiped'];
   const select = isThorough ? [] : some.map((name) => `situations/*[situation=${name}]`);
   const claims = { ...isrClaims, profiles: ['protocol'] };
-  const { results } = await simRun(subject, withLeastMeans, {}, { claims, select });
+  const { results } = await simRun(
+    subject,
+    withLeastMeans.filter(({ needs }) => !needs.includes('powerLoss')),
+    {},
+    { claims, select },
+  );
   expect(
     results.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable').map(lineOf),
     command,

@@ -1,4 +1,4 @@
-/** The simulated reference as most makers of a broker have theirs: three equal nodes with kill, pause and wipe. */
+/** The simulated reference as most makers of a broker have theirs: three equal nodes with kill, pause, wipe and power loss. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
@@ -19,7 +19,7 @@ export async function openEqualNodes(seed: number): Promise<Subject> {
   const inner = await openSimulated(isrClaims, '?brokers=3&combined', seed);
   return {
     ...inner,
-    capabilities: new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash', 'pause', 'wipe']),
+    capabilities: new Set(['wire', 'time', 'lifecycle', 'nodes', 'crash', 'pause', 'wipe', 'powerLoss']),
     mostBrokers: 3,
     waits: { failoverMs: 20_000, compactionMs: 5_000 },
     async call(name, args) {

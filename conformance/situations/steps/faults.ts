@@ -53,12 +53,29 @@ export async function keepAway(scene: Scene, how: 'kill' | 'stop' | 'pause'): Pr
 
 /**
  * The disk is emptied only after the failover: in ZooKeeper mode a broker that returns before it has left the ISR
- * counts as in sync. What has no other replica is given up.
+ * counts as in sync.
  */
 export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   const { workload, victim } = scene;
   await keepAway(scene, how);
   if (workload.endings.has('failover')) return;
+  giveUpUnreplicated(scene);
+  workload.rules = afterLoss('GUA-012');
+  const { noEffect } = await scene.judge.cluster.wipe(victim);
+  if (noEffect !== undefined) scene.miss(`a wipe that removes data: ${noEffect}`);
+}
+
+/** In ZooKeeper mode the broker never returns at once, for the same reason as after a wipe. */
+export async function losePower(scene: Scene, returns: 'at once' | 'after the failover'): Promise<void> {
+  scene.workload.rules = afterLoss('GUA-085');
+  await loseWithRequests(scene, 'power', scene.victim);
+  if (returns !== 'at once' || scene.judge.cluster.zookeeper !== undefined) await hold(scene);
+  giveUpUnreplicated(scene);
+}
+
+/** Nothing is asked any more about what has its only replica on the broker. */
+function giveUpUnreplicated(scene: Scene): void {
+  const { workload, victim } = scene;
   if (!scene.coordinatorsFailOver) {
     // Their open transactions can no longer be ended.
     for (const log of workload.logs) log.isRetired ||= workload.stableFrom(log) !== undefined;
@@ -67,9 +84,6 @@ export async function wipe(scene: Scene, how: 'kill' | 'stop'): Promise<void> {
   }
   for (const log of workload.logs)
     log.isRetired ||= log.state.replicas === 1 && log.replicas.includes(victim);
-  workload.rules = afterLoss('GUA-012');
-  const { noEffect } = await scene.judge.cluster.wipe(victim);
-  if (noEffect !== undefined) scene.miss(`a wipe that removes data: ${noEffect}`);
 }
 
 /** The broker returns when the only other replica of some partitions has just been lost. It must not lead them. */

@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import type { PowerLoss } from '../../driver/operations.ts';
 import { regularSegmentBytes } from '../../driver/topic-settings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -14,58 +15,91 @@ const [acknowledgedBatches, inFlight] = [30, 5];
 const valueBytes = 20_000;
 const shortened = (value: unknown): string => String(value).replace(/x+/, ({ length }) => `(${length} x)`);
 
+interface Written {
+  readonly topic: string;
+  readonly sent: readonly string[];
+  readonly acknowledged: number;
+  readonly isFlushed: boolean;
+}
+
+async function killWhileWriting(
+  context: CaseContext,
+  segments: Readonly<Record<string, string>>,
+  powerLoss?: PowerLoss,
+): Promise<Written> {
+  const { client, cluster, expect, evidence, topicName } = context;
+  const topic = topicName(powerLoss);
+  const { settings } = await client.createTopic(topic, {
+    optionalConfigs: {
+      ...segments,
+      'flush.messages': '1',
+    },
+  });
+  const now = await wallClock(client);
+  const sent: string[] = [];
+  const next = (): Uint8Array => {
+    const content = records(2, now, `${sent.length}-`.padEnd(valueBytes, 'x'));
+    sent.push(...content.map(({ value }) => shortened(value)));
+    return batch(content);
+  };
+  const version = client.version('Produce', 12);
+  const body = (bytes: Uint8Array) => produceBody(version, { topic, id: '', partition: 0, records: bytes });
+  const leader = await client.leaderOf(topic);
+  const connection = await client.connect(leader);
+  let acknowledged = 0;
+  for (let i = 0; i < acknowledgedBatches; i++) {
+    const { errorCode, baseOffset } = readProduce(await connection.call('Produce', version, body(next())));
+    expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill', [
+      'error',
+    ]).equals([NONE, BigInt(acknowledged)]);
+    acknowledged += 2;
+    evidence('recordsAcknowledged', 2);
+  }
+  for (let i = 0; i < inFlight; i++) await connection.send('Produce', version, body(next()));
+  await cluster.stop(leader, 'kill', powerLoss);
+  await cluster.start(leader);
+  return { topic, sent, acknowledged, isFlushed: settings.includes('flush.messages') };
+}
+
+async function expectRecovered(
+  context: CaseContext,
+  { topic, sent, acknowledged, isFlushed }: Written,
+  fault: 'kill' | 'power loss',
+): Promise<void> {
+  const { client, expect } = context;
+  await untilServed(client, topic);
+  const found = await served(context, topic);
+  if (isFlushed) expect('RCV-001', found.length, `records after the ${fault}`, 'log').atLeast(acknowledged);
+  else context.leaveOut('whether all acknowledged records are kept: flush.messages is not in effect');
+  expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);
+  // A segment that was not synced may be lost while a later one stays.
+  const mayHaveGaps = fault === 'power loss' && !isFlushed;
+  const offsets = found.map(({ offset }, at) => (mayHaveGaps ? offset : BigInt(at)));
+  expect(
+    'RCV-001',
+    found.map(({ offset, value }) => [offset, shortened(value)]),
+    'offsets and values, compared with the first ones that were sent',
+    'records',
+  ).equals(offsets.map((offset) => [offset, sent[Number(offset)]]));
+  if (!mayHaveGaps) await expectEnd(context, 'RCV-001', topic, BigInt(found.length));
+}
+
 export default defineCase({
   id: 'log/killed',
-  why: 'Every acknowledged and flushed record is served after a kill, and no others are.',
+  why: 'Every acknowledged and flushed record is served after a kill or a power loss, and no others are.',
   checks: ['RCV-001'],
   needs: ['lifecycle', 'crash'],
   destructive: true,
   minEvidence: { recordsAcknowledged: 60 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
-    const topic = topicName();
+    const { client, offers, topicName } = context;
     const small = await segmentSetting(client, topicName('probe'), regularSegmentBytes / 4);
-    const { settings } = await client.createTopic(topic, {
-      optionalConfigs: {
-        ...(small ?? { 'segment.bytes': String(regularSegmentBytes) }),
-        'flush.messages': '1',
-      },
-    });
-    const now = await wallClock(client);
-    const sent: string[] = [];
-    const next = (): Uint8Array => {
-      const content = records(2, now, `${sent.length}-`.padEnd(valueBytes, 'x'));
-      sent.push(...content.map(({ value }) => shortened(value)));
-      return batch(content);
-    };
-    const version = client.version('Produce', 12);
-    const body = (bytes: Uint8Array) => produceBody(version, { topic, id: '', partition: 0, records: bytes });
-    const leader = await client.leaderOf(topic);
-    const connection = await client.connect(leader);
-    let acknowledged = 0;
-    for (let i = 0; i < acknowledgedBatches; i++) {
-      const { errorCode, baseOffset } = readProduce(await connection.call('Produce', version, body(next())));
-      expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill', [
-        'error',
-      ]).equals([NONE, BigInt(acknowledged)]);
-      acknowledged += 2;
-      evidence('recordsAcknowledged', 2);
-    }
-    for (let i = 0; i < inFlight; i++) await connection.send('Produce', version, body(next()));
-    await cluster.restart(leader, 'kill');
-    await untilServed(client, topic);
-    const found = await served(context, topic);
-    if (settings.includes('flush.messages'))
-      expect('RCV-001', found.length, 'records after the kill', 'log').atLeast(acknowledged);
-    else context.leaveOut('whether all acknowledged records are kept: flush.messages is not in effect');
-    expect('RCV-001', found.length % 2, 'records of an incomplete batch', 'records').equals(0);
-    expect(
-      'RCV-001',
-      found.map(({ offset, value }) => [offset, shortened(value)]),
-      'offsets and values, compared with the first ones that were sent',
-      'records',
-    ).equals(sent.slice(0, found.length).map((value, at) => [BigInt(at), value]));
-    await expectEnd(context, 'RCV-001', topic, BigInt(found.length));
+    const segments = small ?? { 'segment.bytes': String(regularSegmentBytes) };
+    await expectRecovered(context, await killWhileWriting(context, segments), 'kill');
+    if (!offers('powerLoss')) return context.leaveOut('a power loss: the subject offers no powerLoss');
+    // With large segments first, because a roll may sync the acknowledged batches.
+    await expectRecovered(context, await killWhileWriting(context, {}, 'cut'), 'power loss');
+    await expectRecovered(context, await killWhileWriting(context, segments, 'zeros'), 'power loss');
   },
 });

@@ -10,6 +10,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { FailoverClient } from '../../driver/failover-client.ts';
+import type { PowerLoss } from '../../driver/operations.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -63,6 +64,11 @@ export class Brokers extends FailoverClient {
 
   async kill(...nodes: readonly number[]): Promise<void> {
     await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill'));
+  }
+
+  /** Kills the nodes, which also lose the data that they have not synced. */
+  async cutPower(how: PowerLoss, ...nodes: readonly number[]): Promise<void> {
+    await this.#lose(nodes, async (node) => await this.#cluster.stop(node, 'kill', how));
   }
 
   async stop(...nodes: readonly number[]): Promise<void> {

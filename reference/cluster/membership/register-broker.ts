@@ -49,7 +49,7 @@ export function decideRegistration(
 ): Decision<Registered> {
   const { brokerId, incarnationId } = request;
   const known = view.image.brokers.get(brokerId);
-  const isSame = known?.incarnationId === incarnationId; // GUA-012
+  const isSame = known?.incarnationId === incarnationId; // GUA-012, GUA-085
   const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
   const cleanUp = known === undefined || isSame ? [] : endPreviousIncarnation(request, view, known.epoch);

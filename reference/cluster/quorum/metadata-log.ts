@@ -280,7 +280,7 @@ export class MetadataLog {
 
   /** Everything appended is durable. */
   flush(): void {
-    const refused = this.#log.flush();
+    const refused = this.#log.flush(); // GUA-086
     if (refused !== undefined) throw this.#fault(refused);
   }
 

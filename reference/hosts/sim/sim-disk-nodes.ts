@@ -102,6 +102,11 @@ export class SimInode {
     this.sync();
   }
 
+  /** The outcomes of `crash` in which no sector survives. */
+  loseUnsynced(keepsSize: boolean): void {
+    this.crash((bound) => (keepsSize ? bound - 1 : 0));
+  }
+
   #remember(from: number, to: number): void {
     for (let sector = Math.floor(from / SECTOR_BYTES); sector * SECTOR_BYTES < to; sector++) {
       if (this.#before.has(sector)) continue;
@@ -168,6 +173,11 @@ export class SimDirectory {
       this.sync();
     }
     for (const node of this.entries.values()) node.crash(dice);
+  }
+
+  loseUnsynced(keepsSizes: boolean): void {
+    this.sync();
+    for (const node of this.entries.values()) node.loseUnsynced(keepsSizes);
   }
 
   /** What a power cut would leave of it, as a directory of another disk; this one goes on. */

@@ -78,6 +78,12 @@ export class SimDisk implements Disk {
     this.#usedBytes = undefined;
   }
 
+  /** A power loss without chance, after a kill: all names stay, and no unsynced byte does. */
+  loseUnsynced(keepsSizes: boolean): void {
+    this.#root.loseUnsynced(keepsSizes);
+    this.#usedBytes = undefined;
+  }
+
   inject(plan: PlannedFault): void {
     this.#faults.push({ plan, toPass: plan.after ?? 0, left: plan.times ?? Number.POSITIVE_INFINITY });
   }

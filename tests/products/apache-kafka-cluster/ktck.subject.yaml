@@ -13,7 +13,7 @@ launch:
 topology:
   nodes: [3]
   reuse: true
-control: [restart, kill, pause, wipe]
+control: [restart, kill, pause, wipe, powerLoss]
 waits:
   failoverMs: 30000
   retentionMs: 10000

@@ -1,0 +1,9 @@
+import { defineCase } from '../../case.ts';
+import { means } from '../../situations/situations.ts';
+import { tableOf } from '../../situations/table.ts';
+
+export default defineCase({
+  id: 'situations/power',
+  why: 'After a power loss the log of a broker looks intact, although it may lack records that the broker has acknowledged.',
+  ...tableOf(means.power),
+});
