@@ -5,15 +5,19 @@
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { recordedDurations } from '../../../conformance/runner/durations.ts';
+import { refusalOf } from '../../../conformance/runner/plan.ts';
+import { isrClaims, openEqualNodes } from '../../../tests/support/equal-nodes.ts';
 import { type Bug, type Cluster, changesOf, sourceOf } from './bug-lists.ts';
 import { chapterOf, isOfChapter } from './chapters.ts';
+import { openLikeExample } from './example-cluster.ts';
 import { progress } from './journal.ts';
 import { type Candidate, isFound, Search } from './search.ts';
 import type { Target, TrialResult } from './trial.ts';
 import { type Baseline, type TrialOptions, Trials } from './trials.ts';
 
 /** Many, because each halving of a group of bugs starts a process. */
-const casesAlone = 40;
+const casesAlone = 12;
+const releases = { kraft: '4.3.1', zk: '3.9.2' };
 
 interface Options extends Pick<TrialOptions, 'journal' | 'jobs'> {
   readonly cluster: Cluster;
@@ -29,7 +33,7 @@ export class BugTrials extends Trials {
     super({
       ...options,
       mutations: [],
-      exampleProfiles: ['protocol', 'isr'],
+      exampleProfiles: isrClaims.profiles,
       hasEqualNodes: options.cluster === 'equalNodes',
       replacements: new Map(options.bugs.map((bug) => [bug.id, changesOf(bug)])),
     });
@@ -37,12 +41,22 @@ export class BugTrials extends Trials {
   }
 
   async tryCase({ id, mode }: Bug, caseId: string): Promise<void> {
-    const target: Target = { caseId, mode: mode ?? 'kraft', release: mode === 'zk' ? '3.9.2' : '4.3.1' };
+    const target: Target = { caseId, mode: mode ?? 'kraft', release: releases[mode ?? 'kraft'] };
     await this.run({ ...target, cpuMs: plannedMs(caseId), reached: new Set() }, [id]);
   }
 
   async search(bugs: readonly Bug[], cases: readonly CaseDefinition[]): Promise<void> {
-    await new Search(this, cases.flatMap(partsOf), progress).run(bugs.map(candidateOf), casesAlone);
+    const subjects =
+      this.#options.cluster === 'equalNodes'
+        ? [await openEqualNodes(1)]
+        : [await openLikeExample(isrClaims), await openLikeExample({ ...isrClaims, mode: 'zk' })];
+    const runnable = cases.filter((definition) =>
+      subjects.some((subject) => {
+        const release = releases[subject.capabilities.has('zookeeper') ? 'zk' : 'kraft'];
+        return !refusalOf(definition, subject, { ...isrClaims, release, allowCrash: false });
+      }),
+    );
+    await new Search(this, runnable.flatMap(partsOf), progress).run(bugs.map(candidateOf), casesAlone);
   }
 
   /** Assumes that the case passes without bugs. `run` verifies that where it matters. */
@@ -52,8 +66,8 @@ export class BugTrials extends Trials {
 
   override async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
     const result = await super.run(baseline, on);
-    if (result.verdict === 'pass') return result;
-    if ((await super.record(baseline)).verdict !== 'pass') return { ...result, verdict: 'pass' };
+    const saysNothing = ['pass', 'warn', 'inapplicable'].includes(result.verdict);
+    if (saysNothing || (await super.record(baseline)).verdict !== 'pass') return { ...result, verdict: 'pass' };
     const { bugs, found } = this.#options;
     if (on.length === 1 && isFound({ result: result.verdict }))
       found(bugs.find(({ id }) => id === on[0])!, baseline.caseId);

@@ -126,7 +126,8 @@ export class Search {
 
   #note(id: string, { caseId, release, mode }: Baseline, verdict: TrialVerdict): void {
     const by = { caseId, release, mode };
-    this.#tried.add(`${id} ${nameOf(by)}`);
+    // Without a mutant at load that has passed, its group would need another process for this case.
+    if (verdict !== 'pass' || !this.#trials.atLoad.has(id)) this.#tried.add(`${id} ${nameOf(by)}`);
     if (verdict === 'pass' || isFound(this.#findings.get(id)!)) return;
     this.#disturbed.set(id, (this.#disturbed.get(id) ?? 0) + 1);
     const saysLess = verdict === 'inconclusive' && this.#findings.get(id)!.result === 'warn';
