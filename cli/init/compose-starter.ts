@@ -82,6 +82,7 @@ function stagesBefore(brokers: readonly Broker[], all: readonly Service[]): Serv
 
 function subjectFileOf(brokers: readonly Broker[], canWipe: boolean): string {
   const commands = [
+    'build',
     'start',
     'stop',
     'kill',

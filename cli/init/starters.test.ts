@@ -65,7 +65,7 @@ test('the script builds, and waits for the conditions of depends_on before the b
   s3: { image: s3 }`);
   const run = (word, code = '0') =>
     spawnSync('sh', ['-c', script, 'sh', word], { env: { ...process.env, CODE: code }, encoding: 'utf8' });
-  expect([commands.start, run('build').stdout]).toEqual(['./compose-node start', 'compose build\n']);
+  expect([commands.build, run('build').stdout]).toEqual(['./compose-node build', 'compose build\n']);
   expect(run('create')).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/ s3\n.*--wait s3\n.* setup\n$/),

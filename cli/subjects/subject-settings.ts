@@ -197,7 +197,7 @@ export function launchOf(path: string, file: SubjectFile): LaunchOptions | undef
 
 /** What the file says about a broker whose command stands in an `exec:` address. */
 export function execOptionsOf(path: string, file: SubjectFile): ExecOptions {
-  const { argv: _argv, cwd: _cwd, ...settings } = file.launch ?? {};
+  const { argv: _argv, cwd: _cwd, build: _build, ...settings } = file.launch ?? {};
   return { ...supportOf(path, file), settings };
 }
 
