@@ -18,6 +18,7 @@ const long = [
   'tests/bad-input/{directories,frames,inspections,requests,settings}.test.ts',
   'tests/crash/kill.test.ts',
   'tests/guarantees/accounts.test.ts',
+  'tests/guarantees/early-endings.test.ts',
   'tests/guarantees/{before-the-fault,situations,soak-endings,unanswered-questions}.test.ts',
   'tests/group-clients/members.test.ts',
   'tests/package/installed-package.test.ts',

@@ -80,6 +80,8 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
    * groups and files, it does not matter how much time passes before a fault, and no other case can change what it checks.
    */
   readonly sharesFaults?: boolean;
+  /** Why a correct broker may lose data that it has acknowledged to this case, if its requests and faults do not show that. */
+  readonly mayLoseData?: string;
   /** Runs under the same id on a subject that lacks something above. It states all its needs itself. */
   readonly fallback?: Fallback<Id>;
   run(context: CaseContext<Id>): Promise<void>;

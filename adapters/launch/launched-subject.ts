@@ -99,6 +99,7 @@ function subjectOn(
     capabilities: [...capabilitiesOf(options, first.isOneCommand), ...access.capabilities],
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
+    refusesRestart: !options.control.includes('restart'),
     reusesClusters: options.reuse === true,
     ...topologyOf(options, first.isOneCommand),
     configFault: (configuration) => configFault(options, configuration),

@@ -29,6 +29,7 @@ export const optionalProperties = Object.keys({
   limits: true,
   remoteTier: true,
   reusesClusters: true,
+  refusesRestart: true,
   stopsAllNodes: true,
   linksCarryMetadata: true,
   controllerCounts: true,

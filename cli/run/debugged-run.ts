@@ -6,7 +6,7 @@
  */
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
-import type { Debugging } from '../../conformance/runner/execute.ts';
+import type { Debugging } from '../../conformance/runner/case-run.ts';
 import type { RunOptions } from '../../conformance/runner/run-options.ts';
 import { judge } from '../../conformance/runner/verdicts.ts';
 import { copyData, holdCluster } from './debug-flags.ts';

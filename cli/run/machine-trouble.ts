@@ -4,13 +4,8 @@
  * Shape   pure functions.
  */
 
-import {
-  excusedCheck,
-  hasFailed,
-  isGone,
-  mayMeanLoss,
-  showsWrongData,
-} from '../../conformance/runner/attempts.ts';
+import { hasFailed, isGone, mayMeanLoss } from '../../conformance/runner/attempts.ts';
+import { excusedChecks, explainsCheck } from '../../conformance/runner/excuses.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../../conformance/runner/result.ts';
 
 export interface Trouble {
@@ -29,8 +24,8 @@ const symptoms: Readonly<Record<Trouble['kind'], readonly string[]>> = {
 
 export const explains = ({ kind }: Trouble, symptom: string): boolean => symptoms[kind].includes(symptom);
 
-function explainsCheck(trouble: Trouble, check: CheckResult): boolean {
-  if (showsWrongData(check) || mayMeanLoss(check.exchange?.error)) return false;
+function showsTrouble(trouble: Trouble, check: CheckResult): boolean {
+  if (!explainsCheck('machine', check) || mayMeanLoss(check.exchange?.error)) return false;
   if (check.difference === undefined) return explains(trouble, check.diag);
   const { kind, actual } = check.difference;
   return explains(trouble, kind === 'error' || kind === 'reply' ? actual : kind);
@@ -44,7 +39,7 @@ export function resultDuring(trouble: Trouble | undefined, result: CaseResult): 
   const seen = result.reason ?? failed[0]?.message;
   const isExplained =
     (isGone(result) ? explains(trouble, verdict) : verdict === 'fail') &&
-    failed.every((check) => explainsCheck(trouble, check));
+    failed.every((check) => showsTrouble(trouble, check));
   if (!isExplained) return { ...result, reason: `${seen}; meanwhile ${trouble.cause}` };
   return {
     ...result,
@@ -52,7 +47,7 @@ export function resultDuring(trouble: Trouble | undefined, result: CaseResult): 
     attribution: 'environment',
     ending: { cause: 'machine' },
     reason: `${trouble.cause}. The case saw: ${seen}`,
-    checks: checks.map(excusedCheck),
+    checks: excusedChecks(checks, 'machine'),
     // The history does not show the trouble, so `ktck recheck` would blame the subject.
     evidence: evidence.filter(({ kind }) => kind !== 'history'),
   };

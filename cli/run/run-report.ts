@@ -125,6 +125,9 @@ export class RunReport {
     this.#request.progress.judged(result);
   };
 
+  readonly failing = (attempt: CaseResult): void =>
+    this.#request.progress.showFailure(this.#compared(attempt));
+
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
     const results = outcome.results.map((result) => this.#compared(result));

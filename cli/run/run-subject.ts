@@ -159,6 +159,7 @@ async function runOnBroker(
     seed,
     timeoutScale: request.timeoutScale ?? 1,
     failFast: request.failFast ?? false,
+    skipsRestarts: request.few !== undefined,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),
     probe: probeFor(request, cases),
@@ -242,6 +243,7 @@ function listenerOf(
       machine.sample(); // Before the files of a crashed cluster are removed.
       progress.tally.ended(caseName(definition.id, axis));
     },
+    failing: report.failing,
     judged: (result) => {
       report.judged(result);
       if (machine.wasFull) stop.end(diskIsFull);

@@ -326,6 +326,7 @@ export class WireConnection implements Connection {
       ...(request?.sent && { answers: request.sent.ordinal }),
       ...(this.#opening.listener && { isBeforeLogin: true }),
     });
+    if (direction === 'sent') journal?.sent(frame);
     if (request?.sent) journal?.exchanged(request.sent, frame);
     return frame;
   }

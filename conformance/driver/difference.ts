@@ -30,6 +30,8 @@ export interface RecordCounts {
   readonly extra: number;
   /** Records with the right value, but another key, timestamp or header. */
   readonly changed: number;
+  /** Those of the extra records that are copies of an expected one. */
+  readonly repeated?: number;
   /** The first records are there, and nothing else. */
   readonly isPrefix?: true;
 }
@@ -161,10 +163,12 @@ function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
   if (!Array.isArray(actual) || !Array.isArray(expected)) return undefined;
   const missing = countLacking(actual, expected, recordValue);
   const isPrefix = actual.length > 0 && same(actual, expected.slice(0, actual.length));
+  const repeated = countRepeated(actual, expected);
   return {
     missing,
     extra: missing + actual.length - expected.length,
     changed: countLacking(actual, expected, withoutOffset) - missing,
+    ...(repeated > 0 && { repeated }),
     ...(isPrefix && { isPrefix }),
   };
 }
@@ -173,6 +177,13 @@ const withoutOffset = (record: unknown): unknown => (isObject(record) ? { ...rec
 
 const recordValue = (record: unknown): unknown =>
   isObject(record) && 'value' in record ? record.value : withoutOffset(record);
+
+function countRepeated(list: unknown[], wanted: unknown[]): number {
+  const keyOf = (record: unknown): string => JSON.stringify(withoutOffset(record), comparable);
+  const keys = new Set(wanted.map(keyOf));
+  const copies = list.filter((record) => keys.has(keyOf(record)));
+  return countLacking(wanted, copies, withoutOffset);
+}
 
 /** How many of the wanted records the list lacks, if only this part of a record is compared. */
 function countLacking(list: unknown[], wanted: unknown[], partOf: (record: unknown) => unknown): number {

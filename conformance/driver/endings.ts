@@ -6,7 +6,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Meaning } from './meaning.ts';
+import type { Excuse, Meaning } from './meaning.ts';
 import type { OperationError } from './operations.ts';
 
 /** Why a case ended early, by the kind of its ending. Reports and baselines store these codes. */
@@ -62,6 +62,8 @@ export const endingCauses = {
     'neighbour',
     // It failed beside other cases, and passed alone.
     'not-repeated',
+    // Data that was acknowledged could not be read back.
+    'not-read',
     // A full disk or a blocked runner explains its failure.
     'machine',
   ],
@@ -82,6 +84,7 @@ export type Ending =
       readonly message: string;
       /** The requirement that this violates; by default the first one that the case has not checked yet. */
       readonly requirement?: RequirementId;
+      readonly excusedBy?: Excuse;
       /** The promised state that did not come. */
       readonly awaited?: string;
     } & Pick<Meaning, 'consequence' | 'after'>)
@@ -112,6 +115,8 @@ export type Ending =
       /** How its process ended, as the adapter says. */
       readonly exit?: string | undefined;
     };
+
+export type Unexpected = Extract<Ending, { kind: 'unexpected' }>;
 
 /** Thrown through a case, caught only by the runner. */
 export class CaseEnded extends Error {

@@ -4,7 +4,7 @@ import type { RequirementId } from '../../spec/requirements/index.ts';
 import { type Difference, differenceOf, replyOf } from './difference.ts';
 import { CaseEnded } from './endings.ts';
 import type { CaseExpect, Expect, Expectation, Log, Outcome, StoredRecord } from './expect.ts';
-import { type Meaning, meaningOf, type Quantity } from './meaning.ts';
+import { type Excuse, type Meaning, meaningOf, type Quantity } from './meaning.ts';
 import { isObject, same, show } from './values.ts';
 
 /** The result of one comparison. */
@@ -23,8 +23,8 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly difference?: Difference;
   /** The case had stopped, paused or cut off a node. */
   readonly isAfterFault?: boolean;
-  /** Something else may have caused the failure, so it is shown but does not count. */
-  readonly isExcused?: boolean;
+  /** Something else may have caused the outcome, so it is shown but does not count. */
+  readonly excusedBy?: Excuse;
 }
 
 /** The expected value as text, with its type if a number and a bigint would otherwise look the same. */

@@ -51,6 +51,28 @@ export const consequences = [
 ] as const;
 export type Consequence = (typeof consequences)[number];
 
+/** A circumstance that can explain a failure; runner/excuses.ts says which. */
+export type Excuse =
+  // The cluster has stopped serving.
+  | 'outage'
+  // Another case has crashed the broker, or the failure did not occur when the case ran alone.
+  | 'neighbour'
+  | 'machine'
+  // A quota or a missing permission.
+  | 'restriction'
+  // A topic setting is not in effect: one that only makes the case stricter, one that removes records, or another.
+  | 'auxiliary-setting'
+  | 'retention-setting'
+  | 'setting'
+  // The subject refuses a setting on which the requirement depends.
+  | 'refused-condition'
+  | 'no-background-work'
+  // Something else has started a node that the case had stopped.
+  | 'undone-stop'
+  | 'shortened-wait'
+  // The case does not wait for replicas that it has not asked for.
+  | 'early-read';
+
 export interface Meaning {
   /** By default the values decide; see difference.ts. */
   readonly compares?: Compared;

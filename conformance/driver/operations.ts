@@ -326,6 +326,8 @@ export interface Subject {
   readonly remoteTier?: RemoteTier;
   /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
   readonly reusesClusters?: boolean;
+  /** The runner starts its clusters, but may not stop a node cleanly and start it again. */
+  readonly refusesRestart?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
   readonly stopsAllNodes?: boolean;
   /**

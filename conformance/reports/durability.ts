@@ -1,13 +1,16 @@
-/** Whether acknowledged records have survived in a run, in one line. A known failure is still a loss. */
+/** Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known failure is still a loss. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { CaseResult } from '../runner/result.ts';
+import { totalReadBack } from '../runner/attempts.ts';
+import type { ReadBack } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
-import { failuresOf, failuresOfCell, isLoss } from './failures.ts';
+import { isKnownFailure } from '../runner/verdicts.ts';
+import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
 import { someOf } from './finding-text.ts';
 import type { Findable } from './findings.ts';
 
 /** The requirements that records survive a restart, or the loss of a node or a disk. */
 const durability: readonly string[] = [
+  'ACK-002',
   'LOG-012',
   'RCV-001',
   'ELE-001',
@@ -37,36 +40,52 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     ...cases.flatMap((result) => failuresOf(result, () => [])),
     ...(summary?.clients ?? []).flatMap(failuresOfCell),
   ].filter(isLoss);
-  if (losses.length > 0) {
-    const names = someOf([...new Set(losses.map(({ requirement, key }) => requirement ?? key))]);
-    return { state: 'lost', text: `Acknowledged records were LOST: ${names}.` };
-  }
+  const readBack = totalReadBack(cases);
+  const counts = readBack ? ` ${countsText(readBack)}` : '';
+  if (losses.length > 0) return { state: 'lost', text: `${lossText(losses)}${counts}` };
   const selected = cases.filter(
     ({ reqs, verdict }) => verdict !== 'inapplicable' && reqs.some(isAboutDurability),
   );
-  if (selected.length === 0) return undefined;
   const violated = durability.filter((id) => stateOf(id, selected) === 'covered-fail');
   if (violated.length > 0)
     return {
       state: 'unclear',
-      text: `Acknowledged records are at risk: no loss was seen, but see ${someOf(violated)}.`,
+      text: `Acknowledged records are at risk: no loss was seen, but see ${someOf(violated)}.${counts}`,
     };
-  const [all, held] = [casesIn(selected), casesIn(selected.filter(hasHeld))];
-  if (held === 0)
-    return {
-      state: 'not tested',
-      text: 'Whether acknowledged records survive a fault was not tested: see ktck doctor.',
-    };
-  const rest = all > held ? `; ${all - held} more gave no verdict on it` : '';
+  const { found = 0, lost = 0, unread = 0 } = readBack ?? {};
+  if (lost + unread > 0 || cases.some(({ ending }) => ending?.cause === 'not-read'))
+    return { state: 'unclear', text: `It is unknown whether all acknowledged data was kept.${counts}` };
+  if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
+  if (selected.length === 0) return undefined;
+  const blocking = selected.flatMap((result) => failuresOf(result, () => []));
+  const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : 'see ktck doctor';
+  const hasHeld = durability.some((id) => stateOf(id, selected) === 'covered-pass');
   return {
-    state: 'survived',
-    text: `Acknowledged records survived in ${held} ${held === 1 ? 'case' : 'cases'} with faults${rest}.`,
+    state: 'not tested',
+    text: hasHeld
+      ? 'No loss was seen, but the report has no final read of acknowledged records.'
+      : `Whether acknowledged records survive a fault was not tested: ${cause}.`,
   };
 }
 
-/** A case that has failed may have ended before it read the records. */
-const hasHeld = ({ verdict, checks }: CaseResult): boolean =>
-  (verdict === 'pass' || verdict === 'warn') &&
-  checks.some((check) => check.verdict === 'pass' && isAboutDurability(check.req));
+const namesOf = (failures: readonly Failure[]): string =>
+  someOf([...new Set(failures.map(({ requirement, key }) => requirement ?? key))]);
 
-const casesIn = (results: readonly CaseResult[]): number => new Set(results.map(({ caseId }) => caseId)).size;
+/** It says why the exit code is 0 in spite of a loss. */
+function lossText(losses: readonly Failure[]): string {
+  const open = losses.filter(({ result }) => !result || !isKnownFailure(result));
+  const remark =
+    open.length === 0
+      ? ' (known failures)'
+      : open.every(({ verdict }) => verdict === 'warn')
+        ? ' (only a warning)'
+        : '';
+  const what = losses.every(({ requirement }) => requirement === 'ACK-004') ? 'commits' : 'records';
+  return `Acknowledged ${what} were LOST: ${namesOf(losses)}${remark}.`;
+}
+
+function countsText({ found, lost, unread, faults }: ReadBack): string {
+  const count = (number: number): string => number.toLocaleString('en');
+  const missing = lost > 0 ? `${count(lost)} missing, ` : '';
+  return `After ${new Intl.ListFormat('en-GB').format(faults) || 'the faults'}: ${count(found)} read back, ${missing}${count(unread)} could not be read.`;
+}

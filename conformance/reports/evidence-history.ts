@@ -11,7 +11,7 @@ export function historyOf(
   everything: boolean,
 ): Evidence[] {
   const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const history = isCalm && !everything ? undefined : recorder.history();
+  const history = isCalm && !everything ? undefined : recorder?.history();
   if (history === undefined) return [];
   return [{ kind: 'history', ...store.store(history), bytes: history.length, label: 'the whole exchange' }];
 }

@@ -97,14 +97,20 @@ export class Progress {
       );
     } else if (!calm.includes(result.verdict) && !isKnownFailure(result)) {
       if (failures.includes(result.verdict)) this.tally.failed++;
-      this.#clear();
-      if (this.#showsFailures) this.#screen.write(this.#failure(result));
+      this.showFailure(result);
     }
     for (const part of result.leftOut ?? []) {
       if (!this.#leftOut.has(part)) this.note(`${caseName(result.caseId, result.axes)} left out ${part}`);
       this.#leftOut.add(part);
     }
     for (const { text } of repeatedPasses([result])) this.note(`${repeatedTitle}: ${text}`);
+  }
+
+  /** Each failure is printed once, also if it is known before the result of its case. */
+  showFailure(result: CaseResult): void {
+    if (!this.#showsFailures || isKnownFailure(result)) return;
+    this.#clear();
+    this.#screen.write(this.#failure(result));
   }
 
   /** Ends the open line. */

@@ -82,12 +82,18 @@ test.each([
   ),
 );
 
+const readBack = (found, unread) => ({
+  ...result({ 'GUA-014': true }),
+  readBack: { found, unread, lost: 0, faults: ['kill'] },
+});
 const loss = result({ 'GUA-014': false }, {}, 'lost-records');
 test.each([
   ['lost', [loss, result({ 'GUA-012': true })]],
   ['lost', [marked(baselineOf(loss), loss)]],
   ['unclear', [result({ 'GUA-019': false }), result({ 'GUA-012': true })]],
-  ['survived', [result({ 'GUA-014': true })]],
+  ['survived', [readBack(3, 0)]],
+  ['unclear', [readBack(3, 0), readBack(0, 1)]],
+  ['not tested', [result({ 'GUA-014': true })]],
   ['not tested', [result({ 'GUA-014': true }, { ending: crash })]],
   [undefined, [before]],
 ])('acknowledged records: %s', (state, cases) => expect(durabilityOf({ cases })?.state).toBe(state));

@@ -3,9 +3,8 @@
  * Method  each kind of first attempt, followed by a pass and by every other kind.
  */
 import { expect, test } from 'vitest';
-import { makeExpect } from '../driver/expectations.ts';
 import { checked, ended } from '../self/made-results.ts';
-import { attemptsOf, besideCrash, decide, excusedObservations } from './attempts.ts';
+import { attemptsOf, besideCrash, decide } from './attempts.ts';
 import { RunRecord } from './run-record.ts';
 
 const pass = checked((check) => check('LOG-012', 1).equals(1));
@@ -57,16 +56,6 @@ test('an attempt counts if the run ends before its repetition', () => {
   record.hold(ended(undecided('dismissed'), { id: 'a/c' }));
   record.close();
   expect(record.results).toMatchObject([{ caseId: 'a/b', verdict: 'fail' }]);
-});
-
-test('a quota or an outage excuses no wrong records, and an early read only missing ones', () => {
-  const seen = [];
-  const check = makeExpect(['LOG-012'], (observation) => seen.push(observation));
-  for (const log of [[], ['a', 'a']]) check('LOG-012', log, 'x', 'log').equals(['a']);
-  check('LOG-012', 7).isError('NONE');
-  const excused = (isEarly) => excusedObservations(seen, isEarly).map(({ isExcused }) => isExcused);
-  expect(excused(false)).toEqual([false, false, true]);
-  expect(excused(true)).toEqual([true, false, true]);
 });
 
 test('a loss is kept behind many other failures of its requirement', () => {

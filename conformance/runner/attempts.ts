@@ -8,9 +8,9 @@
  */
 import { errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
 import { isAboutData } from '../driver/consequences.ts';
-import type { Observation } from '../driver/expectations.ts';
-import { consequenceOfCheck, consequenceOfObservation, harmOf, isCutShort } from './checks.ts';
-import type { Attempt, CaseResult, CheckResult } from './result.ts';
+import { consequenceOfCheck, harmOf, isCutShort } from './checks.ts';
+import { excusedChecks } from './excuses.ts';
+import type { Attempt, CaseResult, CheckResult, ReadBack } from './result.ts';
 
 /** `void`: the attempt says nothing about the subject. */
 type Weight = 'counts' | 'doubtful' | 'excusable' | 'void';
@@ -19,7 +19,21 @@ type Weight = 'counts' | 'doubtful' | 'excusable' | 'void';
 export function decide(attempts: readonly CaseResult[]): CaseResult {
   if (attempts.length === 1) return attempts[0]!;
   const { shown, result } = outcomeOf(attempts);
-  return { ...result, otherAttempts: attempts.filter((each) => each !== shown).map(attemptOf) };
+  const readBack = totalReadBack(attempts);
+  return {
+    ...result,
+    ...(readBack && { readBack }),
+    otherAttempts: attempts.filter((each) => each !== shown).map(attemptOf),
+  };
+}
+
+export function totalReadBack(results: readonly CaseResult[]): ReadBack | undefined {
+  const all = results.flatMap(({ readBack }) => readBack ?? []);
+  if (all.length === 0) return undefined;
+  const sum = (count: 'found' | 'lost' | 'unread'): number =>
+    all.reduce((total, each) => total + each[count], 0);
+  const faults = [...new Set(all.flatMap((each) => each.faults))].sort();
+  return { found: sum('found'), lost: sum('lost'), unread: sum('unread'), faults };
 }
 
 function outcomeOf(attempts: readonly CaseResult[]): Record<'shown' | 'result', CaseResult> {
@@ -70,6 +84,7 @@ function weightOf(result: CaseResult): Weight {
     case 'subject-gone':
       return 'void';
     case 'unusable-answers':
+    case 'not-read':
       return 'doubtful';
     case 'refused':
     case 'not-reached':
@@ -119,7 +134,7 @@ function notRepeated(result: CaseResult): CaseResult {
     ...result,
     verdict: 'inconclusive',
     attribution: 'environment',
-    checks: result.checks.map(excusedCheck),
+    checks: excusedChecks(result.checks, 'neighbour'),
     ending: { cause: 'not-repeated' },
     reason: `the case went wrong beside other cases, and passed alone: ${seen}`,
   };
@@ -127,25 +142,10 @@ function notRepeated(result: CaseResult): CaseResult {
 
 /** The attempt of a case that was running when another case ended the subject. */
 export function besideCrash(result: CaseResult): CaseResult {
-  const checks = result.checks.map((check) => (showsWrongData(check) ? check : excusedCheck(check)));
+  const checks = excusedChecks(result.checks, 'neighbour');
   const verdict = checks.some(showsWrongData) ? 'fail' : 'inconclusive';
   const attribution = verdict === 'fail' ? 'subject' : 'environment';
   return { ...result, verdict, attribution, checks, ending: { cause: 'neighbour' } };
-}
-
-export const excusedCheck = (check: CheckResult): CheckResult =>
-  check.verdict === 'fail' || check.verdict === 'warn' ? { ...check, verdict: 'inconclusive' } : check;
-
-/**
- * The failed observations of a case that an outage or a restriction has disturbed. Only wrong records and offsets
- * still count. If the case may have read too early, only additional and changed records do.
- */
-export function excusedObservations(all: readonly Observation[], mayHaveReadEarly = false): Observation[] {
-  const counts = (observation: Observation): boolean => {
-    const { extra = 0, changed = 0 } = observation.difference?.records ?? {};
-    return isAboutData(consequenceOfObservation(observation)) && (!mayHaveReadEarly || extra + changed > 0);
-  };
-  return all.filter(({ passed }) => !passed).map((each) => ({ ...each, isExcused: !counts(each) }));
 }
 
 export function attemptOf(result: Attempt): Attempt {

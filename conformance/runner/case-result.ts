@@ -70,7 +70,7 @@ export function caseResult({
   };
 }
 
-const checkWithoutSecrets = ({
+export const checkWithoutSecrets = ({
   message,
   expected,
   actual,

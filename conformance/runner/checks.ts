@@ -8,22 +8,21 @@ import type { Harm, Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
 import { consequenceOf } from '../driver/consequences.ts';
-import type { Ending } from '../driver/endings.ts';
+import type { Ending, Unexpected } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import type { Consequence } from '../driver/meaning.ts';
 import type { Awaited } from '../driver/waits.ts';
 import { checkName } from './check-names.ts';
 import { exchangeOfEnding, sourceOf } from './exchanges.ts';
 import { grouped } from './grouped.ts';
-import type { CheckResult, Verdict } from './result.ts';
-
-type Unexpected = Extract<Ending, { kind: 'unexpected' }>;
+import type { CheckResult } from './result.ts';
 
 /** One run of a case. */
 interface Checked {
   readonly definition: CaseFacts;
   readonly observations: readonly Observation[];
   readonly ending: Ending | undefined;
+  readonly earlierEndings?: readonly Unexpected[] | undefined;
   readonly isAfterFault: boolean | undefined;
   /** Whether a violation counts against the subject. */
   enforces(id: RequirementId): boolean;
@@ -33,15 +32,16 @@ const shownFailures = 20;
 
 /** One check for each failed observation, and one for each declared requirement without failures. */
 export function checksOf(checked: Checked): CheckResult[] {
-  const { definition, observations, ending } = checked;
+  const { definition, observations, ending, earlierEndings = [] } = checked;
   const violated = observations.filter(({ passed }) => !passed).map(({ requirement }) => requirement);
   const checks = [...new Set([...definition.checks, ...violated])].flatMap((id) => {
     const mine = observations.filter(({ requirement }) => requirement === id);
     const failed = mine.filter(({ passed }) => !passed);
-    if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine.length)] : [];
+    if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine)] : [];
     return shownOf(failed).map((observation, at) => failedCheck(checked, observation, at + 1));
   });
-  return ending?.kind === 'unexpected' ? [...checks, unexpectedCheck(checked, ending)] : checks;
+  const endings = ending?.kind === 'unexpected' ? [ending, ...earlierEndings] : earlierEndings;
+  return [...checks, ...endings.map((each) => unexpectedCheck(checked, each))];
 }
 
 export const consequenceOfObservation = ({
@@ -54,7 +54,7 @@ export const consequenceOfObservation = ({
 function shownOf(failed: readonly Observation[]): Observation[] {
   const alike = grouped(
     failed,
-    (each) => `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)}`,
+    (each) => `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)} ${each.excusedBy}`,
   );
   const firsts = new Set([...alike.values()].map(([first]) => first));
   return failed.filter((each, at) => at < shownFailures || firsts.has(each));
@@ -66,7 +66,9 @@ export function heldNames(
   reached: readonly Awaited[],
 ): Record<string, number> {
   const names = [
-    ...observations.filter(({ passed }) => passed).map(({ requirement, at }) => checkName(requirement, at)),
+    ...observations
+      .filter(({ passed, excusedBy }) => passed && !excusedBy)
+      .map(({ requirement, at }) => checkName(requirement, at)),
     ...reached.flatMap(({ promisedBy, what }) => (promisedBy ? checkName(promisedBy, what) : [])),
   ];
   return Object.fromEntries([...grouped(names, (name) => name)].map(([name, all]) => [name, all.length]));
@@ -79,7 +81,7 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
   return {
     checkId: `${checked.definition.id}#${id}-${number}`,
     req: id,
-    verdict: observation.isExcused ? 'inconclusive' : verdictOfFailure(checked, id),
+    ...verdictOf(checked, observation),
     diag: diagnosis,
     message: `${at ?? 'the value'} is ${actual}, expected ${expected}${hiddenDifference(observation)}`,
     expected,
@@ -122,17 +124,22 @@ export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, is
   return isAfterFault ? 'node-loss' : own;
 }
 
-function verdictOfFailure({ enforces }: Checked, id: RequirementId): Verdict {
+function verdictOf(
+  { enforces }: Checked,
+  { requirement, passed, excusedBy }: Pick<Observation, 'requirement' | 'passed' | 'excusedBy'>,
+): Pick<CheckResult, 'verdict' | 'excusedBy'> {
+  if (!enforces(requirement)) return { verdict: 'inapplicable' };
+  if (excusedBy) return { verdict: 'inconclusive', excusedBy };
   const byLevel = { MUST: 'fail', SHOULD: 'warn', MAY: 'inapplicable' } as const;
-  return enforces(id) ? byLevel[requirements[id].level] : 'inapplicable';
+  return { verdict: passed ? 'pass' : byLevel[requirements[requirement].level] };
 }
 
-const heldCheck = ({ definition, enforces }: Checked, id: RequirementId, times: number): CheckResult => ({
-  checkId: `${definition.id}#${id}`,
+const heldCheck = (checked: Checked, id: RequirementId, held: readonly Observation[]): CheckResult => ({
+  checkId: `${checked.definition.id}#${id}`,
   req: id,
-  verdict: enforces(id) ? 'pass' : 'inapplicable',
+  ...verdictOf(checked, held[0]!),
   diag: 'held',
-  message: `held ${times === 1 ? 'once' : `${times} times`}`,
+  message: `held ${held.length === 1 ? 'once' : `${held.length} times`}`,
   specUrl: specUrlOf(id),
 });
 
@@ -149,7 +156,7 @@ function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
   return {
     checkId: `${definition.id}#unexpected`,
     req: id,
-    verdict: verdictOfFailure(checked, id),
+    ...verdictOf(checked, { ...ending, requirement: id, passed: false }),
     diag: ending.diagnosis,
     message: ending.message,
     expected: ending.requirement

@@ -61,6 +61,16 @@ export class ClusterHost {
     return this.#session;
   }
 
+  /** Whether the cluster of this session, or else any cluster, runs now. */
+  runs(session?: Session): boolean {
+    return this.#session !== undefined && this.#session === (session ?? this.#session);
+  }
+
+  /** Whether topics outlive the cluster, so that cases must delete theirs. */
+  get keepsTopics(): boolean {
+    return this.subject.keepsTopics ?? !this.subject.capabilities.has('lifecycle');
+  }
+
   /** Whether it has ever started a cluster. */
   get hasStarted(): boolean {
     return this.#hasStarted;

@@ -24,7 +24,7 @@ export interface FrameStore {
 
 /** The evidence of one run of a case; none for a pass, unless `everything` is set. */
 export function evidenceOf(
-  executed: Executed,
+  executed: Pick<Executed, 'trace' | 'frames'>,
   judgement: Judgement,
   store: FrameStore,
   everything: boolean,

@@ -37,7 +37,7 @@ export const mechanisms = [
   { slug: 'membership', title: 'Brokers and controllers', areas: ['REG'] },
   { slug: 'quorum', title: 'Metadata quorum', areas: ['QUO'] },
   { slug: 'migration', title: 'Migration from ZooKeeper to KRaft', areas: ['MIG'] },
-  { slug: 'guarantees', title: 'Guarantees of a cluster', areas: ['GUA'] },
+  { slug: 'guarantees', title: 'Guarantees of a cluster', areas: ['GUA', 'ACK'] },
   { slug: 'clients', title: 'Client libraries', areas: ['CLT'] },
   { slug: 'authentication', title: 'Authentication', areas: ['AUN'] },
   { slug: 'authorization', title: 'Authorization', areas: ['ACL'] },

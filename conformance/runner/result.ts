@@ -9,7 +9,7 @@ import type { Level, Mode, Profile, Trigger } from '../../spec/requirements/defi
 import type { OwnRequirements } from '../../spec/requirements/own.ts';
 import type { Difference } from '../driver/difference.ts';
 import type { Cause } from '../driver/endings.ts';
-import type { Consequence } from '../driver/meaning.ts';
+import type { Consequence, Excuse } from '../driver/meaning.ts';
 import type { Account } from '../timeline/account.ts';
 
 /** The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not of the subject. */
@@ -69,6 +69,8 @@ export interface CheckResult {
   readonly key?: string;
   /** The requirement that defines the compared value, if it is another one. */
   readonly followsFrom?: string;
+  /** Why the check does not count. Its verdict is `inconclusive`. */
+  readonly excusedBy?: Excuse;
 }
 
 /** Why a case did not run to its end. */
@@ -79,6 +81,16 @@ export interface ResultEnding {
   readonly trigger?: Trigger;
   /** None of the cases that were running ended the subject when they ran again. */
   readonly isRace?: true;
+}
+
+/** The acknowledged records of a case, as the final read after its faults has found them. */
+export interface ReadBack {
+  readonly found: number;
+  readonly lost: number;
+  /** They are neither lost nor have they survived. */
+  readonly unread: number;
+  /** For example `kill` and `pause`. */
+  readonly faults: readonly string[];
 }
 
 /** One run of a case. */
@@ -170,6 +182,8 @@ export interface CaseResult {
   readonly isDrawn?: true;
   /** The parts of the case that did not run, each with its reason. */
   readonly leftOut?: readonly string[];
+  /** Over all attempts. Absent if there was no final read. */
+  readonly readBack?: ReadBack;
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];

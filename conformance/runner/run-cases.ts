@@ -8,86 +8,42 @@
  *         Where the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
-import type { CaseDefinition } from '../case.ts';
-import type { Ending } from '../driver/endings.ts';
-import type { Session } from '../driver/session.ts';
-import { answeredKinds } from '../driver/stalls.ts';
-import { Journal } from '../timeline/journal.ts';
-import { untilEnded } from '../timeline/node-output.ts';
+import { KeptAttempts } from './acknowledged/kept-attempts.ts';
+import { isWorkload } from './acknowledged/restarts.ts';
 import { besideCrash, isCrowded, isGone } from './attempts.ts';
-import { waitingMsOf } from './background-work.ts';
-import { caseName, caseResult } from './case-result.ts';
-import { isViolation } from './checks.ts';
+import { CaseAttempts, type Planned, type RunParts, type Suspect } from './case-attempts.ts';
+import { caseName } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
-import { isOutage, mostLikely, type Suspected, withOneBlamed } from './crashes.ts';
-import { execute } from './execute.ts';
+import { isOutage, mostLikely, withOneBlamed } from './crashes.ts';
 import { runInRounds } from './fault-rounds.ts';
-import { Recorder } from './history/recorder.ts';
-import { Job, type Jobs } from './jobs.ts';
+import type { Job } from './jobs.ts';
 import { failedSlowly, isOtherVersion, mostAtOnce } from './long-waits.ts';
 import { isOverdue } from './overdue-states.ts';
-import { type AxisValues, isSecured } from './plan.ts';
+import { isSecured } from './plan.ts';
 import { Repetitions } from './repetitions.ts';
-import { LastRequests, RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
-import type { RunOptions } from './run-options.ts';
-import type { RunRecord } from './run-record.ts';
-import type { Participant } from './shared-faults.ts';
-import { judgeExecution } from './unusable-answers.ts';
 
-const caseLimitMs = 180_000;
 /** The cases that may be under way on one cluster for each job, because most of them only wait. */
 const [casesPerJob, casesPerJobWithRoom] = [8, 16];
 /** A broker that cannot delete topics keeps replicating them, and gets slower with each case. */
 const mostLeftovers = 100;
 
-/** One case with one combination of axis values. */
-export interface Planned {
-  readonly definition: CaseDefinition;
-  readonly axis: AxisValues;
-  /** It has run beside other cases, which may have used up a limit or a quota. */
-  readonly isAlone?: boolean;
-  /** See overdue-states.ts. */
-  readonly needsFullWaits?: boolean;
-}
-
 /** Runs the cases on another cluster of the same kind, as soon as one can start. */
 export type HandOver = (planned: readonly Planned[]) => void;
 
-interface Suspect extends Planned, Suspected {
-  /** Whether it had passed on its job. */
-  readonly hasWaited: boolean;
-  /** It has ended early after a fault, with whatever verdict. */
-  readonly leavesFault: boolean;
-}
-
-/** Cases that run again, one at a time, after the others of their cluster. */
+/** Cases that run again, or get their result, after the others of their cluster. */
 interface Postponed {
   readonly crowded: Planned[];
   /** See repetitions.ts. */
   readonly late: Suspect[];
-}
-
-/** Objects that all cases of a run share. */
-export interface RunParts {
-  readonly options: RunOptions;
-  readonly record: RunRecord;
-  /** Limits the cases that run at the same time, over all clusters. */
-  readonly jobs: Jobs;
-  /** The prefix of all topic names of this run. */
-  readonly prefix: string;
+  readonly kept: KeptAttempts;
 }
 
 /** Runs cases and records their results. */
 export class CaseRunner {
   readonly #parts: RunParts;
-  readonly #kinds = new RequestKinds();
-  readonly #lastRequests = new LastRequests();
+  readonly #attempts: CaseAttempts;
   readonly #repetitions: Repetitions;
-  /** How often each case has run with its axis values. */
-  readonly #attempts = new Map<string, number>();
-  /** Those that no case has used yet. */
-  readonly #existingTopics: string[];
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -95,7 +51,7 @@ export class CaseRunner {
       parts.options.jobs > 1 && parts.options.subject.openAnother !== undefined,
       parts.record.results,
     );
-    this.#existingTopics = [...new Set(parts.options.existingTopics)];
+    this.#attempts = new CaseAttempts(parts);
   }
 
   /** Runs the cases on this host, at most `width` at a time besides those that only wait. */
@@ -105,17 +61,13 @@ export class CaseRunner {
     width: number,
     handOver?: HandOver,
   ): Promise<void> {
-    const queue = [...planned];
-    const { crowded, late }: Postponed = { crowded: [], late: [] };
+    const queue = this.#withWorkload(host, planned);
+    const kept = new KeptAttempts(host, this.#parts);
+    const postponed: Postponed = { crowded: [], late: [], kept };
+    const { crowded, late } = postponed;
     let why: string | undefined;
     while (queue.length > 0 && why === undefined) {
-      const { suspects, isSpoiled } = await this.#runUntilGone(
-        host,
-        queue,
-        width,
-        { crowded, late },
-        handOver,
-      );
+      const { suspects, isSpoiled } = await this.#runUntilGone(host, queue, width, postponed, handOver);
       if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) break;
       if (suspects.length === 0 && !isSpoiled) continue;
       handOver?.(queue.splice(Math.ceil(queue.length / 2)));
@@ -126,6 +78,20 @@ export class CaseRunner {
     why = await this.#repeatLate(host, late, why);
     if (why !== undefined) this.leaveOut(host, [...queue, ...crowded], why);
     else if (crowded.length > 0) await this.runAll(host, crowded, 1);
+    await kept.finish();
+  }
+
+  /** Marks the last value of each case, which has the newest versions. */
+  #withWorkload({ session }: ClusterHost, planned: readonly Planned[]): Planned[] {
+    const last = new Set(new Map(planned.map((each) => [each.definition, each])).values());
+    return planned.map((each) => ({
+      ...each,
+      isWorkload:
+        !this.#parts.options.skipsRestarts &&
+        !each.isAlone &&
+        last.has(each) &&
+        isWorkload(each.definition, session),
+    }));
   }
 
   async runWithSharedFaults(
@@ -139,8 +105,8 @@ export class CaseRunner {
       record,
       size: Math.min(mostAtOnce, casesPerJob * options.jobs),
       runInRound: async (each, participant) =>
-        await this.#runOnce(host, each, participant, { overdue: record.overdue.limits }),
-      runAgain: async (each) => await jobs.use(async (job) => await this.#runOnce(host, each, job)),
+        await this.#attempts.run(host, each, participant, { overdue: record.overdue.limits }),
+      runAgain: async (each) => await jobs.use(async (job) => await this.#attempts.run(host, each, job)),
       runAlone: async (each) => await this.runAll(host, [each], 1),
       runElsewhere: handOver && ((each, isRepetition) => handOver([{ ...each, isAlone: isRepetition }])),
       leaveOut: (rest, why) => this.leaveOut(host, rest, why),
@@ -158,7 +124,7 @@ export class CaseRunner {
       if (due[0]!.definition.destructive) why = await host.replace();
       if (why !== undefined) break;
       const again = await Promise.all(
-        due.map((each) => jobs.use(async (job) => await this.#runOnce(host, each, job))),
+        due.map((each) => jobs.use(async (job) => await this.#attempts.run(host, each, job))),
       );
       const gone = again.filter(({ result }) => isGone(result));
       const others = again.map(({ result }) => result).filter((result) => !isGone(result));
@@ -178,7 +144,7 @@ export class CaseRunner {
     host: ClusterHost,
     queue: Planned[],
     width: number,
-    { crowded, late }: Postponed,
+    { crowded, late, kept }: Postponed,
     handOver: HandOver | undefined,
   ): Promise<{ suspects: Suspect[]; isSpoiled: boolean }> {
     const { record, jobs } = this.#parts;
@@ -188,14 +154,15 @@ export class CaseRunner {
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
     const runAndKeep = async (planned: Planned, job: Job): Promise<Suspect> => {
       const overdue = planned.needsFullWaits ? {} : record.overdue.limits;
-      const found = await this.#runOnce(host, planned, job, { overdue });
+      const found = await this.#attempts.run(host, planned, job, { overdue });
+      if (found.kept) kept.add(found.kept);
       const mayRepeat =
         host.subject.clock === 'real' && !planned.isAlone && !isOverdue(found.result, overdue);
       if (isGone(found.result)) suspects.push(found);
       else if (found.needsFullWaits) queue.unshift({ ...planned, needsFullWaits: true });
       else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
       else if (mayRepeat && this.#repetitions.needsRepetition(found)) late.push(found);
-      else record.keep(found.result);
+      else kept.record(found.result, found.kept);
       if ((suspects.length > 0 && width > 1) || host.leftovers >= mostLeftovers) handOver?.(queue.splice(0));
       return found;
     };
@@ -276,8 +243,8 @@ export class CaseRunner {
     const runNext = async (job: Job): Promise<void> => {
       if (!hasNext()) return;
       const suspect = open.shift()!;
-      const found = await this.#runOnce(host, suspect, job, { overdue: record.overdue.limits });
-      again.push(found.needsFullWaits ? await this.#runOnce(host, suspect, job) : found);
+      const found = await this.#attempts.run(host, suspect, job, { overdue: record.overdue.limits });
+      again.push(found.needsFullWaits ? await this.#attempts.run(host, suspect, job) : found);
     };
     const hasWaitedLong = (): boolean =>
       again.some(({ definition, result }) => failedSlowly(definition, result, host.session));
@@ -304,96 +271,6 @@ export class CaseRunner {
     record.noteGone(why);
     for (const { definition, axis } of planned) record.refuseAsGone(definition, axis, why);
   }
-
-  async #runOnce(
-    host: ClusterHost,
-    { definition, axis }: Planned,
-    place: Job | Participant,
-    given: Pick<Session, 'existingTopic' | 'overdue'> = {},
-  ): Promise<Suspect> {
-    const { existingTopic } = given;
-    const { options, record, prefix } = this.#parts;
-    const { seed, timeoutScale, claims, listener } = options;
-    const name = caseName(definition.id, axis);
-    const attempt = (this.#attempts.get(name) ?? 0) + (existingTopic ? 0 : 1);
-    this.#attempts.set(name, attempt);
-    listener.started(definition, axis);
-    const startedAt = record.elapsedMs;
-    const naming = {
-      // The topics of earlier attempts may still exist.
-      prefix: attempt === 1 ? prefix : `${prefix}${attempt}-`,
-      tidy: host.subject.keepsTopics ?? !host.subject.capabilities.has('lifecycle'),
-    };
-    const subject = place instanceof Job ? place.watching(host.subject) : place.subject;
-    const violated = definition.isDrawn && host.subject.clock === 'real' ? violatedIn(record.results) : [];
-    const recorder = new Recorder(
-      { ...host.session, subject, answered: [...host.answered], violated, ...given },
-      naming,
-    );
-    const observed = { journal: new Journal(host.watch), session: host.session };
-    const executed = await execute({
-      definition,
-      axis,
-      session: { ...recorder.session, journal: observed.journal },
-      seed,
-      claims,
-      ...naming,
-      loss: () => host.loss,
-      debugging: options.debugging?.(host.subject),
-      limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
-    });
-    const { ending } = executed.trace;
-    if (ending?.kind === 'gone' && !definition.destructive) host.loss ??= ending;
-    if (ending?.kind === 'gone' && ending.how === 'crash' && ending.node !== undefined)
-      await untilEnded(host.subject, ending.node);
-    if (host.session.hasServed) for (const kind of answeredKinds(executed.frames)) host.answered.add(kind);
-    listener.ended?.(definition, axis);
-    for (const topic of executed.leftovers) record.leftovers.add(topic);
-    host.leftovers += executed.leftovers.length;
-    const instead = existingTopic ? undefined : this.#topicInPlaceOf(ending);
-    if (instead) return await this.#runOnce(host, { definition, axis }, place, { existingTopic: instead });
-    record.overdue.noteAttempt(name, definition, executed.waits ?? []);
-    const judgement = await judgeExecution(
-      { definition, axis, claims, seed },
-      executed,
-      options.openReference,
-    );
-    const result = caseResult({
-      definition,
-      axis,
-      judgement,
-      evidence: listener.keepEvidence({ executed, judgement, recorder, observed }),
-      timing: { startedAt, durationMs: record.elapsedMs - startedAt, attempt },
-      counters: executed.trace.counters,
-      leftOut: executed.trace.leftOut,
-      run: options,
-    });
-    const askedNewKind = this.#kinds.note(executed.frames);
-    const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
-    const listed = isOutage(result) && {
-      reason: `${result.reason}; the last requests that it answered: ${before}`,
-    };
-    const hasWaited = place instanceof Job && place.wasPassedOn;
-    const attempted = { ...result, ...listed };
-    record.hold(attempted);
-    return {
-      definition,
-      axis,
-      result: attempted,
-      askedNewKind,
-      hasWaited,
-      leavesFault: ending !== undefined && executed.trace.isAfterFault === true,
-      needsFullWaits: executed.needsFullWaits ?? false,
-    };
-  }
-
-  /** One of the user's topics, if the case ended because the subject did not create one. */
-  #topicInPlaceOf(ending: Ending | undefined): Session['existingTopic'] {
-    if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined)
-      return undefined;
-    const name = this.#existingTopics.shift();
-    return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
-  }
 }
 
 function takeFrom(queue: Planned[], isWanted: (planned: Planned) => boolean): Planned[] {
@@ -401,14 +278,6 @@ function takeFrom(queue: Planned[], isWanted: (planned: Planned) => boolean): Pl
   for (const each of taken) queue.splice(queue.indexOf(each), 1);
   return taken;
 }
-
-const violatedIn = (results: readonly CaseResult[]): string[] => [
-  ...new Set(
-    results
-      .flatMap(({ checks, knownFault }) => (knownFault ? [] : checks.filter(isViolation)))
-      .map(({ req }) => req),
-  ),
-];
 
 const isSerial = ({ definition }: Planned): boolean =>
   definition.destructive === true || definition.mayCrash === true || isSecured(definition);

@@ -8,8 +8,9 @@ import type { CaseDefinition } from '../case.ts';
 import type { Subject } from '../driver/operations.ts';
 import type { Session } from '../driver/session.ts';
 import type { Observed } from '../timeline/timeline.ts';
+import type { Debugging } from './case-run.ts';
 import type { Durations } from './durations.ts';
-import type { Debugging, Executed } from './execute.ts';
+import type { Executed } from './execute.ts';
 import type { Recorder } from './history/recorder.ts';
 import type { AxisValues } from './plan.ts';
 import type { CaseResult, Evidence } from './result.ts';
@@ -27,6 +28,8 @@ export interface RunListener {
   started(definition: CaseDefinition, axis: AxisValues): void;
   /** It may run again before it is judged. */
   ended?(definition: CaseDefinition, axis: AxisValues): void;
+  /** The attempt has failed, and gets its result only after the restart of its cluster. */
+  failing?(attempt: CaseResult): void;
   judged(result: CaseResult): void;
   note(line: string): void;
   /** Stores the evidence of a failure and returns where it is. */
@@ -35,9 +38,10 @@ export interface RunListener {
 
 /** One run of a case, from which its evidence is taken. */
 export interface JudgedRun {
-  readonly executed: Executed;
+  readonly executed: Pick<Executed, 'trace' | 'frames' | 'scenarios'>;
   readonly judgement: Judgement;
-  readonly recorder: Recorder;
+  /** Absent for the checks of acknowledged data. */
+  readonly recorder?: Recorder;
   readonly observed: Observed;
 }
 
@@ -59,6 +63,8 @@ export interface RunOptions {
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
+  /** Shared clusters are discarded without the restarts of acknowledged/restarts.ts. */
+  readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */
   readonly existingTopics?: readonly string[];
   /** Puts the cases that can run into an order; by default they are one round. */

@@ -8,6 +8,7 @@
 import type { CaseDefinition } from '../case.ts';
 import { digest } from '../driver/chance.ts';
 import { prefixOf } from '../driver/operations.ts';
+import type { Planned } from './case-attempts.ts';
 import { formFor } from './case-needs.ts';
 import { caseName } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
@@ -29,7 +30,7 @@ import {
 } from './plan.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun } from './result.ts';
 import type { Round } from './rounds.ts';
-import { CaseRunner, type HandOver, type Planned } from './run-cases.ts';
+import { CaseRunner, type HandOver } from './run-cases.ts';
 import type { RunOptions } from './run-options.ts';
 import { RunRecord } from './run-record.ts';
 import { unservedLines } from './version-probe.ts';

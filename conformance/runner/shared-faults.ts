@@ -38,6 +38,8 @@ export interface Participant {
   isLate?: boolean;
   hasMetFault: boolean;
   readonly pending: PendingFault[];
+  /** Leaves the round, and waits until all others have left it. */
+  awaitEnd(): Promise<void>;
 }
 
 const dismissal = (): CaseEnded =>
@@ -56,6 +58,7 @@ export class FaultRound {
   readonly #due = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
   #isPerforming = false;
+  readonly #awaitingEnd: (() => void)[] = [];
 
   /** `patienceMs`: how long cases wait at the barrier for the others. */
   constructor(subject: Subject, patienceMs: number) {
@@ -87,13 +90,25 @@ export class FaultRound {
       })) as never;
     };
     const subject = { ...this.#subject, call };
-    const participant: Participant = { subject, isDismissed: false, hasMetFault: false, pending: [] };
+    const awaitEnd = async (): Promise<void> =>
+      await new Promise((resolve) => {
+        this.#awaitingEnd.push(resolve);
+        this.leave(participant);
+      });
+    const participant: Participant = {
+      subject,
+      awaitEnd,
+      isDismissed: false,
+      hasMetFault: false,
+      pending: [],
+    };
     this.#present.add(participant);
     return participant;
   }
 
   leave(participant: Participant): void {
     this.#present.delete(participant);
+    if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
     this.#advance();
   }
 

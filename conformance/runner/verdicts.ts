@@ -1,15 +1,17 @@
 /**
- * Turns the observations of a case into a verdict, and the verdicts of a run into an exit code. All pass/fail decisions are made here.
+ * Turns the observations of a case into a verdict, and the verdicts of a run into an exit code.
+ * Before that, excuses.ts marks the checks that do not count; afterwards attempts.ts decides between attempts.
  *
  * Shape   pure functions. A violated requirement counts only under a claimed profile and for a release that it applies to.
  * Errors  a declared requirement that a complete case never checked is a `kit-fault`.
  */
 
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Mode, Profile, Requirement } from '../../spec/requirements/define.ts';
 import { triggers } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
-import type { Ending } from '../driver/endings.ts';
+import type { Ending, Unexpected } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { RecentExchanges } from '../driver/transcript.ts';
@@ -39,6 +41,8 @@ export interface Trace {
   readonly reached?: readonly Awaited[];
   /** How the case ended early; absent if it ran to its end. */
   readonly ending?: Ending;
+  /** Those that the ending of a circumstance has replaced. */
+  readonly earlierEndings?: readonly Unexpected[];
   /** The last requests of the case. */
   readonly after?: RecentExchanges;
   /** The case has stopped, paused or cut off a node. */
@@ -82,12 +86,12 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
 }
 
 function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
-  const { fault, observations, isAfterFault } = trace;
+  const { fault, observations, earlierEndings, isAfterFault } = trace;
   const ending = enforcedEnding(trace, claims);
   const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
-  const checks = checksOf({ definition, observations, ending, isAfterFault, enforces });
-  // Records that were lost before an adapter failed are still lost.
-  if (fault?.of === 'harness' && checks.some(showsWrongData))
+  const checks = checksOf({ definition, observations, ending, earlierEndings, isAfterFault, enforces });
+  // Records that were lost before an adapter failed or the case threw are still lost.
+  if (fault && checks.some(showsWrongData))
     return { verdict: 'fail', attribution: 'subject', checks, reason: fault.message };
   if (fault) {
     const verdict = fault.of === 'kit' ? 'kit-fault' : 'harness-fault';
@@ -200,7 +204,10 @@ function endedEarly(
 
 /** A message about declared requirements that the case never checked, or `undefined`. */
 function neverChecked(definition: CaseFacts, trace: Trace, claims: Claims): string | undefined {
-  const asserted = new Set(trace.observations.map((observation) => observation.requirement));
+  const asserted = new Set([
+    ...ofAcknowledgedData,
+    ...trace.observations.map(({ requirement }) => requirement),
+  ]);
   const unchecked = definition.checks.filter((id) => {
     const { since, until } = requirements[id].applies;
     return !asserted.has(id) && !trace.unchecked?.includes(id) && appliesTo(claims.release, since, until);

@@ -56,7 +56,7 @@ export class VersionProbe {
         limitMs: Math.max(limitMs, deadlines.scaled(limitMs)),
       });
       this.leftovers.push(...leftovers);
-      const hasFailed = trace.observations.some(({ passed, isExcused }) => !passed && !isExcused);
+      const hasFailed = trace.observations.some(({ passed, excusedBy }) => !passed && !excusedBy);
       if (trace.ending?.kind === 'gone') this.loss = trace.ending.message;
       if (hasFailed || this.loss) this.failed.push(planned);
       if (this.loss) return;

@@ -1,39 +1,54 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
 import type { Tree } from '../wire/tree.ts';
+import { CommittedOffset } from './committed-offset.ts';
+import { entryOf } from './entries.ts';
 import type { TimelineEvent } from './events.ts';
 import { type Comparison, type Reading, Scope, type Sighting } from './scope.ts';
-
-export interface Transaction {
-  /** Absent while it is open, and if its outcome is unknown. */
-  end?: { readonly isCommit: boolean; readonly event: TimelineEvent };
-}
+import { type Transaction, Transactions } from './transactions.ts';
 
 const mostSightings = 8;
 const shownRows = 24;
 
 export class CoordinatedScope extends Scope {
+  readonly id: string;
+  readonly transactions = new Transactions();
+  mayExpire = false;
+  #openDeletions = 0;
   /** By partition, or under `generation`, `producer` and `outcome`. */
   readonly #sightings = new Map<string, Sighting[]>();
-  /** The last acknowledged commit of each partition, and the offsets that may have replaced it. */
-  readonly #commits = new Map<string, { readonly event: TimelineEvent; readonly offsets: number[] }>();
-  /** The last commit in a transaction. Its outcome says nothing if the offset was committed before. */
-  readonly #staged = new Map<string, { readonly offset: number; readonly transaction: Transaction }>();
+  readonly #offsets = new Map<string, CommittedOffset>();
   /** The coordinator that each node has named last. */
   readonly #views = new Map<number, number>();
   #coordinator: number | undefined;
   #generation: { readonly id: number; readonly event: TimelineEvent } | undefined;
   #producer: { readonly id: string; readonly epoch: number; readonly event: TimelineEvent } | undefined;
-  #transaction: Transaction = {};
 
-  /** The transaction to which records belong that are written now. */
-  get transaction(): Transaction {
-    return this.#transaction;
+  constructor(kind: 'group' | 'transactional id', id: string) {
+    super(`${kind} ${id}`);
+    this.id = id;
   }
 
-  /** The group or its offsets were deleted. */
-  reset(): void {
-    this.#commits.clear();
+  get offsets(): CommittedOffset[] {
+    return [...this.#offsets.values()];
+  }
+
+  offsetOf(topic: string, partition: number): CommittedOffset {
+    return entryOf(this.#offsets, `${topic}-${partition}`, () => new CommittedOffset(topic, partition));
+  }
+
+  get mustKeepOffsets(): boolean {
+    return !this.mayExpire && this.#openDeletions === 0;
+  }
+
+  /** A request to delete the group or some of its offsets is sent. */
+  deleting(): void {
+    this.#openDeletions++;
     this.#generation = undefined;
+  }
+
+  deleted(): void {
+    this.#openDeletions--;
+    for (const offset of this.offsets) offset.mayBeDeleted();
   }
 
   located(reading: Reading, node: number): void {
@@ -83,36 +98,15 @@ export class CoordinatedScope extends Scope {
     const text = `acknowledges the commit of offset ${offset} for ${partition}${remark}`;
     const event = this.add(reading, { kind: 'write', text, caption: `commit ${offset}` });
     this.#sight(partition, { value: `${offset}`, event });
-    if (!transaction) return void this.#commits.set(partition, { event, offsets: [offset] });
-    const isNew =
-      !this.#commits.get(partition)?.offsets.includes(offset) &&
-      this.#staged.get(partition)?.offset !== offset;
-    this.#staged.set(partition, { offset, transaction: isNew ? transaction : {} });
-    this.mayHaveCommitted(partition, offset);
-  }
-
-  mayHaveCommitted(partition: string, offset: number): void {
-    this.#commits.get(partition)?.offsets.push(offset);
+    this.#offsets.get(partition)?.acknowledged(reading, event, transaction);
   }
 
   fetched(reading: Reading, partition: string, offset: number): void {
     const text = `returns ${offset < 0 ? 'no committed offset' : `the committed offset ${offset}`} for ${partition}`;
     const event = this.add(reading, { kind: 'other', text, caption: `offset ${offset}` });
     this.#sight(partition, { value: offset < 0 ? undefined : `${offset}`, event });
-    const last = this.#commits.get(partition);
-    const staged = this.#staged.get(partition);
-    const end = staged?.offset === offset && last?.offsets[0] !== offset ? staged.transaction.end : undefined;
-    if (end?.isCommit === false)
-      this.contradict({ event, earlier: end.event, text: `${text}, which was aborted`, about: 'data' });
-    // A higher offset may be that of a commit whose response is still to come.
-    if (
-      !last ||
-      last.event.atMs > reading.sentMs ||
-      offset > last.offsets[0]! ||
-      last.offsets.includes(offset)
-    )
-      return;
-    this.contradict({ event, earlier: last.event, text: `${text}, not ${last.offsets[0]}`, about: 'data' });
+    const contradiction = this.#offsets.get(partition)?.returned(reading, offset, event);
+    if (contradiction) this.contradict(contradiction);
   }
 
   initialized(reading: Reading, { producerId, producerEpoch }: Tree): void {
@@ -121,7 +115,6 @@ export class CoordinatedScope extends Scope {
     const event = this.add(reading, { kind: 'state', text, caption: `epoch ${epoch}` });
     this.#sight('producer', { value: `id ${id}, epoch ${epoch}`, event });
     this.#producer = { id, epoch, event };
-    this.#transaction = {};
     // A producer that names its epoch may be repeating its request.
     if (before?.id === id && epoch <= before.epoch && Number(reading.request.producerEpoch ?? -1) < 0)
       this.contradict({ event, earlier: before.event, text: `${text} again`, about: reading.api });
@@ -133,8 +126,7 @@ export class CoordinatedScope extends Scope {
     const text = `acknowledges the ${caption} of the transaction of producer ${reading.request.producerId}`;
     const event = this.add(reading, { kind: 'state', text, caption, isOutcome: true });
     this.#sight('outcome', { value: caption, event });
-    this.#transaction.end = { isCommit, event };
-    this.#transaction = {};
+    this.transactions.ended(reading, event);
   }
 
   comparison(): Comparison {

@@ -45,6 +45,9 @@ export interface TimelineEvent {
   frames?: readonly TranscriptFrame[] | undefined;
 }
 
+/** What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records. */
+export type Violation = 'topic' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
+
 /** A response that does not agree with an earlier one. */
 export interface Contradiction {
   readonly event: TimelineEvent;
@@ -58,6 +61,8 @@ export interface Contradiction {
   readonly value?: string | undefined;
   /** A record is only absent, as on a replica that lags. It is withdrawn when the record is served. */
   readonly isAbsence?: boolean;
+  /** Without it the contradiction only explains a check that a case has failed. */
+  readonly violates?: Violation;
 }
 
 export const offsetsText = (first: number, last: number): string =>

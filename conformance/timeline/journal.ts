@@ -1,8 +1,8 @@
 /**
- * The exchanges of one case or soak, from which its timeline is derived if it fails.
+ * The exchanges of one case or soak, from which its acknowledged data and its timeline are derived.
  *
- * Shape   the last 4 MiB stay undecoded, so most passing cases pay nothing for it. Older exchanges are reduced
- *         to events, which keep their frames only if they show a contradiction.
+ * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older ones
+ *         keep their frames only if they show a contradiction.
  */
 import type { ExchangeObserver, TranscriptFrame } from '../driver/transcript.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
@@ -15,21 +15,27 @@ const budgetBytes = 4 * 1024 * 1024;
 /** What a frame takes besides its bytes. */
 const overheadBytes = 200;
 
-const sizeOf = (frames: Frames): number =>
-  frames.reduce((sum, { bytes }) => sum + bytes.byteLength + overheadBytes, 0);
+const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + overheadBytes;
 
 export class Journal implements ExchangeObserver {
   readonly watch: ClusterWatch;
   readonly beganMs: number;
+  /** The nodes that were sent bytes which the case has encoded itself. */
+  readonly rawReceivers = new Set<number>();
+  /** Without a write or a fault, no exchange needs to be decoded for a verdict. */
+  hasWritten = false;
   readonly #scopes = new Scopes();
+  /** Requests, and requests with their responses, in the order of time. */
   readonly #pending: Frames[] = [];
-  /** Of the exchanges that were still pending at the end, by their response. */
-  readonly #readings = new Map<TranscriptFrame | undefined, Reading | undefined>();
-  #heldBytes = 0;
+  /** Of the exchanges that have kept their frames, by their response. */
+  readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
+  #pendingBytes = 0;
 
-  constructor(watch: ClusterWatch) {
+  /** `config` has the broker settings of the cluster. */
+  constructor(watch: ClusterWatch, config: Readonly<Record<string, string>> = {}) {
     this.watch = watch;
     this.beganMs = watch.nowMs();
+    for (const [name, value] of Object.entries(config)) this.#scopes.topics.defaults.note(name, value);
   }
 
   /** The faults since it began, whichever case has asked for them. */
@@ -49,24 +55,19 @@ export class Journal implements ExchangeObserver {
     return this.watch.nowMs() - this.beganMs;
   }
 
+  sent(request: TranscriptFrame): void {
+    this.hasWritten ||= request.api === 'Produce' || request.api === 'TxnOffsetCommit';
+    if (request.api === undefined) this.rawReceivers.add(request.node!);
+    else this.#add([request]);
+  }
+
   exchanged(request: TranscriptFrame, response: TranscriptFrame): void {
-    this.#pending.push([request, response]);
-    this.#heldBytes += sizeOf([request, response]);
-    while (this.#heldBytes > budgetBytes && this.#pending.length > 1) {
-      const frames = this.#pending.shift()!;
-      this.#heldBytes -= sizeOf(frames);
-      for (const { scope, event } of this.#scopes.read(frames, () => this.calls)?.events ?? [])
-        if (!scope.contradictions.some((each) => each.event === event)) event.frames = undefined;
-    }
+    this.#add([request, response]);
   }
 
   /** Decodes what is pending. */
   scopes(): Scopes {
-    for (const frames of this.#pending.splice(0))
-      this.#readings.set(
-        frames[1],
-        this.#scopes.read(frames, () => this.calls),
-      );
+    for (const reading of this.#decode(this.#pending.length)) this.#readings.set(reading.frames[1], reading);
     return this.#scopes;
   }
 
@@ -74,4 +75,33 @@ export class Journal implements ExchangeObserver {
     const scopes = this.scopes();
     return this.#readings.get(frames[1]) ?? scopes.readAgain(frames);
   }
+
+  /** Frees the frames of the exchanges so far. */
+  dropFrames(): void {
+    this.scopes();
+    for (const reading of this.#readings.values()) dropFramesOf(reading);
+    this.#readings.clear();
+  }
+
+  #add(frames: Frames): void {
+    this.#pending.push(frames);
+    this.#pendingBytes += sizeOf(frames);
+    while (this.#pendingBytes > budgetBytes && this.#pending.length > 1)
+      for (const reading of this.#decode(Math.ceil(this.#pending.length / 8))) dropFramesOf(reading);
+  }
+
+  #decode(count: number): Reading[] {
+    const { calls } = this;
+    return this.#pending.splice(0, count).flatMap((frames) => {
+      this.#pendingBytes -= sizeOf(frames);
+      if (frames.length === 1) this.#scopes.sent(frames[0]!);
+      return this.#scopes.read(frames, calls) ?? [];
+    });
+  }
+}
+
+function dropFramesOf({ events }: Reading): void {
+  for (const { scope, event } of events)
+    if (![...scope.contradictions, ...scope.violations].some((each) => each.event === event))
+      event.frames = undefined;
 }

@@ -1,43 +1,71 @@
-/**
- * One partition: its leaders, and what each node has acknowledged and served at each offset.
- *
- * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer. A contradiction
- *         explains a failed check; it never decides a verdict.
- */
+/** One partition: its leaders, and the events of its writes and reads. partition-log.ts compares the records. */
 import { OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-codes.ts';
+import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Transaction } from './coordinated-scope.ts';
 import { acknowledgement, type Contradiction, offsetsText, rangeText, type TimelineEvent } from './events.ts';
-import { batchesOf, type ServedRecord, servedRecords, valueText } from './records.ts';
-import { type Comparison, outcomeOf, type Reading, Scope, type Sighting } from './scope.ts';
+import { PartitionLog } from './partition-log.ts';
+import { batchesOf, isValid, servedRecords, shortRecord } from './records.ts';
+import { type Comparison, outcomeOf, type Reading, type Request, Scope } from './scope.ts';
+import { sequenceOf } from './sent-records.ts';
+import type { Removals, TopicState } from './topic-state.ts';
+import { producerOf, type Transactions, unknownTransaction } from './transactions.ts';
 
-interface Slot {
-  readonly sightings: Sighting[];
-  settled?: Sighting;
-  transaction?: Transaction | undefined;
-}
-
-const mostOffsets = 20_000;
 const mostBatches = 1_000;
-const [rowsBefore, shownRows] = [3, 24];
+
+/** The id of the follower that sends a Fetch; negative for a consumer. */
+export const followerOf = ({ replicaId, replicaState }: Tree): number =>
+  Math.max(Number(replicaId ?? -1), Number((replicaState as Tree | undefined)?.replicaId ?? -1));
 
 export class PartitionScope extends Scope {
-  readonly #slots = new Map<number, Slot>();
-  /** The batches of idempotent producers, by producer, epoch, sequence and first value. */
-  readonly #batches = new Map<string, { readonly offset: number; readonly event: TimelineEvent }>();
+  readonly topic: TopicState;
+  readonly index: number;
+  log: PartitionLog;
+  lastRead: TimelineEvent | undefined;
+  fewestReplicas: number | undefined;
+  /** The times of the faults and repairs after which all its replicas were described as in sync. */
+  readonly inSyncAfterMs = new Set<number>();
+  /** It has acknowledged records that no correct producer sends. */
+  hasInvalidBatch = false;
+  readonly #removals: readonly Removals[];
+  /** The batches of requests, until their responses. */
+  readonly #sent = new WeakMap<Tree, readonly ParsedBatch[]>();
+  /** The batches of idempotent producers, by their sequence. */
+  readonly #batches = new Map<
+    string | undefined,
+    { readonly offset: number; readonly event: TimelineEvent }
+  >();
   /** The leader, epoch and ISR that each node has named last. */
   readonly #views = new Map<number, string>();
   #newest: { readonly view: string; readonly epoch: number; readonly event: TimelineEvent } | undefined;
   #latest: { readonly offset: number; readonly event: TimelineEvent } | undefined;
 
-  /** The topic was created again. */
+  constructor(topic: TopicState, index: number, defaults: Removals) {
+    super(`partition ${topic.name}-${index}`);
+    this.topic = topic;
+    this.index = index;
+    this.#removals = [topic.removals, defaults];
+    this.log = this.#newLog();
+  }
+
+  get mayElectUncleanly(): boolean {
+    return this.#removals.some(({ byUncleanElection }) => byUncleanElection);
+  }
+
+  /** The topic is being deleted. */
   reset(): void {
-    for (const map of [this.#slots, this.#batches, this.#views]) map.clear();
+    this.log = this.#newLog();
+    for (const map of [this.#batches, this.#views]) map.clear();
     this.#newest = undefined;
     this.#latest = undefined;
   }
 
-  described(reading: Reading, { leaderId, leaderEpoch, isrNodes }: Tree): void {
+  described(reading: Reading, { leaderId, leaderEpoch, isrNodes, replicaNodes }: Tree): void {
+    this.fewestReplicas = Math.min(this.fewestReplicas ?? Infinity, (replicaNodes as number[]).length);
+    if (
+      reading.lastFaultMs !== undefined &&
+      (isrNodes as number[]).length >= (replicaNodes as number[]).length
+    )
+      this.inSyncAfterMs.add(reading.lastFaultMs);
     const [leader, epoch] = [Number(leaderId), Number(leaderEpoch ?? -1)];
     const isr = (isrNodes as number[]).toSorted((a, b) => a - b).join(', ');
     const inEpoch = epoch < 0 ? '' : `, epoch ${epoch}`;
@@ -72,54 +100,47 @@ export class PartitionScope extends Scope {
     }
   }
 
-  acknowledged(reading: Reading, asked: Tree, row: Tree, transaction: Transaction | undefined): void {
+  sending({ api, sentMs }: Request, asked: Tree): void {
+    if (api === 'DeleteRecords')
+      this.log.deletedBelow = Math.max(
+        this.log.deletedBelow,
+        asked.offset === -1n ? Infinity : Number(asked.offset),
+      );
     const batches = batchesOf(asked.records);
-    const values = batches.flatMap(({ records }) => records.map(({ value }) => valueText(value)));
+    this.#sent.set(asked, batches);
+    for (const batch of batches) this.log.sent.add(batch, sentMs);
+  }
+
+  acknowledged(reading: Reading, asked: Tree, row: Tree, writer: Transactions | undefined): void {
+    const batches = this.#sent.get(asked) ?? [];
     const first = Number(row.baseOffset);
-    if (values.length === 0 || first < 0) return void this.add(reading, outcomeOf(reading, 0));
-    const { producerId, producerEpoch, baseSequence } = batches[0]!;
-    const key = `${producerId} ${producerEpoch} ${baseSequence} ${values[0]}`;
-    const original = this.#batches.get(key);
+    const records = batches.flatMap((each) => each.records).map((each, at) => shortRecord(each, first + at));
+    this.hasInvalidBatch ||= !batches.every(isValid) || (reading.version >= 3 && batches.length !== 1);
+    if (records.length === 0 || first < 0) return void this.add(reading, outcomeOf(reading, 0));
+    const batch = batches[0]!;
+    const transaction = batch.transactional
+      ? (writer?.of(reading, producerOf(batch)) ?? unknownTransaction())
+      : undefined;
     const isDurable = reading.request.acks === -1;
-    const plain = acknowledgement([[first, first + values.length - 1]]);
+    const plain = acknowledgement([[first, first + records.length - 1]]);
     const remark = [
-      transaction ? ` in a transaction of producer ${producerId}` : '',
-      original ? ' for a batch that is sent again' : '',
+      transaction ? ` in a transaction of producer ${batch.producerId}` : '',
+      this.#batches.has(sequenceOf(batch)) ? ' for a batch that is sent again' : '',
       isDurable ? '' : ` with acks=${reading.request.acks}`,
     ].join('');
     const words = remark === '' ? plain : { text: `${plain.text}${remark}`, caption: plain.caption };
     const event = this.add(reading, { kind: 'write', ...words });
-    for (const [at, value] of values.entries()) {
-      const offset = first + at;
-      const slot = this.#sight(offset, { value, event });
-      if (isDurable) slot.settled ??= { value, event };
-      slot.transaction ??= transaction;
-      if (!slot.settled || slot.settled.value === value) continue;
-      const text = `acknowledges offset ${offset} again: ${value} replaces ${slot.settled.value}`;
-      this.#contradictRecord(event, offset, text);
-    }
-    if (original && original.offset !== first) {
-      const text = `acknowledges the batch of offset ${original.offset} again, at offset ${first}`;
-      this.contradict({
-        event,
-        earlier: original.event,
-        text,
-        about: 'data',
-        offset: first,
-        value: values[0],
-      });
-    }
-    if (producerId >= 0n && isDurable && !original) this.#batches.set(key, { offset: first, event });
-    if (this.#batches.size > mostBatches) this.#batches.delete(this.#batches.keys().next().value!);
+    if (this.topic.mayBeDeleted) return;
+    const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
+    this.topic.has(reading, 1);
+    for (const record of records)
+      this.log.acknowledged({ ...record, event, sentMs: reading.sentMs, transaction }, isRequired);
+    if (isRequired) this.#compareRetry(sequenceOf(batch), { event, offset: first, value: records[0]!.value });
   }
 
-  /** `mayHaveGaps`: the topic is compacted. */
-  served(reading: Reading, asked: Tree, row: Tree, mayHaveGaps: boolean): void {
-    const { replicaId, replicaState, isolationLevel } = reading.request;
-    const follower = Math.max(
-      Number(replicaId ?? -1),
-      Number((replicaState as Tree | undefined)?.replicaId ?? -1),
-    );
+  served(reading: Reading, asked: Tree, row: Tree): void {
+    const { isolationLevel } = reading.request;
+    const follower = followerOf(reading.request);
     const [from, end] = [Number(asked.fetchOffset), Number(row.highWatermark)];
     const records = servedRecords(row);
     const range = records.length > 0 && ([records[0]!.offset, records.at(-1)!.offset] as const);
@@ -130,14 +151,23 @@ export class PartitionScope extends Scope {
       text: `serves ${what}${follower < 0 ? '' : ` to follower ${follower}`}, high watermark ${end}${stable}`,
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
-    if (follower >= 0) return;
+    if (follower >= 0 || this.topic.mayBeDeleted) return;
+    const { log } = this;
+    this.lastRead = event;
+    log.highWatermark = end;
+    if (Number(row.logStartOffset) >= 0) log.startOffset = Number(row.logStartOffset);
+    if (isolationLevel === 1) log.lastStableOffset = Number(row.lastStableOffset);
     let next = from;
-    for (const record of records) {
-      if (record.offset > next && !mayHaveGaps) this.#lacks(reading, event, next, record.offset);
+    for (const record of records.filter(({ offset }) => offset >= from)) {
+      if (record.offset > next && !log.mayHaveGaps) log.lacks(reading, event, next, record.offset);
       next = Math.max(next, record.offset + 1);
-      this.#compare(event, record, isolationLevel === 1);
+      log.served(reading, record, event);
+      if (this.contradictions.length > 0)
+        this.contradictions = this.contradictions.filter(
+          ({ isAbsence, offset, value }) => !isAbsence || offset !== record.offset || value !== record.value,
+        );
     }
-    if (end >= 0) this.#lacks(reading, event, range ? Math.max(end, next) : end);
+    if (end >= 0) log.lacks(reading, event, range ? Math.max(end, next) : end);
   }
 
   listed(reading: Reading, { timestamp }: Tree, { offset, oldStyleOffsets }: Tree): void {
@@ -149,8 +179,9 @@ export class PartitionScope extends Scope {
       ? `returns ${found} as the ${name} offset`
       : `returns offset ${found} for timestamp ${timestamp}`;
     const event = this.add(reading, { kind: 'other', text, caption: `offset ${found}` });
+    if (timestamp === -2n) this.log.startOffset = found;
     if (timestamp !== -1n || isStable || found < 0) return;
-    this.#lacks(reading, event, found);
+    this.log.lacks(reading, event, found);
     const before = this.#latest;
     if (!before || found >= before.offset) this.#latest = { offset: found, event };
     else if (before.event.atMs < reading.sentMs)
@@ -162,70 +193,32 @@ export class PartitionScope extends Scope {
       });
   }
 
-  /** `mayHaveGaps`: old records may have been removed. */
-  refused(reading: Reading, { fetchOffset }: Tree, errorCode: number, mayHaveGaps: boolean): void {
+  refused(reading: Reading, { fetchOffset }: Tree, errorCode: number): void {
     const event = this.add(reading, outcomeOf(reading, errorCode));
-    if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !mayHaveGaps)
-      this.#lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);
+    if (errorCode === OFFSET_OUT_OF_RANGE && fetchOffset !== undefined && !this.log.mayHaveGaps)
+      this.log.lacks(reading, event, Number(fetchOffset), Number(fetchOffset) + 1);
   }
 
   comparison(contradiction: Contradiction | undefined): Comparison {
-    const all = [...this.#slots].sort(([a], [b]) => a - b);
-    const at = all.findIndex(([offset]) => offset === contradiction?.offset);
-    const shown = all.slice(at < 0 ? -shownRows : Math.max(0, at - rowsBefore)).slice(0, shownRows);
-    const judged = (offset: number, { sightings, settled }: Slot): Sighting[] =>
-      sightings.map((each) => {
-        const isDisputed = offset === contradiction?.offset && each.event === contradiction.event;
-        return { ...each, isWrong: isDisputed || (settled !== undefined && each.value !== settled.value) };
-      });
-    return { heading: 'offset', rows: shown.map(([offset, slot]) => [`${offset}`, judged(offset, slot)]) };
+    return this.log.comparison(contradiction);
   }
 
-  #compare(event: TimelineEvent, { offset, value, isAborted }: ServedRecord, isCommittedRead: boolean): void {
-    const slot = this.#sight(offset, { value, event });
-    slot.settled ??= { value, event };
-    if (slot.settled.value !== value) {
-      this.#contradictRecord(event, offset, `serves ${value} at offset ${offset}, not ${slot.settled.value}`);
-      return;
+  /** Only a read shows whether the batch was stored twice. */
+  #compareRetry(
+    sequence: string | undefined,
+    stored: { event: TimelineEvent; offset: number; value: string },
+  ): void {
+    if (sequence === undefined) return;
+    const original = this.#batches.get(sequence);
+    if (original === undefined) this.#batches.set(sequence, stored);
+    else if (original.offset !== stored.offset) {
+      const text = `acknowledges the batch of offset ${original.offset} again, at offset ${stored.offset}`;
+      this.contradict({ ...stored, earlier: original.event, text, about: 'data' });
     }
-    if (this.contradictions.length > 0)
-      this.contradictions = this.contradictions.filter((each) => !each.isAbsence || each.offset !== offset);
-    const end = slot.transaction?.end;
-    if (!isCommittedRead || !end || end.isCommit !== isAborted) return;
-    const text = `serves ${value} at offset ${offset} as ${isAborted ? 'aborted' : 'committed'}`;
-    this.contradict({ event, earlier: end.event, text, about: 'data', offset, value });
+    if (this.#batches.size > mostBatches) this.#batches.delete(this.#batches.keys().next().value);
   }
 
-  /** The response has no records in this range. Those count that were settled before its request. */
-  #lacks({ sentMs }: Reading, event: TimelineEvent, from: number, endOffset = Infinity): void {
-    for (let at = 0; at < Math.min(endOffset - from, shownRows); at++) {
-      const offset = from + at;
-      const { settled, transaction } = this.#slots.get(offset) ?? {};
-      if (!settled || settled.event.atMs > sentMs || transaction?.end?.isCommit === false) continue;
-      this.#sight(offset, { value: undefined, event });
-      this.#contradictRecord(event, offset, `${event.text}: offset ${offset} is missing`, true);
-    }
-  }
-
-  #contradictRecord(event: TimelineEvent, offset: number, text: string, isAbsence = false): void {
-    const { value, event: earlier } = this.#slots.get(offset)!.settled!;
-    this.contradict({ event, earlier, text, about: 'data', offset, value, ...(isAbsence && { isAbsence }) });
-  }
-
-  #sight(offset: number, sighting: Sighting): Slot {
-    if (this.#slots.size > mostOffsets) this.#dropOldOffsets();
-    const slot = this.#slots.get(offset) ?? { sightings: [] };
-    const { node, kind } = sighting.event;
-    const isKnown = ({ value, event }: Sighting): boolean =>
-      value === sighting.value && event.node === node && (value === undefined || event.kind === kind);
-    if (slot.sightings.length < shownRows && !slot.sightings.some(isKnown)) slot.sightings.push(sighting);
-    this.#slots.set(offset, slot);
-    return slot;
-  }
-
-  #dropOldOffsets(): void {
-    const disputed = this.contradictions.flatMap(({ offset }) => offset ?? []);
-    for (const offset of [...this.#slots.keys()].slice(0, mostOffsets / 4))
-      if (disputed.every((each) => Math.abs(each - offset) > shownRows)) this.#slots.delete(offset);
+  #newLog(): PartitionLog {
+    return new PartitionLog(this.#removals, (contradiction) => this.contradict(contradiction));
   }
 }

@@ -8,13 +8,20 @@ import type { TranscriptFrame } from '../driver/transcript.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import { byTime, type Contradiction, condensed, type TimelineEvent } from './events.ts';
 
-/** A request and what came back, decoded. */
-export interface Reading {
+/** A request, decoded. */
+export interface Request {
   readonly api: string;
-  readonly node: number;
+  readonly version: number;
   readonly sentMs: number;
-  readonly atMs: number;
   readonly request: Tree;
+}
+
+/** A request and what came back. */
+export interface Reading extends Request {
+  readonly node: number;
+  readonly atMs: number;
+  /** Of the last fault or repair before the response. */
+  readonly lastFaultMs: number | undefined;
   /** Absent if none came, or if it cannot be read. */
   readonly response: Tree | undefined;
   readonly frames: readonly TranscriptFrame[];
@@ -52,6 +59,10 @@ export abstract class Scope {
   /** The transactional ids that write to it. Their outcomes belong in its account. */
   readonly related = new Set<Scope>();
   contradictions: Contradiction[] = [];
+  /** The first contradiction of each kind that violates a requirement. */
+  readonly violations: Contradiction[] = [];
+  /** It does not return a new write either, with no fault in between. */
+  isUnreadable = false;
   readonly #byEvent = new WeakMap<TimelineEvent, Contradiction>();
   #events: TimelineEvent[] = [];
   #beforeContradiction: TimelineEvent[] = [];
@@ -84,8 +95,10 @@ export abstract class Scope {
     return this.#byEvent.get(event);
   }
 
-  protected contradict(contradiction: Contradiction): void {
-    const { about, isAbsence, event } = contradiction;
+  contradict(contradiction: Contradiction): void {
+    const { about, isAbsence, event, violates } = contradiction;
+    if (violates && !this.violations.some((each) => each.violates === violates))
+      this.violations.push(contradiction);
     if (!this.#byEvent.has(event)) this.#byEvent.set(event, contradiction);
     const similar = this.contradictions.filter(
       (each) => each.about === about && each.isAbsence === isAbsence && each.event.node === event.node,

@@ -12,43 +12,83 @@ import { decodeRequest, decodeResponse } from '../wire/request.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { CoordinatedScope } from './coordinated-scope.ts';
-import { PartitionScope } from './partition-scope.ts';
-import { outcomeOf, type Reading, type Scope } from './scope.ts';
+import { entryOf } from './entries.ts';
+import { followerOf, type PartitionScope } from './partition-scope.ts';
+import { outcomeOf, type Reading, type Request, type Scope } from './scope.ts';
+import { listsAllTopics, Topics } from './topics.ts';
+import { producerOf, unknownTransaction } from './transactions.ts';
 
 /** The row of one partition in a request or a response. */
 interface PartitionRow {
   readonly topic: string;
+  readonly index: number;
   /** For example `orders-0`. */
   readonly name: string;
   readonly row: Tree;
 }
 
-const removesRecords = /^(cleanup\.policy|retention\.(ms|bytes))$/;
+/** Requests by which the runner takes the place of a node, or removes one. */
+const apisOfNodes: ReadonlySet<string> = new Set([
+  'AlterPartition',
+  'AssignReplicasToDirs',
+  'BeginQuorumEpoch',
+  'BrokerHeartbeat',
+  'BrokerRegistration',
+  'ControlledShutdown',
+  'EndQuorumEpoch',
+  'Envelope',
+  'LeaderAndIsr',
+  'StopReplica',
+  'UnregisterBroker',
+  'UpdateMetadata',
+  'Vote',
+]);
 
 export class Scopes {
-  readonly #topics = new Map<string, Map<string, PartitionScope>>();
+  readonly topics = new Topics();
+  hasPlayedNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
-  readonly #topicNames = new Map<Value | undefined, string>();
-  /** Topics from which compaction, retention or DeleteRecords may remove records. */
-  readonly #cleaned = new Set<string>();
+  readonly #requests = new WeakMap<TranscriptFrame, Request>();
 
-  get all(): Scope[] {
-    return [...this.#topics.values(), this.#coordinated].flatMap((scopes): Scope[] => [...scopes.values()]);
+  get coordinated(): CoordinatedScope[] {
+    return [...this.#coordinated.values()];
   }
 
-  read(frames: readonly TranscriptFrame[], calls: () => readonly ControlCall[]): Reading | undefined {
-    const reading = decoded(frames, calls);
-    if (!reading) return undefined;
-    const { api, request, response = {} } = reading;
-    this.#noteTopics(reading);
+  get all(): Scope[] {
+    return [
+      ...[...this.topics.states.keys()].flatMap((name) => this.topics.partitionsOf(name)),
+      ...this.coordinated,
+    ];
+  }
+
+  /** A request may take effect from now on, whether or not a response follows. */
+  sent(frame: TranscriptFrame): void {
+    const sent = decodedRequest(frame);
+    if (!sent) return;
+    this.#requests.set(frame, sent);
+    const { api, request } = sent;
+    this.hasPlayedNode ||= apisOfNodes.has(api) || (api === 'Fetch' && followerOf(request) >= 0);
+    this.topics.sending(sent);
+    if (api === 'Produce' || api === 'DeleteRecords') this.#sendToPartitions(sent);
+    else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#sendCommits(sent);
+    else if (api === 'WriteTxnMarkers') this.#sendMarkers(sent);
+    else if (api === 'EndTxn') this.#transactional(request.transactionalId).transactions.ending(sent);
+    else for (const group of this.#deletedBy(sent)) group.deleting();
+  }
+
+  read(frames: readonly TranscriptFrame[], calls: readonly ControlCall[]): Reading | undefined {
+    const sent = frames[0] && this.#requests.get(frames[0]);
+    if (!sent || frames.length < 2) return undefined;
+    const reading = withResponse(sent, frames, calls);
+    const { api, request } = reading;
+    this.topics.read(reading);
+    if (reading.response) for (const group of this.#deletedBy(sent)) group.deleted();
     if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
     else if (api === 'FindCoordinator') this.#readCoordinators(reading);
     else if (api === 'OffsetFetch') this.#readCommitted(reading);
     else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#readCommits(reading);
     else if (api !== 'Produce' && (request.groupId || transactionalIdOf(request)))
       this.#readCoordinated(reading);
-    else if (api === 'DeleteGroups')
-      for (const { groupId } of rowsOf(response.results)) this.#group(groupId).reset();
     else this.#readPartitions(reading);
     return reading;
   }
@@ -56,29 +96,56 @@ export class Scopes {
   /** Reads an exchange a second time, without any effect on the scopes. */
   readAgain(frames: readonly TranscriptFrame[]): Reading | undefined {
     const scratch = new Scopes();
-    for (const [id, name] of this.#topicNames) scratch.#topicNames.set(id, name);
-    return scratch.read(frames, () => []);
+    for (const [id, name] of this.topics.names) scratch.topics.names.set(id, name);
+    if (frames[0]) scratch.sent(frames[0]);
+    return scratch.read(frames, []);
   }
 
-  #noteTopics({ api, request, response }: Reading): void {
-    for (const { name, topicId, errorCode } of rowsOf(response?.topics)) {
-      if (!name || errorCode) continue;
-      if (topicId) this.#topicNames.set(topicId, String(name));
-      if (api === 'CreateTopics' && !request.validateOnly)
-        for (const scope of this.#topics.get(String(name))?.values() ?? []) scope.reset();
+  #sendToPartitions(sent: Request): void {
+    const named = new Set<string>();
+    for (const part of this.#rowsIn(sent.request)) {
+      const scope = this.#partition(part);
+      scope.sending(sent, part.row);
+      // A response does not say which of two entries for one partition it acknowledges.
+      scope.hasInvalidBatch ||= named.has(part.name);
+      named.add(part.name);
     }
-    for (const topic of rowsOf(request.topics ?? request.resources)) {
-      const isCleaned = rowsOf(topic.configs).some(
-        ({ name, value }) => removesRecords.test(String(name)) && value !== '-1' && value !== 'delete',
-      );
-      if (isCleaned || api === 'DeleteRecords') this.#cleaned.add(String(topic.name ?? topic.resourceName));
+  }
+
+  #deletedBy({ api, request }: Request): CoordinatedScope[] {
+    if (api === 'OffsetDelete') return [this.#group(request.groupId)];
+    return api === 'DeleteGroups'
+      ? (request.groupsNames as readonly string[]).map((id) => this.#group(id))
+      : [];
+  }
+
+  #sendMarkers({ request }: Request): void {
+    for (const { name, partitionIndexes } of rowsOf(request.markers).flatMap(({ topics }) =>
+      rowsOf(topics),
+    )) {
+      this.hasPlayedNode ||= String(name).startsWith('__');
+      for (const index of partitionIndexes as readonly number[])
+        this.topics.partition(String(name), index).log.knowsOutcomes = false;
     }
+  }
+
+  #sendCommits(sent: Request): void {
+    const { api, version, request } = sent;
+    const group = this.#group(request.groupId);
+    // Old versions store the offset in ZooKeeper, or choose when it expires.
+    if (api === 'OffsetCommit') group.mayExpire ||= version < 2 || Number(request.retentionTimeMs) >= 0;
+    const transaction = api === 'TxnOffsetCommit' ? unknownTransaction() : undefined;
+    for (const { topic, index, row } of this.#rowsIn(request))
+      group.offsetOf(topic, index).sending(sent, Number(row.committedOffset), transaction);
   }
 
   #readLeaders(reading: Reading): void {
-    for (const part of this.#rowsIn(reading.response)) this.#partition(part).described(reading, part.row);
-    for (const { name, errorCode } of rowsOf(reading.response?.topics).filter((each) => each.errorCode))
-      for (const scope of this.#topics.get(String(name))?.values() ?? [])
+    const topics = rowsOf(reading.response?.topics).filter(
+      ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
+    );
+    for (const part of this.#rowsIn({ topics })) this.#partition(part).described(reading, part.row);
+    for (const { name, errorCode } of topics.filter((each) => each.errorCode))
+      for (const scope of this.topics.partitionsOf(String(name)))
         scope.add(reading, outcomeOf(reading, errorCode));
   }
 
@@ -87,12 +154,11 @@ export class Scopes {
     for (const [asked, row] of this.#pairsIn(reading)) {
       const scope = this.#partition(asked);
       const errorCode = Number(row?.errorCode || response?.errorCode || 0);
-      const isCleaned = this.#cleaned.has(asked.topic);
       const writer = request.transactionalId ? this.#transactional(request.transactionalId) : undefined;
       if (writer) scope.related.add(writer);
-      if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode, isCleaned);
-      else if (api === 'Produce') scope.acknowledged(reading, asked.row, row, writer?.transaction);
-      else if (api === 'Fetch') scope.served(reading, asked.row, row, isCleaned);
+      if (!row || errorCode !== 0) scope.refused(reading, asked.row, errorCode);
+      else if (api === 'Produce') scope.acknowledged(reading, asked.row, row, writer?.transactions);
+      else if (api === 'Fetch') scope.served(reading, asked.row, row);
       else if (api === 'ListOffsets') scope.listed(reading, asked.row, row);
       else scope.add(reading, { ...outcomeOf(reading, 0), text: `answers ${api}${resultText(row)}` });
     }
@@ -115,11 +181,13 @@ export class Scopes {
     if (writer) scope.related.add(writer);
     for (const [{ name, row: asked }, row] of this.#pairsIn(reading)) {
       if (row?.errorCode === 0)
-        scope.committed(reading, name, Number(asked.committedOffset), writer?.transaction);
-      else {
-        scope.mayHaveCommitted(name, Number(asked.committedOffset));
-        scope.add(reading, outcomeOf(reading, row?.errorCode));
-      }
+        scope.committed(
+          reading,
+          name,
+          Number(asked.committedOffset),
+          writer?.transactions.of(reading, producerOf(reading.request)),
+        );
+      else scope.add(reading, outcomeOf(reading, row?.errorCode));
     }
   }
 
@@ -142,7 +210,7 @@ export class Scopes {
     const id = transactionalIdOf(request);
     const scope = id ? this.#transactional(id) : this.#group(request.groupId);
     const errorCode = firstError(response);
-    if (api === 'OffsetDelete') scope.reset();
+    if (api === 'EndTxn' && response) scope.transactions.answered(reading);
     if (!response || errorCode) scope.add(reading, outcomeOf(reading, errorCode));
     else if (api === 'JoinGroup') scope.joined(reading, Number(response.generationId));
     else if (api === 'ConsumerGroupHeartbeat') scope.heartbeat(reading, response);
@@ -162,33 +230,29 @@ export class Scopes {
 
   #rowsIn(message: Tree = {}): PartitionRow[] {
     return rowsOf(message.topics ?? message.topicData ?? message.responses).flatMap((each) => {
-      const topic = String(
-        each.name || each.topic || each.topicName || (this.#topicNames.get(each.topicId) ?? each.topicId),
-      );
+      const topic = this.topics.nameOf(each);
       return rowsOf(each.partitions ?? each.partitionData ?? each.partitionResponses).flatMap((row) => {
         const index = row.partitionIndex ?? row.index ?? row.partition;
-        return index === undefined ? [] : [{ topic, name: `${topic}-${index}`, row }];
+        return index === undefined ? [] : [{ topic, index: Number(index), name: `${topic}-${index}`, row }];
       });
     });
   }
 
-  #partition({ topic, name }: PartitionRow): PartitionScope {
-    const partitions = entryOf(this.#topics, topic, () => new Map<string, PartitionScope>());
-    return entryOf(partitions, `partition ${name}`, (key) => new PartitionScope(key));
+  #partition({ topic, index }: PartitionRow): PartitionScope {
+    return this.topics.partition(topic, index);
   }
 
   #group(id: Value | undefined): CoordinatedScope {
-    return entryOf(this.#coordinated, `group ${id}`, (key) => new CoordinatedScope(key));
+    return entryOf(this.#coordinated, `group ${id}`, () => new CoordinatedScope('group', String(id)));
   }
 
   #transactional(id: Value | undefined): CoordinatedScope {
-    return entryOf(this.#coordinated, `transactional id ${id}`, (key) => new CoordinatedScope(key));
+    return entryOf(
+      this.#coordinated,
+      `transactional id ${id}`,
+      () => new CoordinatedScope('transactional id', String(id)),
+    );
   }
-}
-
-function entryOf<Entry>(map: Map<string, Entry>, key: string, create: (key: string) => Entry): Entry {
-  if (!map.has(key)) map.set(key, create(key));
-  return map.get(key)!;
 }
 
 const transactionalIdOf = (request: Tree): Value | undefined =>
@@ -210,37 +274,39 @@ export function firstError(message: Tree = {}): Value | undefined {
   );
 }
 
-function decoded(
+function decodedRequest({ api, version = 0, atMs, bytes }: TranscriptFrame): Request | undefined {
+  if (atMs === undefined || api === undefined || apisWithCredentials.has(api)) return undefined;
+  const request = bodyOf(() => decodeRequest(bytes));
+  return request && { api, version, sentMs: atMs, request };
+}
+
+function withResponse(
+  sent: Request,
   frames: readonly TranscriptFrame[],
-  calls: () => readonly ControlCall[],
-): Reading | undefined {
-  const [sent, received] = frames;
-  if (sent?.atMs === undefined || received?.api === undefined || apisWithCredentials.has(received.api))
-    return undefined;
-  const { api, version = 0, bytes, node, atMs } = received;
-  const hasRestarted: Reading['hasRestarted'] = (id, sinceMs) =>
-    calls().some(
-      (call) =>
-        call.operation === 'node.start' &&
-        call.args.node === id &&
-        call.atMs > sinceMs &&
-        call.atMs < sent.atMs!,
-    );
-  const request = bodyOf(() => decodeRequest(sent.bytes));
-  const response = bodyOf(() => decodeResponse(api, writtenVersion({ api, version }, bytes), bytes));
-  return (
-    request && {
-      api,
-      node: node!,
-      sentMs: sent.atMs,
-      atMs: atMs!,
-      request,
-      response,
-      frames,
-      hasRestarted,
-      events: [],
-    }
-  );
+  calls: readonly ControlCall[],
+): Reading {
+  const { api, version, sentMs, request } = sent;
+  const { bytes, node, atMs } = frames[1]!;
+  return {
+    api,
+    version,
+    sentMs,
+    request,
+    node: node!,
+    atMs: atMs!,
+    lastFaultMs: calls.findLast((call) => call.atMs < atMs!)?.atMs,
+    response: bodyOf(() => decodeResponse(api, writtenVersion(sent, bytes), bytes)),
+    frames,
+    hasRestarted: (id, sinceMs) =>
+      calls.some(
+        (call) =>
+          call.operation === 'node.start' &&
+          call.args.node === id &&
+          call.atMs > sinceMs &&
+          call.atMs < sentMs,
+      ),
+    events: [],
+  };
 }
 
 function bodyOf(decode: () => { readonly body: Tree }): Tree | undefined {

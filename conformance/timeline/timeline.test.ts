@@ -25,7 +25,7 @@ class Script {
   readonly call = this.#watch.subject.call;
 
   exchange(node: number, api: string, request: Tree, response: Tree): TranscriptFrame[] {
-    const [version, header] = [7, { correlationId: 1, clientId: null }];
+    const [version, header] = [api === 'DeleteTopics' ? 6 : 7, { correlationId: 1, clientId: null }];
     const common = { ordinal: 0, connection: 1, what: 'frame', api, version, node } as const;
     const frame = (direction: 'sent' | 'received', bytes: Uint8Array): TranscriptFrame => ({
       ...common,
@@ -35,6 +35,7 @@ class Script {
     });
     const sent = frame('sent', encodeRequest(api, version, request, header));
     const received = frame('received', encodeResponse(api, version, response, header));
+    this.#journal.sent(sent);
     this.#journal.exchanged(sent, received);
     return [sent, received];
   }
@@ -139,9 +140,9 @@ test.each<[string, boolean, (script: Script) => unknown]>([
   ['a loss with acks=1', false, (s) => [s.acknowledges(1, 't', 1, 'b', 1), s.acknowledges(2, 't', 1, 'c')]],
   ['compaction', false, (s) => [s.exchange(1, 'CreateTopics', compaction, {}), s.serves(2, 't', 1, 'b')]],
   [
-    'a new topic',
+    'a deleted topic',
     false,
-    (s) => [s.exchange(1, 'CreateTopics', {}, { topics: [{ name: 't' }] }), s.serves(2, 't', 0)],
+    (s) => [s.exchange(1, 'DeleteTopics', { topics: [{ name: 't' }] }, {}), s.serves(2, 't', 0)],
   ],
   ['a huge high watermark', false, (s) => s.serves(2, 't', 2 ** 53)],
 ])('%s contradicts an acknowledgement: %s', (_, isContradiction, play) => {

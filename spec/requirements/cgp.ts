@@ -383,6 +383,7 @@ export const cgp = area('CGP', {
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
+    settings: ['max.message.bytes'],
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     source: [
@@ -674,6 +675,7 @@ export const cgp = area('CGP', {
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
+    settings: ['max.message.bytes'],
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
     source: [`${MANAGER}#classicGroupJoinToConsumerGroup`],

@@ -41,6 +41,8 @@ export interface RequirementText {
   readonly trigger: Trigger;
   /** More basic requirements whose violation makes the cases of this one fail too. */
   readonly followsFrom?: readonly string[];
+  /** The topic settings whose effect it describes. It counts even if the subject accepts one and ignores it. */
+  readonly settings?: readonly string[];
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
   /** `kafka@<commit>:path#symbol`, `KIP-nnn`, `KAFKA-nnnnn`. */

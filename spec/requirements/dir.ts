@@ -380,6 +380,7 @@ export const dir = area('DIR', {
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
+    settings: ['min.insync.replicas'],
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: ['KIP-858', 'KIP-966'],

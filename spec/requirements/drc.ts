@@ -74,6 +74,7 @@ export const drc = area('DRC', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
+    settings: ['cleanup.policy'],
     applies: both,
     seenBy: ['wire'],
     source: [partition, `${replicaManager}#deleteRecordsOnLocalLog`],

@@ -282,6 +282,7 @@ export const gof = area('GOF', {
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
+    settings: ['max.message.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [

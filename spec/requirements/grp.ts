@@ -494,6 +494,7 @@ export const grp = area('GRP', {
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
+    settings: ['max.message.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [

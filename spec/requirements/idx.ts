@@ -34,6 +34,7 @@ export const idx = area('IDX', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['index.interval.bytes'],
     applies: both,
     seenBy: ['disk'],
     source: [`${internals}/LogSegment.java#append`],
@@ -106,6 +107,7 @@ export const idx = area('IDX', {
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
+    settings: ['index.interval.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
     source: [

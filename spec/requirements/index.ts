@@ -1,5 +1,6 @@
 /** All requirements, and their ids as a literal type: a mistyped id does not compile. */
 
+import { ack } from './ack.ts';
 import { acl } from './acl.ts';
 import { asg } from './asg.ts';
 import { aun } from './aun.ts';
@@ -107,6 +108,7 @@ const byId = {
   ...fea,
   ...mig,
   ...gua,
+  ...ack,
   ...clt,
   ...aun,
   ...acl,

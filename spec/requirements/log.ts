@@ -62,6 +62,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.bytes'],
     applies: both,
     seenBy: ['disk'],
     source: [`${segment}#shouldRoll`],
@@ -75,6 +76,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.ms'],
     applies: both,
     seenBy: ['disk'],
     source: [`${segment}#shouldRoll`, 'KIP-32'],
@@ -136,6 +138,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['file.delete.delay.ms'],
     applies: both,
     seenBy: ['disk'],
     source: [`${localLog}#deleteSegmentFiles`],
@@ -174,6 +177,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.index.bytes'],
     applies: both,
     seenBy: ['disk'],
     source: [
@@ -190,6 +194,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
+    settings: ['preallocate', 'segment.bytes'],
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -206,6 +211,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
+    settings: ['flush.messages', 'flush.ms'],
     applies: both,
     seenBy: ['disk'],
     source: [
@@ -221,6 +227,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.jitter.ms', 'segment.ms'],
     applies: both,
     seenBy: ['disk'],
     source: [
@@ -253,6 +260,7 @@ export const log = area('LOG', {
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.bytes'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk'],
     source: [
@@ -281,6 +289,7 @@ export const log = area('LOG', {
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
+    settings: ['segment.ms'],
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['disk', 'time'],
     source: [

@@ -28,6 +28,7 @@ export const mark = area('MARK', {
     harm: 'client',
     trigger: 'ordinary',
     followsFrom: ['MARK-007'],
+    settings: ['compression.type'],
     applies: both,
     seenBy: ['wire'],
     source: [
@@ -397,6 +398,7 @@ export const mark = area('MARK', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
+    settings: ['message.timestamp.type'],
     applies: both,
     seenBy: ['wire'],
     source: [

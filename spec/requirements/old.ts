@@ -54,6 +54,7 @@ export const old = area('OLD', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
+    settings: ['compression.type'],
     applies: converting,
     seenBy: ['wire'],
     source: [
@@ -137,6 +138,7 @@ export const old = area('OLD', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
+    settings: ['max.message.bytes'],
     applies: converting,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append'],
@@ -253,6 +255,7 @@ export const old = area('OLD', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
+    settings: ['message.downconversion.enable'],
     applies: { ...converting, since: '2.0' },
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`, 'KIP-283'],
@@ -291,6 +294,7 @@ export const old = area('OLD', {
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
+    settings: ['compression.type'],
     applies: { ...converting, since: '2.1' },
     seenBy: ['wire'],
     source: [

@@ -105,6 +105,7 @@ export const ras = area('RAS', {
     profile: 'isr',
     harm: 'other',
     trigger: 'fault',
+    settings: ['follower.replication.throttled.replicas', 'leader.replication.throttled.replicas'],
     applies: bothModes,
     seenBy: ['wire'],
     source: [

@@ -23,6 +23,7 @@ export const rcv = area('RCV', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
+    settings: ['flush.messages'],
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${loader}#load`],

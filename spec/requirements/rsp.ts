@@ -229,6 +229,7 @@ export const rsp = area('RSP', {
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
+    settings: ['retention.ms'],
     applies: bothModes,
     seenBy: ['wire'],
     source: [APIS, 'KIP-133'],

@@ -551,6 +551,7 @@ export const txn = area('TXN', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
+    settings: ['min.insync.replicas'],
     applies: always,
     seenBy: ['wire', 'lifecycle'],
     source: [`${KAFKA}/coordinator/transaction/TransactionMarkerRequestCompletionHandler.scala`],

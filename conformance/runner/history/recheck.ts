@@ -6,8 +6,10 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { rememberDefaults } from '../../driver/defaults.ts';
-import { besideCrash, decide, isGone, isVoid } from '../attempts.ts';
+import { isOfChecker, withDataChecks } from '../acknowledged/data-checks.ts';
+import { besideCrash, decide, hasFailed, isGone, isVoid } from '../attempts.ts';
 import { caseResult } from '../case-result.ts';
+import { isViolation } from '../checks.ts';
 import { evidenceOf, type FrameStore } from '../evidence.ts';
 import { type Executed, execute } from '../execute.ts';
 import type { AxisValues } from '../plan.ts';
@@ -40,7 +42,8 @@ export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
     const again = isVoid(result) ? result : await recheckAttempt({ ...recorded, result }, ...rest);
     attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
   }
-  return decide(attempts.sort((a, b) => a.attempt - b.attempt));
+  const { readBack } = recorded.result;
+  return { ...decide(attempts.sort((a, b) => a.attempt - b.attempt)), ...(readBack && { readBack }) };
 };
 
 /** The record of one case does not show which case has ended the subject. */
@@ -78,12 +81,18 @@ async function recheckAttempt(
       seed: header.invocation.seed,
     };
     const judgement = await judgeExecution(judged, executed, openReference);
-    const again = resultOf({ result, header }, definition, { executed, judgement }, [
+    // The record ends with the case, so the checks of the final read stay as they are.
+    const ofData = result.checks.filter(isOfChecker);
+    const own = resultOf({ result, header }, definition, { executed, judgement }, [
       ...evidenceOf(executed, judgement, store, false),
       // The record has neither times nor output.
-      ...(judgement.verdict === result.verdict ? result.evidence.filter(isOfTimeline) : []),
+      ...(judgement.verdict === result.verdict || ofData.some(isViolation)
+        ? result.evidence.filter(isOfTimeline)
+        : []),
       evidence,
     ]);
+    if (result.ending?.cause === 'not-read' && !hasFailed(own)) return result;
+    const again = withDataChecks(own, ofData);
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
   } catch (error) {
     if (error instanceof BadHistory) return 'the record cannot be read';
@@ -107,7 +116,7 @@ async function replayed(
   knowsDefaults: boolean,
 ): Promise<{ replay: Replay; executed: Executed }> {
   const replay = new Replay(history);
-  const { prefix, tidy, defaults } = replay.facts;
+  const { prefix, defaults } = replay.facts;
   const session = replay.session(header.subject, header.subject.claims.release);
   if (knowsDefaults && defaults) rememberDefaults(session, defaults);
   const { seed } = header.invocation;
@@ -115,7 +124,7 @@ async function replayed(
   const { claims } = header.subject;
   return {
     replay,
-    executed: await execute({ definition, axis, session, seed, claims, prefix, tidy, limitMs }),
+    executed: await execute({ definition, axis, session, seed, claims, prefix, tidy: false, limitMs }),
   };
 }
 

@@ -143,7 +143,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     this.writer.whenCommitted(now, committed);
   }
 
-  /** @requirement GOF-001 */
+  /** @requirement GOF-001 ACK-004 */
   record(record: ReplayedRecord): void {
     const { key, value } = record;
     const version = versionOf(key);

@@ -79,7 +79,7 @@ export class BrokerMetadata implements Actor {
   /** The next batch is committed. */
   committed(batch: MetadataBatch): void {
     const known = this.#delta.deletedTopics.length;
-    this.#changed(this.#loader.apply(batch, this.#delta), known); // GUA-010
+    this.#changed(this.#loader.apply(batch, this.#delta), known); // GUA-010, ACK-001
   }
 
   /** The snapshot replaces everything that was committed before. */

@@ -351,7 +351,7 @@ export class LogManager {
     for (const { directory, checkpoints, lock } of this.#claimed) {
       const logs = this.#logsOf(directory);
       directory.guard(() => {
-        for (const log of logs) log.close(); // LOG-012
+        for (const log of logs) log.close(); // LOG-012, ACK-002
         for (const copy of this.#moves.futures()) if (copy.logDir === directory) copy.close();
         // RCV-007: the marker of a clean stop is only valid after all logs were loaded.
         if (!this.#loaded || directory.offline) return;

@@ -47,7 +47,7 @@ export function appendBatches(
   const verdict = state.transactions.producers.check(batch.bytes, 0);
   if (verdict === undefined) return write(state, batch, now);
   if ('error' in verdict) return logError(verdict.error, verdict.reason); // PRD-021: the producer state is unchanged.
-  const { firstOffset, lastOffset, timestampMs } = verdict.duplicate; // IDM-001, IDM-016
+  const { firstOffset, lastOffset, timestampMs } = verdict.duplicate; // IDM-001, IDM-016, ACK-003
   return appended(state, { firstOffset, lastOffset, maxTimestampMs: timestampMs }, timestampMs, true, 0);
 }
 

@@ -58,7 +58,7 @@ export interface LoadedProducers {
  */
 export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): LoadedProducers {
   const { segments, recovered, logStartOffset, logEndOffset } = log;
-  // MARK-018, MARK-020
+  // MARK-018, MARK-020, ACK-005
   const doubted = new Set(segments.filter((one) => recovered.has(one) || !one.txnIndex.isSane()));
   for (const segment of doubted) segment.txnIndex.clear();
   const [firstDoubted] = doubted;

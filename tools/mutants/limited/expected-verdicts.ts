@@ -1,5 +1,5 @@
 /** Which requirements a limitation violates, and which it may leave without a verdict. The tables are model-labelled. */
-import { isAboutSetting } from '../../../conformance/runner/unmet-preconditions.ts';
+import { isAboutSetting } from '../../../conformance/runner/excuses.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import { grow, grown } from '../../testkit/admin/create-partitions.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { records } from '../../testkit/records/batches.ts';
+
+/** It makes no check itself: the final read after every case does. */
+export default defineCase({
+  id: 'guarantees/acknowledged-data',
+  why: 'A broker that keeps one kind of acknowledged data only in memory loses it at a restart.',
+  checks: ['ACK-001', 'ACK-002', 'ACK-003', 'ACK-004', 'ACK-005'],
+  needs: ['lifecycle'],
+  apis: { Produce: 3, Fetch: 4 },
+  destructive: true,
+  async run(context) {
+    const { client, cluster, topicName, canCheck } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const producer = await IdempotentProducer.open(client, topic);
+    const batch = producer.nextBatch(records(3, await wallClock(client)));
+    await client.store(topic, 0, batch);
+    try {
+      await client.produce(topic, 0, batch);
+      if (canCheck({ CreatePartitions: 0 })) {
+        await grow(client, [[topic, 2]]);
+        await grown(client, topic, 2);
+      }
+      if (canCheck(offsetApis)) await storeOffsets(client, topicName('group'), [{ topic, offset: 2n }]);
+      if (canCheck(transactionApis)) {
+        const transactional = await openProducer(context);
+        for (const isCommit of [false, true]) {
+          await transactional.add(topic);
+          await transactional.write(topic, isCommit ? 'committed' : 'aborted');
+          await transactional.finish(isCommit);
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof CaseEnded) || error.ending.kind === 'gone') throw error;
+      context.leaveOut('a part of its data, which the broker did not accept');
+    }
+    await cluster.restart(await client.leaderOf(topic), 'clean');
+  },
+});

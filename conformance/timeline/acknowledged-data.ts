@@ -1,0 +1,88 @@
+/**
+ * The checker below all cases: what the cluster has acknowledged to one case and must still have, and the responses
+ * that violate this.
+ *
+ * Shape   a view of the journal, which it does not change.
+ */
+import type { Session } from '../driver/session.ts';
+import type { CommittedOffset } from './committed-offset.ts';
+import type { CoordinatedScope } from './coordinated-scope.ts';
+import type { Contradiction } from './events.ts';
+import type { Journal } from './journal.ts';
+import type { PartitionScope } from './partition-scope.ts';
+import {
+  mayLoseAnything,
+  mayLoseCommits,
+  mayLoseRecords,
+  mayRepeatRecords,
+  type Treatment,
+} from './permitted-losses.ts';
+import type { Scope } from './scope.ts';
+import type { TopicState } from './topic-state.ts';
+
+export interface Finding extends Contradiction {
+  readonly scope: Scope;
+  /** Otherwise the broker does not return its data even without a fault, which is another bug than a loss. */
+  readonly isDueToFault: boolean;
+}
+
+export interface AcknowledgedData {
+  readonly topics: readonly TopicState[];
+  readonly partitions: readonly PartitionScope[];
+  readonly groups: readonly {
+    readonly group: CoordinatedScope;
+    readonly offsets: readonly CommittedOffset[];
+  }[];
+  readonly findings: readonly Finding[];
+}
+
+type Cluster = Pick<Session, 'nodes' | 'config' | 'zookeeper'>;
+
+export function acknowledgedData(
+  journal: Journal,
+  cluster: Cluster,
+  isJudged: (topic: string) => boolean,
+): AcknowledgedData {
+  const scopes = journal.scopes();
+  const treatment = treatmentOf(journal, cluster);
+  const own = [...scopes.topics.states.values()].filter(({ name }) => isJudged(name));
+  const all = own.flatMap(({ name }) => scopes.topics.partitionsOf(name));
+  if (mayLoseAnything(treatment, all)) return { topics: [], partitions: [], groups: [], findings: [] };
+  const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
+  const groups = mayLoseCommits(treatment) ? [] : scopes.coordinated.filter((each) => each.mustKeepOffsets);
+  const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
+  // The deletion of a topic removes its committed offsets.
+  const isKept = ({ topic, partition, offset = -1 }: CommittedOffset): boolean =>
+    offset >= 0 &&
+    topics.some((each) => each.name === topic && !each.wasDeleted && partition < each.acknowledged!.count);
+  const judged = new Set<Scope>([...partitions, ...groups]);
+  return {
+    topics,
+    partitions,
+    groups: groups
+      .map((group) => ({ group, offsets: group.offsets.filter(isKept) }))
+      .filter(({ offsets }) => offsets.length > 0),
+    findings: [...all, ...groups]
+      .flatMap((scope) => findingsIn(scope, treatment))
+      .filter(({ scope, violates }) => judged.has(scope) || violates === 'topic')
+      .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(treatment)),
+  };
+}
+
+const treatmentOf = (journal: Journal, { nodes, config = {}, zookeeper }: Cluster): Treatment => ({
+  calls: journal.calls,
+  brokers: nodes.map(({ id }) => id),
+  settings: Object.keys(config),
+  hasPlayedNode: journal.scopes().hasPlayedNode || journal.rawReceivers.has(zookeeper ?? -1),
+  hasSentRawBytes: journal.rawReceivers.size > 0,
+  elapsedMs: journal.nowMs(),
+});
+
+function findingsIn(scope: Scope, { calls }: Treatment): Finding[] {
+  const isAfterFault = ({ event }: Contradiction): boolean => event.atMs > (calls[0]?.atMs ?? Infinity);
+  return scope.violations.map((violation) => ({
+    ...violation,
+    scope,
+    isDueToFault: isAfterFault(violation) && !(violation.violates === 'replaced' && scope.isUnreadable),
+  }));
+}

@@ -1,0 +1,93 @@
+/**
+ * The commits of one group for one partition, and the offsets that OffsetFetch may return after them.
+ *
+ * Shape   a commit without a response, or with an error, may take effect at any later time.
+ */
+import type { Contradiction, TimelineEvent } from './events.ts';
+import type { Request } from './scope.ts';
+import { type Transaction, unknownTransaction } from './transactions.ts';
+
+interface Commit {
+  readonly offset: number;
+  readonly sentMs: number;
+  acknowledged?: TimelineEvent;
+  transaction?: Transaction | undefined;
+}
+
+/** The response with which it has taken effect. */
+const effectOf = ({ acknowledged, transaction }: Commit): TimelineEvent | undefined =>
+  transaction ? (transaction.end?.isCommit ? transaction.end.event : undefined) : acknowledged;
+
+const mostCommits = 200;
+
+export class CommittedOffset {
+  readonly topic: string;
+  readonly partition: number;
+  /** The last response to OffsetFetch. */
+  fetched: { readonly sentMs: number; readonly contradiction: Contradiction | undefined } | undefined;
+  /** OffsetFetch has returned one of the commits. */
+  wasReturned = false;
+  #commits: Commit[] = [];
+  #isComplete = true;
+
+  constructor(topic: string, partition: number) {
+    this.topic = topic;
+    this.partition = partition;
+  }
+
+  /** The last commit that has taken effect. */
+  get offset(): number | undefined {
+    return this.#isComplete ? this.#commits.findLast(effectOf)?.offset : undefined;
+  }
+
+  /** Then a request with RequireStable may be refused. */
+  get mayBePending(): boolean {
+    return this.#commits.some(({ transaction }) => transaction && !transaction.end);
+  }
+
+  /** Nothing is required of it any more. */
+  forget(): void {
+    this.#isComplete = false;
+  }
+
+  /** The commits so far may or may not be in effect. */
+  mayBeDeleted(): void {
+    this.#commits = this.#commits.map(({ offset, transaction }) => ({
+      offset,
+      sentMs: 0,
+      transaction: transaction && unknownTransaction(),
+    }));
+  }
+
+  sending({ sentMs }: Request, offset: number, transaction: Transaction | undefined): void {
+    if (this.#commits.push({ offset, sentMs, transaction }) <= mostCommits) return;
+    const old = this.#commits.findIndex(({ acknowledged }) => acknowledged);
+    if (old < 0) this.forget();
+    this.#commits.splice(Math.max(0, old), 1);
+  }
+
+  acknowledged({ sentMs }: Request, event: TimelineEvent, transaction: Transaction | undefined): void {
+    for (const commit of this.#commits.filter((each) => each.sentMs === sentMs))
+      Object.assign(commit, { acknowledged: event, transaction });
+  }
+
+  /** Notes a response. A former coordinator may return an old offset, so only the final read makes a loss of that. */
+  returned({ sentMs }: Request, offset: number, event: TimelineEvent): Contradiction | undefined {
+    this.fetched = { sentMs, contradiction: this.#contradictionOf(sentMs, offset, event) };
+    this.wasReturned ||= this.#commits.some((each) => each.offset === offset);
+    return this.fetched.contradiction;
+  }
+
+  #contradictionOf(askedMs: number, offset: number, event: TimelineEvent): Contradiction | undefined {
+    const isBefore = (commit: Commit, ms: number): boolean => (effectOf(commit)?.atMs ?? Infinity) < ms;
+    const same = this.#commits.filter((each) => each.offset === offset);
+    const valid = same.filter(({ transaction }) => transaction?.end?.isCommit !== false);
+    if (offset >= 0 && same.length > 0 && valid.length === 0) {
+      const earlier = same.at(-1)!.transaction!.end!.event;
+      return { event, earlier, text: `${event.text}, which was aborted`, about: 'data', violates: 'outcome' };
+    }
+    const last = this.#commits.findLast((each) => isBefore(each, askedMs));
+    if (!last || valid.some((each) => !isBefore(each, last.sentMs))) return undefined;
+    return { event, earlier: effectOf(last)!, text: `${event.text}, not ${last.offset}`, about: 'data' };
+  }
+}

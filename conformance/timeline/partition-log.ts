@@ -1,0 +1,271 @@
+/**
+ * The records of one partition: what was acknowledged and served at each offset, and which of them it must still have.
+ *
+ * Shape   a record is settled once it was acknowledged with acks=-1 or served to a consumer, and required if it was
+ *         acknowledged. Another record in its place is a violation at once. Its absence is one only in a final read,
+ *         because a replica may lag. Only the last 20,000 offsets are kept.
+ */
+import type { Contradiction, TimelineEvent } from './events.ts';
+import type { ServedRecord, ShortRecord } from './records.ts';
+import type { Comparison, Reading, Sighting } from './scope.ts';
+import { SentRecords } from './sent-records.ts';
+import type { Removals } from './topic-state.ts';
+import type { Transaction } from './transactions.ts';
+
+export interface RequiredRecord extends ShortRecord {
+  readonly event: TimelineEvent;
+  readonly sentMs: number;
+  readonly transaction?: Transaction | undefined;
+  /** When the last Fetch was sent that has returned it. */
+  readAtMs?: number;
+}
+
+interface Slot {
+  readonly sightings: Sighting[];
+  settled?: Sighting;
+  required?: RequiredRecord | undefined;
+  served?: { readonly record: ServedRecord; readonly event: TimelineEvent };
+}
+
+const mostOffsets = 20_000;
+const [rowsBefore, shownRows] = [3, 24];
+/** The default retention of a broker is taken to be longer than this. */
+const leastRetentionMs = 3_600_000;
+
+export class PartitionLog {
+  readonly sent = new SentRecords();
+  /** As the last responses have them. */
+  startOffset = 0;
+  highWatermark = 0;
+  lastStableOffset: number | undefined;
+  /** The highest offset of a DeleteRecords request. */
+  deletedBelow = 0;
+  /** The number of required records that were replaced or found missing. */
+  lost = 0;
+  /** It has served a record at the offset of its acknowledgement. */
+  wasReadBack = false;
+  /** Not if the case has written markers itself. */
+  knowsOutcomes = true;
+  /** No old offsets were dropped. */
+  isWhole = true;
+  readonly #slots = new Map<number, Slot>();
+  /** The slots at which each value was served. */
+  readonly #copies = new Map<string, Slot[]>();
+  readonly #lastOffsetOfKey = new Map<string, number>();
+  readonly #disputed: number[] = [];
+  readonly #removals: readonly Removals[];
+  readonly #report: (contradiction: Contradiction) => void;
+
+  constructor(removals: readonly Removals[], report: (contradiction: Contradiction) => void) {
+    this.#removals = removals;
+    this.#report = report;
+  }
+
+  /** With its records a partition may also lose the state of their producers. */
+  get mayHaveGaps(): boolean {
+    return this.deletedBelow > 0 || this.#removals.some((each) => each.byCompaction || each.byRetention);
+  }
+
+  /** `isRequired`: the acknowledgement promises that the partition keeps it. */
+  acknowledged(record: RequiredRecord, isRequired: boolean): void {
+    const { offset, value, event } = record;
+    const slot = this.#sight(offset, { value, event });
+    this.#noteKey(record);
+    if (isRequired) slot.settled ??= { value, event };
+    const before = slot.required ?? slot.settled;
+    if (before && before.value !== value) {
+      const text = `acknowledges offset ${offset} again: ${value} replaces ${before.value}`;
+      this.#replaced(slot, { event, offset, text }, isRequired);
+    }
+    if (isRequired) slot.required ??= record;
+  }
+
+  served({ sentMs, request }: Reading, record: ServedRecord, event: TimelineEvent): void {
+    const { offset, value } = record;
+    const slot = this.#sight(offset, { value, event });
+    const { required } = slot;
+    slot.settled ??= { value, event };
+    if (slot.served === undefined) this.#countCopy(slot, record, event);
+    slot.served = { record, event };
+    const change = changeOf(record, required ?? slot.settled);
+    if (change !== undefined) {
+      this.#replaced(
+        slot,
+        { event, offset, text: change },
+        required !== undefined && required.event.atMs < sentMs,
+      );
+    } else if (required) {
+      required.readAtMs = sentMs;
+      this.wasReadBack = true;
+      if (request.isolationLevel === 1 && this.knowsOutcomes) this.#compareOutcome(record, required, event);
+    }
+  }
+
+  /** The response has no records in this range. Those count that were settled before its request. */
+  lacks({ sentMs }: Reading, event: TimelineEvent, from: number, endOffset = Infinity): void {
+    for (let at = 0; at < Math.min(endOffset - from, shownRows); at++) {
+      const offset = from + at;
+      const { settled, required } = this.#slots.get(offset) ?? {};
+      if (!settled || settled.event.atMs > sentMs || required?.transaction?.end?.isCommit === false) continue;
+      this.#sight(offset, { value: undefined, event });
+      this.#contradict(settled, {
+        event,
+        offset,
+        text: `${event.text}: offset ${offset} is missing`,
+        isAbsence: true,
+      });
+    }
+  }
+
+  /** All that were acknowledged, by their offsets. */
+  get acknowledgedRecords(): RequiredRecord[] {
+    return [...this.#slots.values()]
+      .flatMap(({ required }) => required ?? [])
+      .sort((a, b) => a.offset - b.offset);
+  }
+
+  /** Those that no deletion, retention, compaction or abort can have removed. */
+  requiredAt(wallMs: number): RequiredRecord[] {
+    const isCompacted = this.#removals.some(({ byCompaction }) => byCompaction);
+    const hasRetention = this.#removals.some(({ byRetention }) => byRetention);
+    return this.acknowledgedRecords.filter((record) => {
+      const { offset, timestamp, transaction } = record;
+      if (offset < this.deletedBelow || (transaction && !(transaction.end?.isCommit && this.knowsOutcomes)))
+        return false;
+      if (offset < this.startOffset && (hasRetention || timestamp < wallMs - leastRetentionMs)) return false;
+      return !(isCompacted && this.#mayBeCompacted(record));
+    });
+  }
+
+  /** Whether consumers with read_committed still wait for a transaction that was committed. */
+  isHeldBack({ transaction }: RequiredRecord): boolean {
+    return (
+      transaction !== undefined &&
+      transaction === this.#slots.get(this.lastStableOffset ?? -1)?.required?.transaction
+    );
+  }
+
+  /** The leader has served the log without these records. */
+  missing(records: readonly RequiredRecord[], event: TimelineEvent): void {
+    const [first, ...others] = records;
+    if (first === undefined) return;
+    const which = others.length === 0 ? 'is' : `and ${others.length} more are`;
+    const text = `${event.text}: offset ${first.offset} ${which} missing`;
+    this.#contradict(first, { event, offset: first.offset, text, violates: 'missing' });
+    this.lose(records);
+  }
+
+  lose(records: readonly RequiredRecord[]): void {
+    this.lost += records.length;
+    for (const { offset } of records) this.#slots.get(offset)!.required = undefined;
+  }
+
+  /** From now on the partition must keep the records as it has served them since this time, and no others. */
+  requireServed(sinceMs: number): void {
+    this.lost = 0;
+    for (const slot of this.#slots.values()) {
+      const { served, required } = slot;
+      const isKept = required ? !this.isHeldBack(required) : !served?.record.isTransactional;
+      if (served === undefined || served.event.atMs < sinceMs || !isKept) slot.required = undefined;
+      else
+        slot.required = {
+          event: served.event,
+          sentMs: sinceMs,
+          readAtMs: sinceMs,
+          ...required,
+          ...served.record,
+        };
+    }
+  }
+
+  comparison(contradiction: Contradiction | undefined): Comparison {
+    const all = [...this.#slots].sort(([a], [b]) => a - b);
+    const at = all.findIndex(([offset]) => offset === contradiction?.offset);
+    const shown = all.slice(at < 0 ? -shownRows : Math.max(0, at - rowsBefore)).slice(0, shownRows);
+    const judged = (offset: number, { sightings, settled }: Slot): Sighting[] =>
+      sightings.map((each) => {
+        const isDisputed = offset === contradiction?.offset && each.event === contradiction.event;
+        return { ...each, isWrong: isDisputed || (settled !== undefined && each.value !== settled.value) };
+      });
+    return { heading: 'offset', rows: shown.map(([offset, slot]) => [`${offset}`, judged(offset, slot)]) };
+  }
+
+  #mayBeCompacted({ key, value, offset, sentMs }: RequiredRecord): boolean {
+    const isSuperseded =
+      this.sent.hasKeyAfter(key, sentMs) || (this.#lastOffsetOfKey.get(key) ?? Infinity) > offset;
+    return isSuperseded || key === 'null' || value === 'null';
+  }
+
+  #noteKey({ key, offset }: ShortRecord): void {
+    this.#lastOffsetOfKey.set(key, Math.max(offset, this.#lastOffsetOfKey.get(key) ?? 0));
+  }
+
+  #countCopy(slot: Slot, record: ServedRecord, event: TimelineEvent): void {
+    const { offset, value } = record;
+    this.#noteKey(record);
+    const copies = this.#copies.get(value) ?? [];
+    this.#copies.set(value, copies);
+    const most = this.sent.mostCopiesOf(value, !this.mayHaveGaps);
+    if (copies.push(slot) <= most) return;
+    // A record that has only moved to another offset is no copy.
+    const others = copies.flatMap(({ served }) => (served?.record.value === value ? served : []));
+    if (others.length < most) return;
+    const text = `serves ${value} of offset ${others[0]!.record.offset} again, at offset ${offset}`;
+    this.#contradict(copies[0]!.settled!, { event, offset, text, violates: 'repeated' });
+  }
+
+  #compareOutcome(
+    { offset, value, isAborted }: ServedRecord,
+    required: RequiredRecord,
+    event: TimelineEvent,
+  ): void {
+    const { end, mayBeCommitted = true } = required.transaction ?? {};
+    if (end ? end.isCommit !== isAborted : mayBeCommitted || isAborted) return;
+    const text = `serves ${value} at offset ${offset} as ${isAborted ? 'aborted' : 'committed'}`;
+    this.#contradict({ value, event: (end ?? required).event }, { event, offset, text, violates: 'outcome' });
+  }
+
+  #replaced(slot: Slot, found: Found, counts: boolean): void {
+    if (!counts || slot.required === undefined)
+      return void this.#contradict(slot.required ?? slot.settled!, found);
+    this.#contradict(slot.required, { ...found, violates: 'replaced' });
+    slot.required = undefined;
+    this.lost++;
+  }
+
+  #contradict({ value, event: earlier }: Sighting, found: Found): void {
+    if (!found.isAbsence && this.#disputed.length < shownRows) this.#disputed.push(found.offset);
+    this.#report({ ...found, earlier, value, about: 'data' });
+  }
+
+  #sight(offset: number, sighting: Sighting): Slot {
+    if (this.#slots.size > mostOffsets) this.#dropOldOffsets();
+    const slot = this.#slots.get(offset) ?? { sightings: [] };
+    const { node, kind } = sighting.event;
+    const isKnown = ({ value, event }: Sighting): boolean =>
+      value === sighting.value && event.node === node && (value === undefined || event.kind === kind);
+    if (slot.sightings.length < shownRows && !slot.sightings.some(isKnown)) slot.sightings.push(sighting);
+    this.#slots.set(offset, slot);
+    return slot;
+  }
+
+  #dropOldOffsets(): void {
+    this.isWhole = false;
+    this.#copies.clear();
+    this.#lastOffsetOfKey.clear();
+    for (const offset of [...this.#slots.keys()].slice(0, mostOffsets / 4))
+      if (this.#disputed.every((each) => Math.abs(each - offset) > shownRows)) this.#slots.delete(offset);
+  }
+}
+
+type Found = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates'> & { readonly offset: number };
+
+/** How a served record differs from the earlier one at its offset. */
+function changeOf(
+  { offset, key, value }: ServedRecord,
+  earlier: Sighting & { key?: string },
+): string | undefined {
+  if (value !== earlier.value) return `serves ${value} at offset ${offset}, not ${earlier.value}`;
+  if (key !== (earlier.key ?? key)) return `serves the key ${key} at offset ${offset}, not ${earlier.key}`;
+  return undefined;
+}

@@ -1,0 +1,91 @@
+/**
+ * Which data a cluster need not keep after what the runner has done to it. Deletion, retention and compaction are in
+ * partition-log.ts.
+ *
+ * Shape   pure functions of the faults, the requests and the broker settings of one case.
+ */
+import type { ControlCall } from './cluster-watch.ts';
+import { byTime } from './events.ts';
+import type { PartitionScope } from './partition-scope.ts';
+
+export interface Treatment {
+  readonly calls: readonly ControlCall[];
+  readonly brokers: readonly number[];
+  /** The names of the broker settings that the runner has set. */
+  readonly settings: readonly string[];
+  /** The case has sent requests as a node of the cluster, or has used ZooKeeper. */
+  readonly hasPlayedNode: boolean;
+  readonly hasSentRawBytes: boolean;
+  readonly elapsedMs: number;
+}
+
+const damages: readonly string[] = [
+  'disk.write',
+  'disk.truncate',
+  'disk.remove',
+  'disk.fail',
+  'remote.write',
+  'remote.remove',
+];
+/** No broker forgets offsets or producers earlier by default. */
+const expiryMs = 3_600_000;
+
+const wipesOf = ({ calls }: Treatment): ControlCall[] =>
+  calls.filter(({ operation }) => operation === 'node.wipe');
+
+const powerLossesOf = ({ calls }: Treatment): ControlCall[] =>
+  calls.filter(({ args }) => args.powerLoss !== undefined);
+
+/** Whether its other replicas had all records each time that one node has lost some. */
+function isReplicatedThrough(
+  losses: readonly ControlCall[],
+  { calls }: Treatment,
+  partition: PartitionScope,
+): boolean {
+  const isInSyncBefore = (next: ControlCall, { args, atMs }: ControlCall): boolean => {
+    const start = calls.find(
+      (call) => call.atMs > atMs && call.operation === 'node.start' && call.args.node === args.node,
+    );
+    return [...partition.inSyncAfterMs].some((ms) => ms >= (start?.atMs ?? Infinity) && ms < next.atMs);
+  };
+  return (
+    (partition.fewestReplicas ?? 0) >= 3 &&
+    losses.slice(1).every((next, at) => isInSyncBefore(next, losses[at]!))
+  );
+}
+
+/** A node that starts with other settings may have other directories, roles or defaults. */
+export function mayLoseAnything(treatment: Treatment, partitions: readonly PartitionScope[]): boolean {
+  const { calls, brokers, hasPlayedNode } = treatment;
+  const isDamaged = calls.some(
+    ({ operation, args }) => damages.includes(operation) || Object.keys(args.config ?? {}).length > 0,
+  );
+  const wipes = wipesOf(treatment);
+  const hasOtherCopies =
+    wipes.every(({ args }) => brokers.includes(args.node!)) &&
+    partitions.some((each) => isReplicatedThrough(wipes, treatment, each));
+  return hasPlayedNode || isDamaged || (wipes.length > 0 && !hasOtherCopies);
+}
+
+export function mayLoseRecords(treatment: Treatment, partition: PartitionScope): boolean {
+  // The state of transactions is not flushed.
+  const isFlushed = partition.topic.isFlushed && partition.related.size === 0;
+  const losses = [...wipesOf(treatment), ...(isFlushed ? [] : powerLossesOf(treatment))].sort(byTime);
+  return (
+    partition.hasInvalidBatch ||
+    (partition.mayElectUncleanly && treatment.calls.length > 0) ||
+    (losses.length > 0 && !isReplicatedThrough(losses, treatment, partition))
+  );
+}
+
+/** The runner does not know how many replicas the log of a coordinator has. */
+export const mayLoseCommits = (treatment: Treatment): boolean =>
+  wipesOf(treatment).length + powerLossesOf(treatment).length > 0 ||
+  mayExpire(treatment, 'offsets.retention.minutes');
+
+export const mayRepeatRecords = (treatment: Treatment): boolean =>
+  treatment.hasSentRawBytes ||
+  mayExpire(treatment, 'producer.id.expiration.ms', 'transactional.id.expiration.ms');
+
+const mayExpire = ({ settings, elapsedMs }: Treatment, ...names: readonly string[]): boolean =>
+  elapsedMs > expiryMs || names.some((name) => settings.includes(name));

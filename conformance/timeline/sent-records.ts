@@ -1,0 +1,59 @@
+/**
+ * What was sent to one partition, with or without a response.
+ *
+ * Shape   bounded: beyond its limit it knows nothing, and permits everything.
+ */
+import type { ParsedBatch } from '../wire/batch.ts';
+import { valueText } from './records.ts';
+
+const mostEntries = 20_000;
+
+/** The same for a batch of an idempotent producer and its retries. */
+export const sequenceOf = ({ producerId, producerEpoch, baseSequence }: ParsedBatch): string | undefined =>
+  producerId < 0n || baseSequence < 0 ? undefined : `${producerId} ${producerEpoch} ${baseSequence}`;
+
+export class SentRecords {
+  bytes = 0;
+  /** By value: how often it was sent, and how often without the retries of idempotent producers. */
+  readonly #counts = new Map<string, { all: number; first: number }>();
+  readonly #lastSentMs = new Map<string, number>();
+  /** The values of the batch with each sequence number; `undefined` if it was used for different ones. */
+  readonly #batches = new Map<string, string | undefined>();
+  #isFull = false;
+
+  add(batch: ParsedBatch, sentMs: number): void {
+    this.bytes += batch.bytes.length;
+    this.#isFull ||= Math.max(this.#counts.size, this.#lastSentMs.size, this.#batches.size) > mostEntries;
+    if (this.#isFull) return;
+    const values = batch.records.map(({ value }) => valueText(value));
+    const isRetry = this.#isRetry(sequenceOf(batch), values);
+    for (const { key } of batch.records) this.#lastSentMs.set(valueText(key), sentMs);
+    for (const value of values) {
+      const { all = 0, first = 0 } = this.#counts.get(value) ?? {};
+      this.#counts.set(value, { all: all + 1, first: first + Number(!isRetry) });
+    }
+  }
+
+  /** A broker takes another batch with the same sequence number for a retry, and acknowledges it without storing it. */
+  isAmbiguous(batch: ParsedBatch): boolean {
+    const sequence = sequenceOf(batch);
+    return sequence !== undefined && this.#batches.get(sequence) === undefined;
+  }
+
+  mostCopiesOf(value: string, knowsRetries: boolean): number {
+    const counts = this.#isFull ? undefined : this.#counts.get(value);
+    return (knowsRetries ? counts?.first : counts?.all) ?? Infinity;
+  }
+
+  hasKeyAfter(key: string, ms: number): boolean {
+    return this.#isFull || (this.#lastSentMs.get(key) ?? 0) > ms;
+  }
+
+  #isRetry(sequence: string | undefined, values: readonly string[]): boolean {
+    if (sequence === undefined) return false;
+    const content = values.join();
+    const isRetry = this.#batches.get(sequence) === content;
+    if (!isRetry) this.#batches.set(sequence, this.#batches.has(sequence) ? undefined : content);
+    return isRetry;
+  }
+}

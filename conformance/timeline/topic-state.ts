@@ -1,0 +1,105 @@
+/**
+ * One topic: the partitions that the cluster has acknowledged, and the settings under which it may remove records.
+ *
+ * Shape   a setting or a deletion counts from the moment at which it is sent, because it may take effect without a response.
+ */
+import type { Value } from '../wire/tree.ts';
+import type { TimelineEvent } from './events.ts';
+import type { Reading } from './scope.ts';
+
+interface PartitionCount {
+  /** 0 if the topic is unknown. */
+  readonly count: number;
+  readonly event: TimelineEvent;
+}
+
+/** What topic settings, or the broker settings that are their defaults, permit. */
+export class Removals {
+  byCompaction = false;
+  byRetention = false;
+  byUncleanElection = false;
+
+  note(name: string, value: Value | undefined): void {
+    this.byCompaction ||= name.endsWith('cleanup.policy') && String(value).includes('compact');
+    this.byRetention ||= /^(log\.)?retention\.(ms|minutes|hours|bytes)$/.test(name) && value !== '-1';
+    this.byRetention ||= name === 'remote.log.delete.on.disable';
+    this.byUncleanElection ||= name === 'unclean.leader.election.enable' && value !== 'false';
+  }
+}
+
+export class TopicState {
+  readonly name: string;
+  readonly removals = new Removals();
+  acknowledged: PartitionCount | undefined;
+  /** What each node has said last. */
+  readonly views = new Map<number, PartitionCount>();
+  wasDeleted = false;
+  /** It was created with flush.messages=1, and its settings were not changed. */
+  isFlushed = false;
+  #isDeleted = false;
+  #openDeletions = 0;
+  #deletedAtMs = 0;
+  #mostDescribed = 0;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  /** A deletion was sent, and the topic has not been created again after it. */
+  get mayBeDeleted(): boolean {
+    return this.#isDeleted;
+  }
+
+  deleting(): void {
+    this.#openDeletions++;
+    this.#isDeleted = true;
+    this.wasDeleted = true;
+    this.acknowledged = undefined;
+    this.#mostDescribed = 0;
+  }
+
+  deleted({ atMs }: Reading): void {
+    this.#openDeletions--;
+    this.#deletedAtMs = atMs;
+  }
+
+  created(reading: Reading, count: number): void {
+    if (this.#openDeletions === 0 && reading.sentMs > this.#deletedAtMs) this.#isDeleted = false;
+    if (!this.acknowledged) this.has(reading, count);
+  }
+
+  /** The response shows that it has at least so many partitions. */
+  has(reading: Reading, count: number): void {
+    if (this.#isDeleted || count <= (this.acknowledged?.count ?? 0)) return;
+    const text = `acknowledges the topic with ${partitionsText(count)}`;
+    this.acknowledged = { count, event: eventOf(reading, text, 'created') };
+  }
+
+  described(reading: Reading, count: number): void {
+    const text =
+      count === 0 ? 'does not know the topic' : `describes the topic with ${partitionsText(count)}`;
+    this.views.set(reading.node, { count, event: eventOf(reading, text, 'missing') });
+    if (count === 0 || this.#isDeleted) return;
+    this.#mostDescribed = Math.max(this.#mostDescribed, count);
+    // A node that lags may describe the deleted topic.
+    if (!this.wasDeleted) this.has(reading, count);
+    // Partitions that were never created are not lost.
+    if (
+      this.acknowledged &&
+      reading.lastFaultMs === undefined &&
+      this.#mostDescribed < this.acknowledged.count
+    )
+      this.acknowledged = { ...this.acknowledged, count: this.#mostDescribed };
+  }
+}
+
+const partitionsText = (count: number): string => `${count} ${count === 1 ? 'partition' : 'partitions'}`;
+
+const eventOf = ({ atMs, node, frames }: Reading, text: string, caption: string): TimelineEvent => ({
+  atMs,
+  node,
+  frames,
+  kind: 'other',
+  text,
+  caption,
+});

@@ -1,0 +1,104 @@
+/** The topics that the requests of a case name, and what the responses say about each of them as a whole. */
+import {
+  NONE,
+  NOT_CONTROLLER,
+  UNKNOWN_TOPIC_ID,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../spec/protocol/generated/error-codes.ts';
+import { rowsOf } from '../driver/destinations.ts';
+import type { Tree, Value } from '../wire/tree.ts';
+import { entryOf } from './entries.ts';
+import { PartitionScope } from './partition-scope.ts';
+import type { Reading, Request } from './scope.ts';
+import { Removals, TopicState } from './topic-state.ts';
+
+const topicResource = 2;
+const uncleanElection = 1;
+/** After another response a deletion may still happen. */
+const endsDeletion: readonly unknown[] = [NONE, NOT_CONTROLLER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION];
+
+export class Topics {
+  /** Those that apply to all topics. */
+  readonly defaults = new Removals();
+  /** By topic id. */
+  readonly names = new Map<Value | undefined, string>();
+  readonly states = new Map<string, TopicState>();
+  readonly #partitions = new Map<string, Map<number, PartitionScope>>();
+
+  nameOf({ name, topic, topicName, topicId }: Tree): string {
+    return String(name || topic || topicName || (this.names.get(topicId) ?? topicId));
+  }
+
+  partition(topic: string, index: number): PartitionScope {
+    const partitions = entryOf(this.#partitions, topic, () => new Map<number, PartitionScope>());
+    return entryOf(partitions, index, () => new PartitionScope(this.#state(topic), index, this.defaults));
+  }
+
+  partitionsOf(topic: string): PartitionScope[] {
+    return [...(this.#partitions.get(topic)?.values() ?? [])];
+  }
+
+  sending({ api, request }: Request): void {
+    if (api === 'ElectLeaders' && request.electionType === uncleanElection)
+      this.defaults.byUncleanElection = true;
+    if (api === 'DeleteTopics') {
+      const byName = (request.topicNames ?? []) as readonly string[];
+      for (const name of [...byName, ...rowsOf(request.topics).map((each) => this.nameOf(each))]) {
+        this.#state(name).deleting();
+        for (const scope of this.partitionsOf(name)) scope.reset();
+      }
+    }
+    if (api !== 'CreateTopics' && !api.endsWith('AlterConfigs')) return;
+    for (const row of rowsOf(request.topics ?? request.resources)) {
+      const isOfTopic = (row.resourceType ?? topicResource) === topicResource;
+      const state = isOfTopic ? this.#state(String(row.name ?? row.resourceName)) : undefined;
+      const configs = rowsOf(row.configs);
+      for (const { name, value } of configs) (state?.removals ?? this.defaults).note(String(name), value);
+      if (state)
+        state.isFlushed =
+          api === 'CreateTopics' &&
+          !state.acknowledged &&
+          configs.some(({ name, value }) => name === 'flush.messages' && value === '1');
+    }
+  }
+
+  read(reading: Reading): void {
+    const { api, request, response } = reading;
+    if (response === undefined || request.validateOnly) return;
+    for (const { name, topicId, errorCode } of rowsOf(response.topics))
+      if (name && topicId && !errorCode) this.names.set(topicId, String(name));
+    if (api === 'Metadata') this.#described(reading, rowsOf(response.topics));
+    if (api === 'CreateTopics' || api === 'CreatePartitions')
+      this.#created(reading, rowsOf(response.topics ?? response.results));
+    if (api === 'DeleteTopics')
+      for (const row of rowsOf(response.responses))
+        if (endsDeletion.includes(row.errorCode)) this.states.get(this.nameOf(row))?.deleted(reading);
+  }
+
+  #created(reading: Reading, results: readonly Tree[]): void {
+    const asked = new Map(rowsOf(reading.request.topics).map((row) => [row.name, row]));
+    for (const { name } of results.filter((row) => row.errorCode === NONE && asked.has(row.name))) {
+      const { numPartitions, assignments, count } = asked.get(name)!;
+      const state = this.#state(String(name));
+      if (reading.api === 'CreatePartitions') state.has(reading, Number(count));
+      else state.created(reading, Math.max(1, Number(numPartitions), rowsOf(assignments).length));
+    }
+  }
+
+  #described(reading: Reading, topics: readonly Tree[]): void {
+    const listed = new Map(topics.map((row) => [String(row.name), row]));
+    for (const name of listsAllTopics(reading) ? this.states.keys() : listed.keys()) {
+      const { errorCode = UNKNOWN_TOPIC_OR_PARTITION, partitions } = listed.get(name) ?? {};
+      if (errorCode === NONE || errorCode === UNKNOWN_TOPIC_OR_PARTITION)
+        this.#state(name).described(reading, errorCode === NONE ? rowsOf(partitions).length : 0);
+    }
+  }
+
+  #state(name: string): TopicState {
+    return entryOf(this.states, name, () => new TopicState(name));
+  }
+}
+
+/** Such a response also has the topics of other cases. */
+export const listsAllTopics = ({ api, version, request: { topics } }: Request): boolean =>
+  topics === null || (rowsOf(topics).length === 0 && (api !== 'Metadata' || version === 0));

@@ -1,0 +1,57 @@
+/**
+ * The transactions of one transactional id: to which of them a write belongs, and how each has ended.
+ *
+ * Shape   a write that overlaps an EndTxn may belong to either transaction, so its outcome stays unknown.
+ */
+import type { TimelineEvent } from './events.ts';
+import type { Request } from './scope.ts';
+
+export interface Transaction {
+  /** Until a commit is sent, its records must stay invisible. */
+  mayBeCommitted: boolean;
+  /** Absent while it is open, and if its outcome is unknown. */
+  end?: { readonly isCommit: boolean; readonly event: TimelineEvent };
+}
+
+export const unknownTransaction = (): Transaction => ({ mayBeCommitted: true });
+
+export const producerOf = (of: { producerId?: unknown; producerEpoch?: unknown }): string =>
+  `${of.producerId} ${of.producerEpoch}`;
+
+export class Transactions {
+  #open: { readonly producer: string; readonly transaction: Transaction } | undefined;
+  /** The EndTxn requests without a response, by the time at which each was sent. */
+  readonly #unanswered = new Map<number, string>();
+  /** The producer of an EndTxn that has not succeeded yet. */
+  #ending: string | undefined;
+  #endedAtMs = 0;
+
+  /** The transaction of a write that was acknowledged. */
+  of({ sentMs }: Request, producer: string): Transaction {
+    const overlaps =
+      sentMs < this.#endedAtMs || [this.#ending, ...this.#unanswered.values()].includes(producer);
+    if (!overlaps && this.#open?.producer === producer) return this.#open.transaction;
+    if (overlaps && this.#open) this.#open.transaction.mayBeCommitted = true;
+    this.#open = overlaps ? undefined : { producer, transaction: { mayBeCommitted: false } };
+    return this.#open?.transaction ?? unknownTransaction();
+  }
+
+  ending({ request, sentMs }: Request): void {
+    this.#ending = producerOf(request);
+    this.#unanswered.set(sentMs, this.#ending);
+    if (this.#open && request.committed) this.#open.transaction.mayBeCommitted = true;
+  }
+
+  answered({ sentMs }: Request): void {
+    this.#unanswered.delete(sentMs);
+  }
+
+  ended({ request }: Request, event: TimelineEvent): void {
+    if (this.#open?.producer === producerOf(request))
+      this.#open.transaction.end = { isCommit: request.committed === true, event };
+    else if (this.#open) this.#open.transaction.mayBeCommitted = true;
+    this.#open = undefined;
+    this.#ending = undefined;
+    this.#endedAtMs = event.atMs;
+  }
+}

@@ -1,0 +1,108 @@
+/** The checker of acknowledged data, on a simulated broker whose disk or responses change at a restart. */
+import { expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { durabilityOf } from '../../conformance/reports/durability.ts';
+import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
+import { wallClock } from '../../conformance/testkit/records/appends.ts';
+import { batch, records } from '../../conformance/testkit/records/batches.ts';
+import { allProfiles, simRun } from '../support/sim-run.ts';
+
+const writing = (id, { checks = [], ...facts } = {}) => ({
+  id,
+  why: '',
+  checks: ['PRD-007', ...checks],
+  ...facts,
+  async run({ client, cluster, topicName, expect: check }) {
+    const topic = topicName();
+    await client.createTopic(topic);
+    await client.store(topic, 0, batch(records(3, await wallClock(client))));
+    await storeOffsets(client, topic, [{ topic, offset: 2n }]);
+    check('PRD-007', 0n).equals(0n);
+    if (facts.destructive) await cluster.stop(1, 'kill');
+  },
+});
+
+/** `afterStop` acts on the stopped broker, unseen by the runner. `answer` may replace the answer to an operation. */
+async function run(cases, { afterStop, answer, ...facts } = {}) {
+  const inner = await openSimulated(allProfiles);
+  const stops = [];
+  const call = async (operation, args) => {
+    const answered = answer?.(operation, args, stops) ?? (await inner.call(operation, args));
+    if (operation !== 'node.stop') return answered;
+    stops.push(args.how);
+    await afterStop?.(inner, args.how);
+    return answered;
+  };
+  const { results, leftovers } = await simRun({ ...inner, ...facts, call }, cases);
+  const verdicts = results.map(({ verdict, checks }) =>
+    [verdict, ...new Set(checks.filter((check) => check.verdict !== 'pass').map(({ req }) => req))].join(' '),
+  );
+  return { verdicts, leftovers, exitCode: exitCodeOf(results, false), ...durabilityOf({ cases: results }) };
+}
+
+const wipe = async (subject) => await subject.call('node.wipe', { node: 1 });
+
+test('ordinary cases are read back after a restart and a kill, and their topics are deleted then', async () => {
+  expect(await run([writing('a/one'), writing('a/two')], { keepsTopics: true })).toMatchObject({
+    verdicts: ['pass', 'pass'],
+    leftovers: [],
+    text: 'Acknowledged records survived. After kill and restart: 10 read back, 0 could not be read.',
+  });
+});
+
+test.each(['clean', 'kill'])(
+  'a loss at a stop (%s) fails only the case that has made the state',
+  async (how) => {
+    const afterStop = async (subject, performed) => {
+      const { entries } = (await subject.call('disk.list', { node: 1, path: '' })).ok;
+      const { name: path } = entries.find(({ name }) => name.endsWith('-two-0'));
+      if (performed === how) await subject.call('disk.remove', { node: 1, path });
+    };
+    expect(await run([writing('a/one'), writing('a/two')], { afterStop })).toMatchObject({
+      verdicts: ['pass', 'fail ACK-002'],
+      state: 'lost',
+      exitCode: 1,
+    });
+  },
+);
+
+test('a subject without restart and kill is not stopped', async () => {
+  const capabilities = new Set(['wire', 'time', 'lifecycle']);
+  expect(
+    (await run([writing('a/one')], { afterStop: wipe, refusesRestart: true, capabilities })).verdicts,
+  ).toEqual(['pass']);
+});
+
+test.each([
+  ['a/one', {}, 'fail ACK-001'],
+  ['a/one', { mayLoseData: 'the disk is volatile' }, 'pass'],
+  ['own/one', {}, 'warn ACK-001'],
+  ['own/one', { checks: ['ACK-001'] }, 'fail ACK-001'],
+])(
+  'a topic of %s %j that is gone after the case has left its node down gives %s',
+  async (id, facts, verdict) => {
+    expect((await run([writing(id, { destructive: true, ...facts })], { afterStop: wipe })).verdicts).toEqual(
+      [verdict],
+    );
+  },
+);
+
+test('records that get no answer are neither lost nor have they survived', async () => {
+  const answer = (operation, { bytes }, stops) =>
+    stops.length > 0 && operation === 'wire.send' && Buffer.from(bytes, 'base64')[5] === 1
+      ? { ok: {} }
+      : undefined;
+  const { verdicts, exitCode, text } = await run([writing('a/one', { destructive: true })], { answer });
+  expect([verdicts, exitCode]).toEqual([['inconclusive'], 2]);
+  expect(text).toMatch(/^It is unknown.* 0 read back, 3 could not be read/);
+});
+
+test('a node that does not start with the data of the cases is one crash', async () => {
+  const answer = (operation) =>
+    operation === 'node.start' ? { error: { code: 'START_REFUSED', message: 'panic' } } : undefined;
+  expect(await run([writing('a/one'), writing('a/two')], { answer })).toMatchObject({
+    verdicts: ['crash', 'pass'],
+    state: 'unclear',
+  });
+});
