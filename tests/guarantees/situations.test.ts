@@ -59,7 +59,7 @@ test('a cluster on shared storage fails no cell of the profile protocol', limits
 
 test.each([
   [0n, 'LOF-002'],
-  [1n, 'GUA-014'],
+  [1n, 'RET-005'],
 ])(
   'a raised earliest offset, with the log start offset %s in Fetch, fails %s',
   limits,

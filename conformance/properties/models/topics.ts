@@ -338,7 +338,19 @@ async function growAndWrite(state: State): Promise<void> {
   }
 }
 
-async function expectRecords(stage: Stage, { name: topicName, topic: known }: Slot): Promise<void> {
+async function expectRecords(stage: Stage, slot: Slot): Promise<void> {
+  const { name: topicName, topic: known } = slot;
+  const missing = async (): Promise<number> => {
+    const { shape } = await describe(stage, slot);
+    return Math.max(0, known!.records.length - (shape === absent ? 0 : shape.partitions));
+  };
+  await stage.reaches(
+    'LOG-012',
+    'the number of partitions with records that are gone',
+    missing,
+    0,
+    'lost-records',
+  );
   for (const [partition, count] of known!.records.entries()) {
     await untilServed(stage.client, topicName, partition);
     const { length } = contents(await stage.client.fetchAll(topicName, partition));
