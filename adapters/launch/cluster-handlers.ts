@@ -33,6 +33,7 @@ export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): C
     crash: options.control.includes('kill'),
     pause: has('pause'),
     wipe: has('wipe'),
+    powerLoss: has('powerLoss'),
     links: has('partition') && hasSeveralNodes(options),
     controllers: hasControllers && !isZk,
     zookeeper: isZk,
@@ -97,8 +98,10 @@ export function nodeHandlers(
       const exit = await exitOf(current().member(node).node);
       return exit === undefined ? { alive: true } : { alive: false, exit };
     },
-    'node.stop': async ({ node, how }) =>
-      await allowing(how === 'kill' ? 'kill' : 'restart', node).stopNode(node, how),
+    'node.stop': async ({ node, how, powerLoss }) =>
+      powerLoss
+        ? await allowing('powerLoss').cutPower(node, powerLoss)
+        : await allowing(how === 'kill' ? 'kill' : 'restart', node).stopNode(node, how),
     'node.start': async ({ node, config }) => {
       requireConfig(options, config);
       const control = options.control.includes('kill') ? 'kill' : 'restart';

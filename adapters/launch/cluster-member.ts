@@ -1,7 +1,12 @@
 /** One node or service of a cluster that the runner has started, with its place in the cluster and what has been done to it. */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { NodeAddress, NodeDescription } from '../../conformance/driver/operations.ts';
+import type {
+  NodeAddress,
+  NodeDescription,
+  Operations,
+  PowerLoss,
+} from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { Refused } from '../common/subject.ts';
 import { contractOf, type NodePlan, withAbsolutePaths } from './cluster-plan.ts';
@@ -10,6 +15,7 @@ import { ownConfig } from './config-names.ts';
 import { type Config, type LaunchOptions, type Starter, settingsOf } from './launch-options.ts';
 import { NodeProcess } from './node-process.ts';
 import type { OwnNode } from './own-node.ts';
+import { removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 
 const defaultReadyTimeoutMs = 30_000;
 const defaultStopTimeoutMs = 10_000;
@@ -30,6 +36,7 @@ export class ClusterMember {
   readonly #options: LaunchOptions;
   #config: Config = {};
   #isNew = true;
+  #hasUnsyncedFormat = false;
   /** As Metadata names it; its id need not be KTCK_NODE_ID. */
   address: NodeAddress;
   /** `starting`: it has not answered since its start. */
@@ -72,6 +79,7 @@ export class ClusterMember {
     if (!existsSync(this.plan.dataDir)) mkdirSync(this.plan.dataDir, { recursive: true });
     const config = ownConfig(this.#options, withAbsolutePaths(this.#config, this.plan));
     const contract = contractOf(this.plan, config, this.#isNew);
+    this.#hasUnsyncedFormat ||= this.#isNew && this.#options.control.includes('powerLoss');
     this.#isNew = false;
     this.state = 'starting';
     this.mayHaveSession = true;
@@ -85,6 +93,20 @@ export class ClusterMember {
     if (wasRunning && !stopped.bySignal) this.mayHaveSession = false;
     this.state = 'stopped';
     return stopped;
+  }
+
+  /** Syncs the files of a new node once, because a start script need not sync what it formats. */
+  async syncFormat(): Promise<void> {
+    if (this.#hasUnsyncedFormat) await syncFiles(this.plan.dataDir);
+    this.#hasUnsyncedFormat = false;
+  }
+
+  async cutPower(how: PowerLoss): Promise<Operations['node.stop']['ok']> {
+    await this.pause();
+    await this.syncFormat();
+    const ranges = await unsyncedRanges(this.plan.dataDir);
+    const stopped = await this.stop('kill');
+    return { ...stopped, lost: await removeRanges(this.plan.dataDir, ranges, how) };
   }
 
   async pause(): Promise<void> {

@@ -4,12 +4,14 @@
  * `restart` and `kill`: a node keeps its data then. `pause`: it can be frozen. `wipe`: it can return without data. `partition`: the nodes
  * reach each other through the runner's proxies. `dataDir`: a node stores its log directory in KTCK_DATA_DIR. `config`: it applies the
  * broker configurations in KTCK_CONFIG. `remoteDir`: when a configuration asks for tiered storage, it keeps the objects in KTCK_REMOTE_DIR.
+ * `powerLoss`: a kill may take the unsynced data in KTCK_DATA_DIR.
  */
 export type Control =
   | 'kill'
   | 'restart'
   | 'pause'
   | 'wipe'
+  | 'powerLoss'
   | 'partition'
   | 'dataDir'
   | 'config'

@@ -8,7 +8,12 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/access.ts';
-import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import {
+  type NodeAddress,
+  type Operations,
+  type PowerLoss,
+  SubjectUnavailable,
+} from '../../conformance/driver/operations.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { isListening, reachAll } from '../tcp/discover.ts';
@@ -41,7 +46,7 @@ export class LaunchedCluster {
   #startMs = 0;
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
   readonly #awaited = new Set<ClusterMember>();
-  /** Whether a case has changed what no healing restores: the configuration of a node, or the metadata as a played node. */
+  /** Whether a case has changed what no healing restores: the configuration of a node, its unsynced data, or the metadata as a played node. */
   isSpent = false;
 
   private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
@@ -92,6 +97,11 @@ export class LaunchedCluster {
     return await this.member(id).stop(how);
   }
 
+  async cutPower(id: number, how: PowerLoss): Promise<Operations['node.stop']['ok']> {
+    this.isSpent = true;
+    return await this.member(id).cutPower(how);
+  }
+
   /**
    * Starts a node again and waits until it is ready. Without a majority of the nodes it may not get ready: then it is given the time of two
    * starts, and is awaited together with the next node.
@@ -100,6 +110,7 @@ export class LaunchedCluster {
     const member = this.member(id);
     this.#awaited.add(member);
     await this.#startMember(member, config).finally(() => this.#awaited.delete(member));
+    if (member.state === 'running') await member.syncFormat();
     return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
 
@@ -196,6 +207,7 @@ export class LaunchedCluster {
     const [[brokers]] = await Promise.all([Promise.all(ready), ...serving]).finally(() => failed.abort());
     await this.#take(brokers!);
     this.#startMs = performance.now() - beganMs;
+    await Promise.all([...controllers, ...this.members].map(async (member) => await member.syncFormat()));
   }
 
   async #restart(broker: ClusterMember, config: Config = {}): Promise<void> {

@@ -40,6 +40,7 @@ import {
   usualControllers,
 } from './launch-options.ts';
 import { LaunchedCluster } from './launched-cluster.ts';
+import { whyNoPowerLoss } from './unsynced-data.ts';
 
 export interface Launch {
   readonly name: string;
@@ -50,17 +51,28 @@ export interface Launch {
 }
 
 /** Starts the first cluster. On free ports several clusters can run at the same time, unless they may share something. */
-export async function openLaunched(launch: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
+export async function openLaunched(stated: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
   if (process.platform === 'win32')
     throw new SubjectUnavailable(
       'ktck cannot start and stop nodes on Windows. Run it in WSL, or start the broker yourself and test it with tcp:HOST:PORT.',
     );
   await buildOnce(settingsOf(launch.options), adapterOptions);
+  const launch = { ...stated, options: await withPossibleControl(stated.options, adapterOptions) };
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
   });
   return subjectOn(clusters, first, launch, adapterOptions);
+}
+
+async function withPossibleControl(
+  options: LaunchOptions,
+  { workDirectory, progress }: AdapterOptions,
+): Promise<LaunchOptions> {
+  const fault = options.control.includes('powerLoss') ? await whyNoPowerLoss(workDirectory) : undefined;
+  if (fault === undefined) return options;
+  progress(`"powerLoss" is left out: ${fault}.`);
+  return { ...options, control: options.control.filter((each) => each !== 'powerLoss') };
 }
 
 /** Whether a second cluster can run beside the first. Several nodes must get all their ports, and their metadata store, from the runner. */

@@ -44,7 +44,8 @@ launch:
   argv: [./${scriptName}]
 ${build}
 # A broker that keeps its records only in memory has control: [].
-control: [restart, kill, pause]
+# With powerLoss, it may lose what it has not synced in KTCK_DATA_DIR.
+control: [restart, kill, pause, powerLoss]
 ${waits}
 `,
   scriptName,
@@ -67,8 +68,8 @@ ${build}
   ports: [peer]
 topology:
   nodes: [3]
-# With wipe, a node returns with an empty KTCK_DATA_DIR.
-control: [restart, kill, pause, wipe]
+# With wipe, a node returns with an empty KTCK_DATA_DIR. With powerLoss, it loses what it has not synced there.
+control: [restart, kill, pause, wipe, powerLoss]
 ${waits}
 ${clusterClaims}
 `,

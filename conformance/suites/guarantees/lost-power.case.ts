@@ -57,7 +57,7 @@ export default defineCase({
             (value) => isDeepStrictEqual(value, wanted),
           );
           const what = `${topic.replace(/x+$/, '…')} at broker ${node} after the power loss`;
-          expect('GUA-086', found ?? 'missing', what)
+          expect('GUA-086', found ?? 'missing', what, { consequence: 'lost' })
             .equals(wanted)
             .orStop();
         }

@@ -1,0 +1,57 @@
+/** Tests that a power loss takes unsynced data of its directory, and nothing else. */
+import {
+  appendFileSync,
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { rangesIn, removeRanges, syncFiles, unsyncedRanges, whyNoPowerLoss } from './unsynced-data.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'ktck-power-'));
+afterAll(() => rmSync(root, { recursive: true }));
+const onExt4 = test.skipIf((await whyNoPowerLoss(root)) !== undefined);
+const block = Buffer.alloc(65_536, 1);
+
+// The kernel may write the file before its map is read.
+onExt4.for([
+  ['cut', block],
+  ['zeros', Buffer.concat([block, Buffer.alloc(block.length)])],
+] as const)('%s keeps what was synced, and takes the rest', { retry: 2 }, async ([how, left]) => {
+  const directory = mkdtempSync(join(root, 'node-'));
+  const path = '-s is 1 (log';
+  appendFileSync(join(directory, path), block);
+  await syncFiles(directory);
+  appendFileSync(join(directory, path), block);
+  const lost = await removeRanges(directory, await unsyncedRanges(directory), how);
+  expect(lost).toEqual([{ path, start: block.length, end: 2 * block.length }]);
+  expect(readFileSync(join(directory, path)).equals(left)).toBe(true);
+});
+
+onExt4('links to files outside the directory are not followed', async () => {
+  const [directory, outside] = [mkdtempSync(join(root, 'node-')), mkdtempSync(join(root, 'other-'))];
+  for (const name of ['a', 'b']) appendFileSync(join(outside, name), block);
+  symlinkSync(outside, join(directory, 'folder'));
+  symlinkSync(join(outside, 'a'), join(directory, 'a'));
+  linkSync(join(outside, 'b'), join(directory, 'b'));
+  expect(await unsyncedRanges(directory)).toEqual([]);
+  expect(await unsyncedRanges(join(directory, 'folder'))).toEqual([]);
+});
+
+test.each([
+  ['after a hole', '0: 4096.. 8191: 0.. 0: 0: last,delalloc,eof'],
+  ['in reserved space', '0: 0.. 4095: 9.. 9: 4096:\n1: 4096.. 8191: 9.. 9: 4096: last,unwritten,eof'],
+])('data %s does not change the size of its file', (_where, extents) =>
+  expect(rangesIn(`log is 5000 (8192 blocks of 1 bytes)\n${extents}`)).toEqual([
+    { path: 'log', start: 4096, end: 5000, isTail: false },
+  ]),
+);
+
+test.skipIf(!existsSync('/dev/shm'))('another file system is refused with the next step', async () =>
+  expect(await whyNoPowerLoss('/dev/shm')).toContain('set TMPDIR'),
+);

@@ -1,0 +1,145 @@
+/**
+ * Finds and removes the data that a power loss would take: the blocks that ext4 has not yet written, as `filefrag` reports them.
+ *
+ * Shape   only regular files with one name count, and no link is followed, so nothing outside the directory changes.
+ * Units   bytes; ends are exclusive.
+ */
+import { execFile } from 'node:child_process';
+import { type FileHandle, lstat, mkdtemp, open, readdir, rm, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual, promisify } from 'node:util';
+import type { LostRange, PowerLoss } from '../../conformance/driver/operations.ts';
+
+export interface UnsyncedRange extends LostRange {
+  /** It was appended to a file without holes, so the size of the file is not on disk either. */
+  readonly isTail: boolean;
+}
+
+const ext4 = 0xef53;
+const filesPerCall = 200;
+/** A multiple of every block size. */
+const chunkBytes = 64 * 1024;
+const zeros = Buffer.alloc(chunkBytes);
+
+/** A running node may remove a file at any time. */
+function ifMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
+}
+
+async function filesIn(directory: string, path = '.'): Promise<string[]> {
+  const stats = await lstat(join(directory, path)).catch(ifMissing);
+  if (!stats?.isDirectory()) return stats?.isFile() && stats.nlink === 1 && stats.size > 0 ? [path] : [];
+  const names = (await readdir(join(directory, path)).catch(ifMissing)) ?? [];
+  // Such a name could not be told from the output of filefrag.
+  const usual = names.filter((name) => !name.includes('\n'));
+  return (await Promise.all(usual.map((name) => filesIn(directory, join(path, name))))).flat();
+}
+
+async function withFile(
+  path: string,
+  flags: string,
+  use: (file: FileHandle) => Promise<void>,
+): Promise<void> {
+  const file = await open(path, flags).catch(ifMissing);
+  if (file) await use(file).finally(() => file.close());
+}
+
+export async function syncFiles(directory: string): Promise<void> {
+  for (const path of await filesIn(directory))
+    await withFile(join(directory, path), 'r', (file) => file.sync());
+}
+
+/** Call it while the writers are paused and before they end: ext4 writes some files when they are closed. */
+export async function unsyncedRanges(directory: string): Promise<UnsyncedRange[]> {
+  const files = await filesIn(directory);
+  const env = { PATH: `${process.env.PATH}:/usr/sbin:/sbin`, LC_ALL: 'C' };
+  const maps: string[] = [];
+  while (files.length > 0) {
+    const args = ['-e', '-b1', '--', ...files.splice(0, filesPerCall)];
+    const { stdout } = await promisify(execFile)('filefrag', args, {
+      cwd: directory,
+      env,
+      maxBuffer: Infinity,
+    });
+    maps.push(...stdout.split(/^File size of /m).slice(1));
+  }
+  return maps.flatMap(rangesIn);
+}
+
+/** `map` is the output of filefrag for one file, from its name on. */
+export function rangesIn(map: string): UnsyncedRange[] {
+  const [, path, size] = /^([^\n]*) is (\d+) \(/.exec(map)!;
+  const extents = [...map.matchAll(/^ *\d+: *(\d+)\.\. *(\d+):(.*)$/gm)].map(([, first, last, flags]) => ({
+    start: Number(first),
+    end: Math.min(Number(last) + 1, Number(size)),
+    flags: flags!,
+  }));
+  const hasHoles = extents.some(({ start }, at) => start !== (extents[at - 1]?.end ?? 0));
+  return extents
+    .filter(({ start, end, flags }) => start < end && /delalloc|unwritten/.test(flags))
+    .map(({ start, end, flags }) => {
+      const isTail = !hasHoles && end === Number(size) && flags.includes('delalloc');
+      return { path: path!, start, end, isTail };
+    });
+}
+
+/** Returns the ranges that had data. Space that was only reserved has none, and a read-only file is left as it is. */
+export async function removeRanges(
+  directory: string,
+  ranges: readonly UnsyncedRange[],
+  how: PowerLoss,
+): Promise<LostRange[]> {
+  const lost: LostRange[] = [];
+  for (const { isTail, ...range } of ranges) {
+    await withFile(join(directory, range.path), 'r+', async (file) => {
+      const isCut = isTail && how === 'cut';
+      if (isCut) await file.truncate(range.start);
+      if (isCut || (await fillWithZeros(file, range))) lost.push(range);
+      await file.sync();
+    }).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EACCES') throw error;
+    });
+  }
+  return lost;
+}
+
+/** Returns whether a byte has changed. */
+async function fillWithZeros(file: FileHandle, { start, end }: LostRange): Promise<boolean> {
+  const chunk = Buffer.alloc(chunkBytes);
+  let hasChanged = false;
+  for (let at = start; at < end; at += chunkBytes) {
+    const { bytesRead } = await file.read(chunk, 0, Math.min(chunkBytes, end - at), at);
+    if (chunk.compare(zeros, 0, bytesRead, 0, bytesRead) === 0) continue;
+    await file.write(zeros, 0, bytesRead, at);
+    hasChanged = true;
+  }
+  return hasChanged;
+}
+
+/** Why unsynced data cannot be told from synced data below this directory, or `undefined`. */
+export async function whyNoPowerLoss(parent: string): Promise<string | undefined> {
+  if (process.platform !== 'linux') return 'it needs Linux';
+  const next = 'set TMPDIR to a directory on ext4 with the default options';
+  if ((await statfs(parent)).type !== ext4) return `${parent} is not on ext4; ${next}`;
+  const directory = await mkdtemp(join(parent, 'probe-'));
+  try {
+    // The kernel may write the file at any time.
+    for (const name of ['a', 'b', 'c']) if (await showsOnlyAppend(directory, name)) return undefined;
+    return `the file system of ${parent} does not report unsynced data; ${next}`;
+  } catch (error) {
+    return `it needs filefrag of e2fsprogs (${(error as Error).message.trim()})`;
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
+/** A synced block must not be reported, even after it was written to again. */
+async function showsOnlyAppend(directory: string, path: string): Promise<boolean> {
+  await withFile(join(directory, path), 'wx', async (file) => {
+    await file.write(Buffer.alloc(chunkBytes - 1, 1));
+    await file.sync();
+    await file.write(Buffer.alloc(chunkBytes + 1, 1));
+  });
+  const ranges = (await unsyncedRanges(directory)).filter((range) => range.path === path);
+  return isDeepStrictEqual(ranges, [{ path, start: chunkBytes, end: 2 * chunkBytes, isTail: true }]);
+}
