@@ -56,7 +56,7 @@ export async function openLaunched(stated: Launch, adapterOptions: AdapterOption
     throw new SubjectUnavailable(
       'ktck cannot start and stop nodes on Windows. Run it in WSL, or start the broker yourself and test it with tcp:HOST:PORT.',
     );
-  await buildOnce(settingsOf(launch.options), adapterOptions);
+  await buildOnce(settingsOf(stated.options), adapterOptions);
   const launch = { ...stated, options: await withPossibleControl(stated.options, adapterOptions) };
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {
