@@ -48,7 +48,7 @@ export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
       ({ about, event }) =>
         event.atMs < (reading?.atMs ?? Infinity) && (about === 'data' ? isOfData : about === reading?.api),
     );
-    const own = names.has(scope.name) ? contradictionsIn(reading, scope) : [];
+    const own = names.has(scope.name) || partition !== undefined ? contradictionsIn(reading, scope) : [];
     const fitting = [...earlier, ...own];
     const hasValue = fitting.some(({ value }) => value && difference?.expected.includes(value));
     const score = 2 * Number(hasValue) + Number(names.has(scope.name));
