@@ -19,7 +19,7 @@ import { renderHtml } from './html/html.ts';
 import { findingsText, knownFaultsText, summaryLine } from './terminal.ts';
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 10_000 };
-const claims = { profiles: ['protocol', 'disk'], release: '4.3.1' };
+const claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
 const isResult = new Ajv2020({ strict: true, strictRequired: false })
   .addSchema([resultSchema, challengeSchema])
   .getSchema(`${resultSchema.$id}#/$defs/case`);
