@@ -76,6 +76,9 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
   ];
 }
 
+/** It explains whatever else its case has seen after the fault. */
+const lostTopic: RequirementId = 'ACK-001';
+
 export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
   const { caseId, verdict, checks } = result;
   const hasEnded = verdict !== 'fail' && verdict !== 'warn';
@@ -91,6 +94,7 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
   // A failed check may also stop its case.
   const mayHaveStopped = verdict === 'fail' && failures.length === 1 && !result.isDrawn && !result.leftOut;
   const unchecked = result.reqs.filter((id) => !checks.some(({ req }) => req === id));
+  const isTopicLost = failures.some(({ key }) => key === lostTopic);
   const accepted = failures.filter(
     ({ trigger, consequence }) => trigger === 'invalid' && consequence === 'accepted',
   );
@@ -101,6 +105,7 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
     frequency: frequencyText(result),
     unchecked: failure.endedBy !== undefined || mayHaveStopped ? unchecked : [],
     followsFrom: [
+      ...(failure.trigger === 'node-loss' && failure.key !== lostTopic && isTopicLost ? [lostTopic] : []),
       ...(failure.followsFrom ?? []),
       // The response to a request that should have been refused also lacks the details of a refusal.
       ...(failure.consequence === 'detail' ? accepted.map(({ key }) => key) : []),

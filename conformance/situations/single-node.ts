@@ -39,7 +39,7 @@ export function onSingleNode(name: 'restarted' | 'restarted-cleanly'): Fallback 
       if (isKill && !(await flushesOnRequest(context)))
         untestable(
           'setting',
-          'a single replica must survive a kill only with flush.messages, which the subject does not apply',
+          'the questions after a kill of the only replica need flush.messages, which the subject does not apply',
         );
       await playCells(context, [situations[name], afterMoreWrites(situations[name])], offered);
     },

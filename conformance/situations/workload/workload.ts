@@ -184,7 +184,7 @@ export class Workload {
     const written = intact.filter(({ end }) => end > 0n).map(({ partition }) => partition);
     const lost = brokers.isWhole ? await vanishedAmong(brokers, written) : [];
     for (const log of intact.filter(({ partition }) => lost.includes(partition))) {
-      const what = `whether any broker knows ${log.name}, which has acknowledged records,`;
+      const what = `whether any broker still knows ${log.name}`;
       log.check(log.rules.keepsAcknowledged, what, false, true, 'lost-records');
     }
     if (lost.length > 0) throw new CaseEnded({ kind: 'stopped' });
