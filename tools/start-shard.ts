@@ -35,8 +35,8 @@ class ForwardedProgress extends Progress {
 const durations: Durations = {
   nodeMs: 20,
   of(caseId) {
-    if (caseId === 'properties/mixed-with-faults') return 12_000;
-    return caseId.includes('situations') ? 2_500 : 40;
+    if (caseId === 'properties/mixed-with-faults') return 3_000;
+    return caseId.includes('situations') ? 1_500 : 40;
   },
 };
 
@@ -50,6 +50,7 @@ await runSubject({
   progress: new ForwardedProgress({ write: () => undefined, isTTY: false, colour: false, columns: 0 }),
   // All situations would take longer than the other cases together. `npm run test:long` has them.
   briefly: (caseId) => caseId.startsWith('situations/'),
+  hasShortForms: true,
   signal: interruption.signal,
   argv: ['run', 'builtin:reference'],
 });

@@ -25,7 +25,8 @@ const screen = standardScreen();
 const interruption = new AbortController();
 process.once('SIGINT', () => interruption.abort());
 screen.write(
-  'Testing the reference broker against the specification, in KRaft and ZooKeeper mode and with old formats …\n',
+  'Testing the reference broker against the specification, in KRaft and ZooKeeper mode and with old formats …\n' +
+    'Long cases run in short forms. In full: npm run ktck -- run builtin:reference\n',
 );
 
 /** Each thread loads and compiles the same code, so more of them gain little. */

@@ -30,6 +30,8 @@ export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions,
   readonly evidence?: 'failures' | 'all';
   /** Only the first value of each axis. */
   readonly briefly?: boolean | ((caseId: string) => boolean);
+  /** Long cases run in their short forms. */
+  readonly hasShortForms?: boolean;
   /** Only a few quick cases: these of a broker, or as many of a library. */
   readonly few?: readonly string[];
   /** Also play the known clients on a broker, within this time. */

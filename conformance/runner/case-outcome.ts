@@ -5,6 +5,7 @@
  * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
+import { performance } from 'node:perf_hooks';
 import { CaseEnded, type Ending, OperationFailed } from '../driver/endings.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { SubjectUnavailable } from '../driver/operations.ts';
@@ -15,6 +16,17 @@ import type { Trace } from './verdicts.ts';
 
 type Outcome = Pick<Trace, 'ending' | 'fault'>;
 
+/** In a simulation the time in which this process waits for a processor does not count, so a busy machine changes no verdict. */
+function stopwatch(clock: 'virtual' | 'real'): () => number {
+  const beganMs = performance.now();
+  const [cpu, idleMs] = [process.cpuUsage(), performance.eventLoopUtilization().idle];
+  return () => {
+    const { user, system } = process.cpuUsage(cpu);
+    const ownMs = (user + system) / 1000 + performance.eventLoopUtilization().idle - idleMs;
+    return Math.min(performance.now() - beganMs, clock === 'virtual' ? ownMs : Infinity);
+  };
+}
+
 /** `conclude` is called at the time limit. */
 export async function outcomeOf(
   running: Promise<void>,
@@ -23,11 +35,11 @@ export async function outcomeOf(
 ): Promise<Outcome> {
   const { limitMs } = run.execution;
   let timer: NodeJS.Timeout | undefined;
-  const beganMs = performance.now();
+  const elapsedMs = stopwatch(run.session.subject.clock);
   const late = new Promise<'late'>((resolve) => {
     const check = (): void => {
       const throttledMs = Math.min(run.client.restrictions.throttledMs, 2 * limitMs);
-      const leftMs = beganMs + limitMs + run.caseSubject.restartMs + throttledMs - performance.now();
+      const leftMs = limitMs + run.caseSubject.restartMs + throttledMs - elapsedMs();
       if (leftMs <= 0) resolve('late');
       else timer = setTimeout(check, leftMs);
     };

@@ -331,6 +331,12 @@ function axisValues(axis: Axis, session: Session): readonly (string | number | b
 /** Whether `firstOfEachAxis` has left only the lowest version that the subject offers. */
 export const hasOnlyLowest = (axis: Axis): boolean => 'onlyLowest' in axis;
 
+/** The short form of a long case, which `[form=short]` also selects. Other cases stay as they are. */
+export function shortFormOf(definition: CaseDefinition): CaseDefinition {
+  const form = definition.optionalAxes?.form;
+  return form ? { ...definition, axes: { ...definition.axes, form } } : definition;
+}
+
 /** The case with only the first value of each axis, for short runs over many cases. */
 export function firstOfEachAxis(definition: CaseDefinition, release: string): CaseDefinition {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]): [string, Axis] => {

@@ -72,7 +72,7 @@ export const tableFacts = {
   isDrawn: true,
   destructive: true,
   optionalConfig: frequentWork,
-  optionalAxes: { state: states.map(({ name }) => name), question: Object.keys(questions) },
+  optionalAxes: { form: ['short'], state: states.map(({ name }) => name), question: Object.keys(questions) },
 } satisfies Partial<CaseDefinition>;
 
 /** The case of all situations with these needs, or of the given ones. */
@@ -100,14 +100,13 @@ export async function playCells(
   rows: readonly Situation[],
   offered: readonly State[],
 ): Promise<void> {
-  const { state, question } = context.axis;
+  const { question } = context.axis;
   const failed = new Set<string>();
   const workload: Workload = new Workload(judgeOf(context, failed, () => workload.rules === undisturbed));
   for (const requirement of context.violated) workload.violated.add(requirement);
   if (tableFacts.checks.some((id) => workload.violated.has(id)))
     context.leaveOut('questions about requirements that other cases have already failed');
-  // The first state shows when the cluster has failed over.
-  const wanted = offered.filter(({ name }, at) => at === 0 || name === (state ?? name));
+  const wanted = wantedStates(context, offered);
   const scene = new Scene(workload, { ...(await fillStates(workload, wanted)), asksBefore: true });
   const asked = Object.entries(questions).filter(([name]) => name === (question ?? name));
   await workload.attempt('situation', () => play(scene, Object.fromEntries(asked), rows[0]!, rows[1]));
@@ -117,6 +116,15 @@ export async function playCells(
   // The files of a failure stay, for --keep-data.
   if (failed.size === 0) await workload.topics.delete();
   if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
+}
+
+/** The first state shows when the cluster has failed over. The short form has a drawn quarter of the others. */
+function wantedStates({ axis, random, leaveOut }: CaseContext, offered: readonly State[]): State[] {
+  if (axis.form !== 'short' || axis.state !== undefined)
+    return offered.filter(({ name }, at) => at === 0 || name === (axis.state ?? name));
+  leaveOut('three quarters of the states, in its short form');
+  const quarter = random(4);
+  return offered.filter((_, at) => at === 0 || at % 4 === quarter);
 }
 
 function nameUnanswered({ questions: asked, answered, judge }: Scene): void {

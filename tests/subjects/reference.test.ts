@@ -1,6 +1,6 @@
 /**
  * Runs every case on the reference: one that fails in the simulator alone is found here, before somebody starts the project. In ZooKeeper
- * mode a third of the cases for both modes run, or with `KTCK_ALL_CASES=1` all.
+ * mode a third of the cases for both modes run. Long cases have their short forms. With `KTCK_ALL_CASES=1` nothing is left out.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,6 +22,7 @@ async function verdictsOf(address, select = []) {
     address,
     out,
     briefly: true,
+    hasShortForms: !isThorough,
     selection: { select, skip: [], reqs: [], levels: [] },
     progress: new Progress(silent),
     argv: ['run', address],

@@ -61,6 +61,8 @@ export interface Model<State = unknown>
     readonly steps: StepKinds<State>;
     /** Its topics have `stage.durable`. If the subject refuses that, each kill becomes a clean stop. */
     readonly needsFlush?: boolean;
+    /** For long faults: the short form of the case ends before a further one than so many. */
+    readonly inShortForm?: number;
   };
   /** For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time after which a drawn scenario is cut short. */
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };

@@ -59,7 +59,7 @@ export const mixed: Model<Workload> = {
       await playAt(workload, situations['added-replica'], { victim: workload.brokers.running[broker]! });
     }),
   },
-  faults: { checks: faultChecks, steps: clusterFaults, optionalConfig: frequentWork },
+  faults: { checks: faultChecks, steps: clusterFaults, inShortForm: 2, optionalConfig: frequentWork },
   begin: async (stage) => await begin(stage, mixedStates, 3),
 };
 
