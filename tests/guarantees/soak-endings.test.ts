@@ -29,6 +29,7 @@ async function soakWith(api, path, change, from = 'kill') {
   return await soakCluster(session, {
     kills: from === 'end' ? 1 : 2,
     records: 300,
+    mostInHistory: 100, // Each fault gets new topics.
     seed,
     hasOnlyRecords: true,
     progress(line) {

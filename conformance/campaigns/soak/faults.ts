@@ -17,7 +17,8 @@ export interface FaultParts {
   readonly client: EnduringClient;
   readonly history: History;
   readonly driver: SoakSituations;
-  readonly topic: string;
+  /** The current topic of the load. */
+  readonly topic: () => string;
   readonly random: (bound: number) => number;
 }
 
@@ -28,6 +29,10 @@ export class Faults {
 
   constructor(parts: FaultParts) {
     this.#parts = parts;
+  }
+
+  get done(): number {
+    return this.#done.length;
   }
 
   get counts(): FaultCounts {
@@ -46,7 +51,7 @@ export class Faults {
   async recovered(): Promise<void> {
     const { client, history, topic, driver } = this.#parts;
     if (!history.hasLoss && !driver.hasIncompleteIsr)
-      await untilInSync(client, topic, history.acknowledged.length);
+      await untilInSync(client, topic(), history.acknowledged.length);
   }
 
   /** Waits until each partition has acknowledged another record, and has so many. After a loss none has to. */
@@ -75,7 +80,7 @@ export class Faults {
         for (const partition of fault === 'wiped' ? [] : history.acknowledged.keys())
           this.#lostBytes += await loseUnflushed(
             scene.judge.cluster.disk(scene.victim),
-            topic,
+            topic(),
             partition,
             random,
           );
@@ -86,10 +91,10 @@ export class Faults {
   async #moveLeader(): Promise<string> {
     const { client, history, topic, random } = this.#parts;
     const partition = random(history.acknowledged.length);
-    const from = await client.findLeader(topic, partition);
+    const from = await client.findLeader(topic(), partition);
     const others = client.running.filter((node) => node !== from);
     const to = others[random(others.length)]!;
-    await moveLeader(client, { topic, partition, to });
+    await moveLeader(client, { topic: topic(), partition, to });
     return `moved the leader of partition ${partition} from broker ${from} to broker ${to}`;
   }
 }

@@ -37,7 +37,7 @@ export const findingText = ({ requirement, message }: Finding): string =>
   requirement === undefined ? message : `${requirement}: ${message}`;
 
 export class History {
-  /** The number of acknowledged records of each partition, without those of transactions. */
+  /** The number of acknowledged records of each partition of the current topic, without those of transactions. */
   readonly acknowledged: number[];
   /** For each partition the offset after the last of them. */
   readonly endOffsets: number[];
@@ -47,9 +47,14 @@ export class History {
   /** Acknowledged commits of offsets, and transactions whose end was acknowledged. */
   commits = 0;
   transactions = 0;
+  begunTransactions = 0;
   #operations = 0;
   #beforeFinalRead = Number.POSITIVE_INFINITY;
-  readonly #checker = new HistoryChecker();
+  /** Of the earlier topics. */
+  #earlier = { acknowledged: 0, read: 0, unread: 0 };
+  /** The records and other operations that the checker holds. */
+  size = 0;
+  #checker = new HistoryChecker();
   readonly #keep: (operation: Operation) => void;
 
   constructor(partitions: number, keep: (operation: Operation) => void = () => undefined) {
@@ -59,7 +64,7 @@ export class History {
   }
 
   get total(): number {
-    return this.acknowledged.reduce((sum, count) => sum + count, 0);
+    return this.acknowledged.reduce((sum, count) => sum + count, this.#earlier.acknowledged);
   }
 
   /** Only a loss ends the soak. */
@@ -76,6 +81,7 @@ export class History {
   /** Takes the operations in the order in which they ended. */
   record(operation: Operation): void {
     this.#checker.take(operation, ++this.#operations);
+    this.size += operation.op === 'send' ? operation.values.length : 1;
     this.#keep(operation);
   }
 
@@ -84,7 +90,19 @@ export class History {
   }
 
   get finalRead(): FinalRead {
-    return this.#checker.readAfter(this.#beforeFinalRead);
+    const { read, unread } = this.#checker.readAfter(this.#beforeFinalRead);
+    return { read: read + this.#earlier.read, unread: unread + this.#earlier.unread };
+  }
+
+  /** After a final read: keeps only the findings and counts, for a load that goes on with new topics. */
+  renew(): void {
+    for (const anomaly of this.anomalies()) this.note(anomaly);
+    this.#earlier = { acknowledged: this.total, ...this.finalRead };
+    this.#checker = new HistoryChecker();
+    this.#beforeFinalRead = Number.POSITIVE_INFINITY;
+    this.size = 0;
+    this.acknowledged.fill(0);
+    this.endOffsets.fill(0);
   }
 
   /** Ends the history, and returns its anomalies. */

@@ -23,6 +23,8 @@ export interface LoadOptions {
   readonly moves?: number;
   /** The least number of acknowledged records. */
   readonly records: number;
+  /** When the history has so many records and operations, they are read back, and the load gets new topics. */
+  readonly mostInHistory?: number;
   readonly seed: number;
   /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
   readonly topic?: string;
@@ -63,7 +65,7 @@ export interface SoakResult {
   readonly acknowledged: number;
   /** Only these records have had to survive a fault. */
   readonly beforeLastFault?: number | undefined;
-  /** By partition. */
+  /** By partition of the last topic. */
   readonly acknowledgedIn: readonly number[];
   readonly repeatedBatches: number;
   readonly read: number;

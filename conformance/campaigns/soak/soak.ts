@@ -21,7 +21,7 @@ import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
 import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
-import { EnduringClient, finalReadMs, Stalled } from './enduring-client.ts';
+import { EnduringClient, finalReadMs, recoveryTimeoutMs, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { Faults } from './faults.ts';
 import { lossAmong, startEndedNodes } from './final-read.ts';
@@ -37,10 +37,12 @@ export type SoakOptions = LoadOptions & StartOptions;
 
 /** About as many as a producer writes until a killed broker is back. */
 const batchesPerKill = 800;
+/** Each takes about 500 bytes. */
+const mostInHistory = 150_000;
 
 /** Runs the soak on a subject that was opened for it. */
 export async function soak(subject: Subject, options: SoakOptions): Promise<SoakResult> {
-  return await soakCluster(await startForSoak(subject, options), options);
+  return await soakCluster(await startForSoak(subject, options), { mostInHistory, ...options });
 }
 
 /** Runs a soak on a cluster of `startForSoak`, which must not have the topic yet. */
@@ -60,7 +62,11 @@ class Soak {
   findings: Finding[] = [];
   readonly #session: Session;
   readonly #options: LoadOptions;
-  readonly #topic: string;
+  /** The beginning of the names of all topics. */
+  readonly #stem: string;
+  /** The topic of the load. */
+  #topic: string;
+  readonly #formerTopics: string[] = [];
   readonly #history: History;
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
@@ -76,16 +82,19 @@ class Soak {
   #isOver = false;
   /** The records that each partition gets before the next fault. */
   #due = 0;
+  #dueAtEnd = 0;
+  #isHistoryFull = false;
   #beforeLastFault: number | undefined;
 
   constructor(session: Session, options: LoadOptions) {
     this.#session = session;
     this.#options = options;
     const { topic = 'soak', profiles = ['protocol'] } = options;
-    this.#topic =
+    this.#stem =
       this.#outlivesSoak || session.limits?.prefix
         ? `${prefixOf(session.limits)}${topic}-${Date.now().toString(36)}`
         : topic;
+    this.#topic = this.#stem;
     // As many partitions as brokers, so that each broker leads one.
     this.#history = new History(session.nodes.length, options.record);
     this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`, session.limits);
@@ -98,22 +107,48 @@ class Soak {
       hasOnlyRecords: this.#hasOnlyRecords,
       tell: options.progress,
     });
-    this.#faults = new Faults({ ...common, client: this.#newClient(), driver: this.#driver });
+    this.#faults = new Faults({
+      ...common,
+      topic: () => this.#topic,
+      client: this.#newClient(),
+      driver: this.#driver,
+    });
   }
 
   async run(): Promise<SoakResult> {
-    await this.#createTopics()
-      .then(() => this.#loadAndDisturb())
-      .catch(async (error: unknown) => {
-        this.#undecided = await this.#explain(error);
-        this.#tell(`the soak ends early: ${this.#undecided}`);
-      });
-    if (this.#history.total > 0) await this.#readBack();
+    const lasting = this.#clients.length;
+    await this.#runRound();
+    while (this.#isHistoryFull && this.#undecided === undefined) {
+      this.#history.renew();
+      if (this.#history.hasLoss) break;
+      for (const client of this.#clients.splice(lasting)) await client.close();
+      this.#formerTopics.push(this.#topic, ...(this.#coordinated?.topics ?? []));
+      this.#topic = `${this.#stem}-after-${this.#faults.done}`;
+      await this.#runRound();
+    }
     if (this.#undecided === undefined) await this.#compareAndDelete().catch(this.#noteUndecided);
     if (this.#undecided !== undefined && this.#outlivesSoak)
-      this.#tell(`topics that begin with ${this.#topic} may be left behind`);
+      this.#tell(`topics that begin with ${this.#stem} may be left behind`);
     for (const client of [this.#driver, ...this.#clients]) await client.close().catch(() => undefined);
     return this.#result();
+  }
+
+  /** The faults until the history is full, and the final read of their topics. */
+  async #runRound(): Promise<void> {
+    this.#areFaultsOver = false;
+    this.#isOver = false;
+    this.#isHistoryFull = false;
+    this.#due = 0;
+    this.#dueAtEnd = Math.ceil((this.#options.records - this.#history.total) / this.#session.nodes.length);
+    for (const client of this.#clients) client.timeoutMs = recoveryTimeoutMs;
+    try {
+      await this.#createTopics();
+      await this.#loadAndDisturb();
+    } catch (error) {
+      this.#undecided = await this.#explain(error);
+      this.#tell(`the soak ends early: ${this.#undecided}`);
+    }
+    if (this.#history.acknowledged.some((count) => count > 0)) await this.#readBack();
   }
 
   #result(): SoakResult {
@@ -244,7 +279,7 @@ class Soak {
   }
 
   get #topics(): string[] {
-    return [this.#topic, ...(this.#coordinated?.topics ?? []), ...this.#driver.topics];
+    return [...this.#formerTopics, this.#topic, ...(this.#coordinated?.topics ?? []), ...this.#driver.topics];
   }
 
   /** Topics are created meanwhile, and the active controller is killed. */
@@ -276,7 +311,9 @@ class Soak {
   #next(partition: number): ReturnType<Target['next']> {
     const { records, kills } = this.#options;
     const share = Math.ceil(records / this.#session.nodes.length);
-    const left = (this.#areFaultsOver ? share : this.#due) - this.#history.acknowledged[partition]!;
+    const left =
+      (this.#areFaultsOver && !this.#isHistoryFull ? this.#dueAtEnd : this.#due) -
+      this.#history.acknowledged[partition]!;
     if (left > 0 && !this.#isOver) return { records: left, isLast: true };
     if (this.#areFaultsOver) return undefined;
     return { records: Math.ceil(share / (kills * batchesPerKill)), isLast: false };
@@ -307,7 +344,7 @@ class Soak {
   async #deleteTopics(): Promise<void> {
     const canDelete = this.#session.common('DeleteTopics') !== undefined;
     if (canDelete && (await deleteTopics(this.#newClient(), this.#topics))) return;
-    this.#tell(`the cluster did not delete the topics that begin with ${this.#topic}`);
+    this.#tell(`the cluster did not delete the topics that begin with ${this.#stem}`);
   }
 
   async #injectAll(): Promise<void> {
@@ -325,9 +362,11 @@ class Soak {
       return;
     }
     await this.#chooseController();
-    for (const [at, fault] of plan.entries()) {
-      if (this.#history.hasLoss) return;
-      this.#due = Math.ceil((records * (at + 1)) / plan.length / this.#session.nodes.length);
+    const first = this.#faults.done;
+    for (const [at, fault] of [...plan.entries()].slice(first)) {
+      this.#isHistoryFull = at > first && this.#history.size >= (this.#options.mostInHistory ?? Infinity);
+      if (this.#history.hasLoss || this.#isHistoryFull) return;
+      this.#due = Math.ceil((records * (at + 1 - first)) / plan.length / this.#session.nodes.length);
       await this.#faults.untilWritten(this.#due);
       this.#beforeLastFault = this.#history.total;
       const happened = await this.#faults.inject(fault);

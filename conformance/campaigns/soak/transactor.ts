@@ -30,7 +30,7 @@ export class Transactor {
   readonly endOffsets = new Map<number, bigint>();
   readonly #parts: TransactorParts;
   readonly #producer: TransactionalProducer;
-  #count = 0;
+  #hasWritten = false;
 
   constructor(parts: TransactorParts) {
     this.#parts = parts;
@@ -46,7 +46,7 @@ export class Transactor {
         await client.pause(pauseMs);
       await client.pause();
     }
-    if (this.#count > 0)
+    if (this.#hasWritten)
       await client.until(
         'the last transaction does not end',
         async () => (await this.#newEpoch()) || undefined,
@@ -67,7 +67,8 @@ export class Transactor {
   async #transact(sequence: number): Promise<boolean> {
     const { history, partitions, random } = this.#parts;
     for (const partition of partitions) if (!(await this.#add(partition))) return false;
-    const transaction = `t${this.#count++}`;
+    const transaction = `t${history.begunTransactions++}`;
+    this.#hasWritten = true;
     let isWritten = true;
     for (const partition of partitions) isWritten &&= await this.#write(sequence, partition, transaction);
     const committed = isWritten && random(2) > 0;
