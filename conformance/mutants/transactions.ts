@@ -265,6 +265,14 @@ export const transactionMutants: readonly Mutant[] = [
     killedBy: 'transactions/time-of-a-transaction',
   },
   {
+    id: 'TXN-010-r',
+    requirement: 'TXN-010',
+    file: 'reference/coordinators/transactions/transaction-records.ts',
+    from: 'timeoutMs: value.transactionTimeoutMs,',
+    to: 'timeoutMs: 900_000,',
+    killedBy: 'transactions/timeout-after-a-restart',
+  },
+  {
     id: 'TXN-027-a',
     requirement: 'TXN-027',
     file: 'reference/coordinators/transactions/transaction-records.ts',

@@ -113,7 +113,9 @@ function coveringRow(baseline: Baseline, failure: FoundFailure, result: CaseResu
   return (
     own.find((row) => !isNew && covers(row, failure)) ??
     baseline.failures.find((row) => coversAsSibling(row) || coversOthers(row)) ??
-    (!isNew && isPartOfFix(recordedFor(baseline, result), failure.checks, result) ? ofRule : undefined)
+    (!isNew && isPartOfFix(recordedFor(baseline, result), failure.checks, progressSince(baseline, result))
+      ? ofRule
+      : undefined)
   );
 }
 

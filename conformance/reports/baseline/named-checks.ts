@@ -91,8 +91,8 @@ export const hasWorsened = (before: FailedChecks, now: FailedChecks): boolean =>
   );
 
 /** Whether another diagnosis is part of a fix: the checks had failed before, and others hold now or these harm no application. */
-export function isPartOfFix(before: FailedChecks, now: FailedChecks, result: CaseResult): boolean {
+export function isPartOfFix(before: FailedChecks, now: FailedChecks, { hold }: CheckProgress): boolean {
   const names = Object.keys(now);
-  if (result.isDrawn || names.length === 0 || !names.every((name) => name in before)) return false;
-  return progressOf(before, result).hold.length > 0 || Object.values(now).every(isHarmless);
+  if (names.length === 0 || !names.every((name) => name in before)) return false;
+  return hold.length > 0 || Object.values(now).every(isHarmless);
 }

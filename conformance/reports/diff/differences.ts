@@ -74,15 +74,16 @@ export function differencesOf(before: Report, now: Report): Differences {
       .filter((failure) => !isOfVerdict(failure))
       .map(({ requirement }) => ({ requirement, case: name })),
   );
+  const progress = totalProgress(
+    [...old].flatMap(([name, result]) =>
+      hasResult(recent.get(name)) ? progressOf(failedChecksOf(result), recent.get(name)!) : [],
+    ),
+  );
   return {
     fixed: fixedRequirements(violations, now.cases),
     notes: notesOf(before, now, [old, recent]),
-    failures: names.flatMap((name) => compared(name, old.get(name), recent.get(name))),
-    progress: totalProgress(
-      [...old].flatMap(([name, result]) =>
-        hasResult(recent.get(name)) ? progressOf(failedChecksOf(result), recent.get(name)!) : [],
-      ),
-    ),
+    failures: names.flatMap((name) => compared(name, progress, old.get(name), recent.get(name))),
+    progress,
     onlyOld: onlyIn(old, recent),
     onlyNew: onlyIn(recent, old),
   };
@@ -102,7 +103,7 @@ const hasResult = (result: CaseResult | undefined): boolean =>
 const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
   new Map(cases.map((result) => [caseName(result.caseId, result.axes), result]));
 
-function compared(name: string, before?: CaseResult, now?: CaseResult): Difference[] {
+function compared(name: string, ofRun: CheckProgress, before?: CaseResult, now?: CaseResult): Difference[] {
   const [old, recent] = [causesOf(before), causesOf(now)];
   return requirementsOf(old, recent).flatMap((requirement): Difference[] => {
     const [some, others] = [old.of(requirement), recent.of(requirement)];
@@ -116,6 +117,7 @@ function compared(name: string, before?: CaseResult, now?: CaseResult): Differen
       requirement,
       { result: before, failures: some },
       { result: now, failures: others },
+      ofRun,
     );
     return change ? [{ ...change, ...common }] : [];
   });
@@ -131,6 +133,7 @@ function changeOf(
   requirement: string,
   before: Side,
   now: Side,
+  ofRun: CheckProgress,
 ): Pick<Difference, 'kind' | 'progress' | 'broken'> | undefined {
   const checksOf = ({ result }: Side): FailedChecks => ofRequirement(failedChecksOf(result), requirement);
   const [was, is] = [checksOf(before), checksOf(now)];
@@ -147,7 +150,7 @@ function changeOf(
   if (areAlike(before.failures, now.failures)) return undefined;
   const isNoWorse = (failure: FoundFailure): boolean =>
     before.failures.some((each) => hasDiagnosis(each, failure)) ||
-    isPartOfFix(failedChecksOf(before.result), failure.checks, now.result);
+    (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun));
   return { kind: isRated(before.result) && now.failures.every(isNoWorse) ? 'alike' : 'changed', ...fixed };
 }
 
