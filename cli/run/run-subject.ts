@@ -17,6 +17,7 @@ import {
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
+import { timeLimitOf } from '../../conformance/runner/background-work.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/evidence.ts';
@@ -141,7 +142,8 @@ async function runOnBroker(
   for (const each of cases) {
     const results = valuesOf(each, claims.release);
     // Waits take no time on a virtual clock.
-    tally.plan(each.id, results, subject.clock === 'virtual' ? results : plannedMs(each, durations));
+    const ms = subject.clock === 'virtual' ? results : plannedMs(each, durations);
+    tally.plan(each.id, results, ms, timeLimitOf(each, subject, request.timeoutScale ?? 1));
   }
   if (budget) tally.limit(budget);
   const jobs = request.jobs ?? (await defaultJobs(subject, opening.progress));
@@ -221,6 +223,7 @@ async function withClients(
   const trouble = request.machine.troubleBetween(beganMs, performance.now());
   const clients = cells?.map((cell) => cellDuring(trouble, cell));
   if (clients) request.showClients?.(clients);
+  if (clients && !early) request.progress.played(clients);
   const outcome = early ?? (await run());
   return { ...outcome, clients, leftovers: [...outcome.leftovers, ...leftovers].sort() };
 }

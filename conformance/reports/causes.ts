@@ -7,7 +7,6 @@ import { clausesOf } from '../../spec/requirements/clauses.ts';
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
-import type { RecordCounts } from '../driver/difference.ts';
 import type { Cause } from '../driver/endings.ts';
 import { isCutShort } from '../runner/checks.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange } from '../runner/result.ts';
@@ -67,34 +66,6 @@ function textsOf(
 
 export const causeTitle = (cause: string | undefined, exchange: Exchange | undefined): string | undefined =>
   textsOf(cause, exchange)?.[0];
-
-/** The check in one line. The label may be a plural or a whole phrase, so no verb follows it. */
-export function foundIn({
-  message,
-  path: label = 'the value',
-  difference,
-  actual: whole = '',
-  expected: wanted = '',
-}: CheckResult): string {
-  if (difference === undefined || label === faultOfTheClient) return message;
-  const { kind, path, actual, expected, records } = difference;
-  const isShort = kind !== 'error' && whole.length + wanted.length <= shortValues;
-  const values =
-    isShort || kind === 'reply'
-      ? `got ${whole}, expected ${wanted}`
-      : `${path === undefined ? 'got' : `${path} is`} ${actual}, expected ${expected}`;
-  const found = records && path !== undefined ? `${countsText(records)}; ${values}` : values;
-  return label.length <= shortLabel ? `${label}: ${found}` : `${found}: ${label}`;
-}
-
-const shortValues = 60;
-/** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
-const shortLabel = 100;
-
-function countsText({ missing, extra, changed }: RecordCounts): string {
-  const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);
-  return counts.map(([word, count]) => `${count} ${word}`).join(', ') || 'at other offsets';
-}
 
 /** What to change about a violated requirement, in one line: the error code if that is wrong, and the clause that failed. */
 export function correction(check: CheckResult): string {

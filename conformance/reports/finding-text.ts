@@ -76,9 +76,12 @@ export function linesOf(finding: Finding): FindingLine[] {
   return lines.flatMap(([label, text]) => (text ? [{ label, text }] : []));
 }
 
+export const harmText = (trigger: Trigger, consequence: Consequence): string =>
+  `${triggerTexts[trigger]}, ${consequenceTexts[consequence]}`;
+
 function worstText({ worst }: Finding): string | undefined {
   if (worst?.consequence === undefined) return undefined;
-  return `${triggerTexts[worst.trigger]}, ${consequenceTexts[worst.consequence]}: see ${worst.caseId}.`;
+  return `${harmText(worst.trigger, worst.consequence)}: see ${worst.caseId}.`;
 }
 
 /** For example `3 failures in 2 cases`; empty where only played clients have failed. */
@@ -101,7 +104,7 @@ export function effectText({
   if (what.endsWith('.')) return `${what}${blocked}`;
   const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger !== 'ordinary');
   const who = cells.length > 0 ? ` It breaks ${cellsText(cells)}.` : isTold ? '' : ` Affects ${affects}.`;
-  return `${triggerTexts[trigger]}, ${what}.${who}${blocked}`;
+  return `${harmText(trigger, consequence)}.${who}${blocked}`;
 }
 
 /** For example `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */

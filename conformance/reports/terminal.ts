@@ -16,7 +16,8 @@ import { harmless, harmlessLines } from '../wire/harmless.ts';
 import { frequencyText, repeatedPasses, repeatedTitle } from './attempts-text.ts';
 import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';
 import { durabilityOf } from './durability.ts';
-import { linesOf, timesText } from './finding-text.ts';
+import { failuresOf } from './failures.ts';
+import { harmText, linesOf, timesText } from './finding-text.ts';
 import { type Findable, type Finding, findingsOf } from './findings.ts';
 
 /** Where the text goes. */
@@ -48,7 +49,7 @@ const colourOf = (verdict: Verdict): keyof typeof codes => {
 };
 
 const [liveLineMs, logLineMs] = [100, 15_000];
-/** Each further failure gets one line. */
+/** Each further failure gets one line, unless it is the first of a serious entry. */
 const detailedFailures = 10;
 const failures: readonly Verdict[] = ['fail', 'crash', 'timeout'];
 
@@ -65,6 +66,7 @@ export class Progress {
   readonly #printed = new Set<string>();
   /** Each is printed for the first case that leaves it out. */
   readonly #leftOut = new Set<string>();
+  readonly #seriousEntries = new Set<string>();
   readonly #showsFailures: boolean;
 
   /** `argv` is the command line of the run; the commands that repeat a case take flags from it. */
@@ -77,6 +79,10 @@ export class Progress {
   note(line: string): void {
     this.#clear();
     this.#screen.write(`${harmlessLines(line)}\n`);
+  }
+
+  played(cells: readonly ClientCell[]): void {
+    if (this.#showsFailures) this.#screen.write(clientsText(cells, this.#screen, lastNotes));
   }
 
   started(name: string): void {
@@ -139,12 +145,33 @@ export class Progress {
     const broken = result.checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');
     const violated = [...new Set(broken.map(({ req }) => req))].join(', ');
     const key = `${result.caseId} ${result.verdict} ${violated}`;
-    if (this.#printed.has(key)) return '';
-    if (this.#printed.add(key).size > detailedFailures) return `${head}${violated && `: ${violated}`}\n`;
+    const serious = this.#newSeriousEntries(result);
+    if (this.#printed.has(key) && serious === '') return '';
+    if (this.#printed.add(key).size > detailedFailures && serious === '')
+      return `${head}${violated && `: ${violated}`}\n`;
     const all = broken.map((check) => `  ${check.req}: ${harmlessLines(check.message)}\n`);
     const lines = [...new Set(all)].slice(0, 4);
     const reason = broken.length === 0 && result.reason ? `  ${harmlessLines(result.reason)}\n` : '';
-    return `${head}\n${lines.join('')}${reason}${paint(this.#screen, 'grey', `  ${repeatCommand(result.repro.command, this.#argv)}\n`)}`;
+    return `${head}\n${lines.join('')}${reason}${serious}${paint(this.#screen, 'grey', `  ${repeatCommand(result.repro.command, this.#argv)}\n`)}`;
+  }
+
+  /** Lost or wrong records and crashes, each when a case first shows it. */
+  #newSeriousEntries(result: CaseResult): string {
+    const texts = failuresOf(result, () => []).flatMap((failure) => {
+      const { key, trigger, consequence, action } = failure;
+      const isSerious =
+        trigger !== 'invalid' &&
+        (consequence === 'lost' || consequence === 'records' || consequence === 'crash');
+      if (!isSerious || this.#seriousEntries.has(`${key} ${consequence}`)) return [];
+      this.#seriousEntries.add(`${key} ${consequence}`);
+      return paragraph(
+        harmless(`${harmText(trigger, consequence)}. ${action}.`),
+        this.#screen,
+        '  Serious: ',
+        4,
+      );
+    });
+    return texts.join('');
   }
 
   #clear(): void {

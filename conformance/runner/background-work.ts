@@ -62,7 +62,7 @@ const unstated = (definition: CaseDefinition, { waits = {} }: Offers): Backgroun
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
 /** By how much the stated times extend the time limit of the case. */
-export function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
+function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
   const { destructive = false, nodes = 1 } = definition;
   const failoversMs = destructive && nodes > 1 ? mostFailovers * (waits.failoverMs ?? 0) : 0;
   return workOf(definition).reduce(
@@ -70,3 +70,8 @@ export function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers):
     failoversMs,
   );
 }
+
+const caseLimitMs = 180_000;
+
+export const timeLimitOf = (definition: CaseDefinition, subject: Offers, timeoutScale: number): number =>
+  (caseLimitMs + waitingMsOf(definition, subject)) * Math.max(1, timeoutScale);

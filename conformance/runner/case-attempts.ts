@@ -4,7 +4,7 @@ import type { Ending } from '../driver/endings.ts';
 import type { Session } from '../driver/session.ts';
 import { answeredKinds } from '../driver/stalls.ts';
 import { DataAttempt } from './acknowledged/data-attempt.ts';
-import { waitingMsOf } from './background-work.ts';
+import { timeLimitOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import { isViolation } from './checks.ts';
 import type { ClusterHost } from './cluster-host.ts';
@@ -19,8 +19,6 @@ import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
 import type { Participant } from './shared-faults.ts';
 import { judgeExecution } from './unusable-answers.ts';
-
-const caseLimitMs = 180_000;
 
 /** One case with one combination of axis values. */
 export interface Planned {
@@ -155,7 +153,7 @@ export class CaseAttempts {
       loss: () => host.loss,
       debugging: options.debugging?.(host.subject),
       afterCase: data.afterCase,
-      limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, options.timeoutScale),
+      limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),
     });
     return { executed, recorder, data };
   }

@@ -1,6 +1,7 @@
 /** Goal: a run says by time how far it is, and counts only failures as failed. Method: a fake clock. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { Progress } from '../reports/terminal.ts';
+import { checked } from '../self/made-results.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -18,6 +19,8 @@ function shown(isTTY: boolean, limitMs?: number): string[] {
       axes: { as: verdict },
       verdict,
       checks: [],
+      reqs: [],
+      evidence: [],
       repro: { command: '' },
     });
   }
@@ -40,4 +43,23 @@ test('a terminal gets one line that is written again every second', () => {
 
 test('the estimate is at most the time limit of the remaining case', () => {
   expect(shown(true, 60_000).at(-1)).toContain('about 60 s left');
+});
+
+test('a loss gets its details once, also after many small failures', () => {
+  const written: string[] = [];
+  const progress = new Progress({
+    write: (text) => written.push(text),
+    isTTY: false,
+    colour: false,
+    columns: 200,
+  });
+  for (let at = 0; at < 14; at++)
+    progress.judged(
+      checked((check) => check('GUA-014', 0, 'x', at < 12 ? 'detail' : 'lost-records').equals(1), {
+        id: `a/${at}`,
+      }),
+    );
+  expect(written.filter((text) => text.includes('Serious'))).toEqual([
+    expect.stringMatching(/^fail a\/12\n.*acknowledged records are lost.*--select/s),
+  ]);
 });

@@ -69,6 +69,15 @@ test.each([
   expect(differences.progress.hold).toEqual([]);
 });
 
+test('diff tells a failure that a fix has uncovered from one that it has caused', () => {
+  const result = (holds) =>
+    checked((check) => Object.entries(holds).map(([id, held]) => check(id, held).equals(true)));
+  const now = report(result({ 'FET-004': true, 'GRP-007': false }));
+  const kinds = (holds) => differencesOf(report(result(holds)), now).failures.map(({ kind }) => kind);
+  expect(kinds({ 'FET-004': false })).toEqual(['gone', 'uncovered']);
+  expect(kinds({ 'FET-004': false, 'GRP-007': true })).toEqual(['gone', 'new']);
+});
+
 test('a promised state that is reached is fixed, although the case then meets another fault', () => {
   const waited = (requirement, times) =>
     ended(

@@ -7,7 +7,7 @@
 import { isAboutData, isHarmless } from '../../driver/consequences.ts';
 import { type Consequence, consequences } from '../../driver/meaning.ts';
 import { checkName, requirementIn } from '../../runner/check-names.ts';
-import { consequenceOfCheck, isCutShort, isViolation } from '../../runner/checks.ts';
+import { consequenceOfCheck, isCutShort } from '../../runner/checks.ts';
 import type { CaseResult, CheckResult } from '../../runner/result.ts';
 
 /** The worst consequence of each failed check, by its name. */
@@ -57,8 +57,19 @@ const hasPassed = ({ verdict }: CaseResult): boolean => verdict === 'pass' || ve
 
 /** The names that hold in this result. */
 export function holding(names: readonly string[], result: CaseResult): string[] {
-  const failed = failedChecksOf(result, result.checks.filter(isViolation));
-  return names.filter((name) => !(name in failed) && (hasPassed(result) || name in (result.held ?? {})));
+  const { checks, ending, held = {} } = result;
+  const failed = failedChecksOf(
+    result,
+    checks.filter(({ diag }) => diag !== 'held'),
+  );
+  // The checks of acknowledged data, and those of earlier releases, hold without names.
+  const named = new Set(Object.keys(held).map(requirementIn));
+  const whole = checks
+    .filter(({ req, verdict }) => verdict === 'pass' && !ending && !named.has(req))
+    .map(({ req }) => req);
+  return names.filter(
+    (name) => !(name in failed) && (hasPassed(result) || name in held || whole.includes(requirementIn(name))),
+  );
 }
 
 export function progressOf(before: FailedChecks, now: CaseResult): CheckProgress {

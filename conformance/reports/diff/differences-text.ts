@@ -18,6 +18,7 @@ export function differencesText(
     `${count('changed')} with a changed cause`,
     `${count('gone')} gone`,
     ...(count('better') > 0 ? [`${count('better')} partly fixed`] : []),
+    ...(count('uncovered') > 0 ? [`${count('uncovered')} uncovered by a fix`] : []),
     ...(undecided > 0 ? [`${undecided} undecided`] : []),
   ];
   const ids: readonly string[] = requirementIds;

@@ -5,6 +5,7 @@
  */
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
+import { stateOf } from '../../runner/summary.ts';
 import { type FoundFailure, failuresOf, hasDiagnosis, isOfVerdict } from '../baseline/diagnoses.ts';
 import {
   type CheckProgress,
@@ -23,9 +24,10 @@ import { fixedRequirements } from '../fixed-and-new.ts';
 
 /**
  * `better`: some failed checks hold now, and none is worse. `alike`: the same checks fail in another way that is no worse.
+ * `uncovered`: after a fix the case reaches further checks, which fail.
  * `undecided`: the case has no result now or ends before the checks, so the failure may still be there.
  */
-export type DifferenceKind = 'new' | 'changed' | 'better' | 'alike' | 'gone' | 'undecided';
+export type DifferenceKind = 'new' | 'changed' | 'better' | 'alike' | 'uncovered' | 'gone' | 'undecided';
 
 /** How one case differs for one requirement. */
 export interface Difference {
@@ -110,7 +112,9 @@ function compared(name: string, ofRun: CheckProgress, before?: CaseResult, now?:
     const [was, is] = [codesOf(some), codesOf(others)];
     const texts = { ...(was === '' ? {} : { before: was }), ...(is === '' ? {} : { now: is }) };
     const common = { requirement, case: name, ...texts };
-    if (before === undefined || was === '') return [{ kind: 'new', ...common }];
+    if (before === undefined) return [{ kind: 'new', ...common }];
+    if (was === '')
+      return [{ kind: isUncovered(requirement, before, now!) ? 'uncovered' : 'new', ...common }];
     if (now === undefined || !hasResult(now))
       return areAlike(some, others) ? [] : [{ kind: 'undecided', ...common }];
     const change = changeOf(
@@ -121,6 +125,18 @@ function compared(name: string, ofRun: CheckProgress, before?: CaseResult, now?:
     );
     return change ? [{ ...change, ...common }] : [];
   });
+}
+
+/** Whether a fix has let the case reach the failed checks of this requirement. Lost or wrong records are always new. */
+function isUncovered(requirement: string, before: CaseResult, now: CaseResult): boolean {
+  const failed = ofRequirement(failedChecksOf(now), requirement);
+  return (
+    now.verdict === 'fail' &&
+    progressOf(failedChecksOf(before), now).hold.length > 0 &&
+    stateOf(requirement, [before]) !== 'covered-pass' &&
+    holding(Object.keys(failed), before).length === 0 &&
+    !harmsRecordsAnew([], failed)
+  );
 }
 
 interface Side {
@@ -151,7 +167,8 @@ function changeOf(
   const isNoWorse = (failure: FoundFailure): boolean =>
     before.failures.some((each) => hasDiagnosis(each, failure)) ||
     (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun));
-  return { kind: isRated(before.result) && now.failures.every(isNoWorse) ? 'alike' : 'changed', ...fixed };
+  if (isRated(before.result) && now.failures.every(isNoWorse)) return { kind: 'alike', ...fixed };
+  return { kind: isUncovered(requirement, before.result, now.result) ? 'uncovered' : 'changed', ...fixed };
 }
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */

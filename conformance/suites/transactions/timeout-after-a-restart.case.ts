@@ -53,6 +53,10 @@ export default defineCase({
       untestable('the requests took longer than the timeout');
     await restart();
     await expectCommitted('a restart and the timeout', ['behind it']);
+    const { batches } = await client.fetch(topic, 0, 2n);
+    expect
+      .undeclared('MARK-001', batches[0]?.control ?? false, 'whether a marker follows the two records')
+      .equals(true);
 
     await append('after the abort');
     await restart();
