@@ -23,7 +23,7 @@ const long = [
   'tests/group-clients/members.test.ts',
   'tests/package/installed-package.test.ts',
   'tests/replication/replication.test.ts',
-  'tests/subjects/{equal-nodes,example-cluster,limited}.test.ts',
+  'tests/subjects/{equal-nodes,example-cluster,limited,many-faults}.test.ts',
   'tests/subjects/{clients,leftovers,library,mutants,seen-once,several-brokers}.test.ts',
   'tools/mutants/score/known-bugs.test.ts',
 ];

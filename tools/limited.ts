@@ -1,25 +1,28 @@
 /** `npm run limited`: checks the verdicts on limited brokers. The exit code is 1 if one of them has a problem. */
+
 import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
-import {
-  drawableLimitations,
-  drawLimitations,
-  limitationForms,
-  limitationNamed,
-} from '../conformance/self/limited/catalogue.ts';
+import { drawLimitations, limitationForms, limitationNamed } from '../conformance/self/limited/catalogue.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { usesOf } from './mutants/limited/case-uses.ts';
 import { checkLimited } from './mutants/limited/check-limited.ts';
+import { expectedVerdicts, writeCorrections } from './mutants/limited/expected-verdicts.ts';
+import { runnableCases } from './mutants/limited/limited-run.ts';
+import { drawOf, tryDraw } from './mutants/limited/many-faults.ts';
 
-const help = `Runs cases on the reference with limitations, and reports false failures, needless silence and lost power.
+const help = `Runs cases on the reference with limitations, and reports false failures, needless silence, lost power
+and stale ids in tools/mutants/limited/expected-verdicts.json.
 
   npm run limited -- --seed 100 --count 50    the combinations of seeds 100 to 149 (by default 1 to 10)
   npm run limited -- --alone                  each limitation alone
   npm run limited -- --only hides:DeleteTopics,other-ids    this combination; may be repeated
+  npm run limited -- --many-faults --count 100    draws of ten small faults and one serious mutant: 90 % must show
+                                              it as new among the first three entries, and none a loss without it
 
   --cases 4      of the cases that each limitation touches, so many run
   --mutants 1    the mutants for each combination
   --brokers 3    for cases that need only one broker; by default 3 for odd seeds and 1 for even ones
+  --write        corrects the lists of single limitations; read the difference before you commit it
 
 The first run records what each case uses in .ktck/limited-uses.json.
 `;
@@ -29,45 +32,81 @@ const { values } = flagsOf(help, {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '10' },
     alone: { type: 'boolean', default: false },
+    'many-faults': { type: 'boolean', default: false },
+    write: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true },
-    cases: { type: 'string', default: '4' },
-    mutants: { type: 'string', default: '1' },
+    cases: { type: 'string' },
+    mutants: { type: 'string' },
     brokers: { type: 'string' },
   },
 });
 const firstSeed = wholeNumber(help, 'seed', values.seed);
 const sizes = {
-  cases: wholeNumber(help, 'cases', values.cases, 0),
-  mutants: wholeNumber(help, 'mutants', values.mutants, 0),
+  cases: wholeNumber(help, 'cases', values.cases ?? '4', 0),
+  mutants: wholeNumber(help, 'mutants', values.mutants ?? '1', 0),
 };
 const fixedBrokers = values.brokers === undefined ? undefined : wholeNumber(help, 'brokers', values.brokers);
+const brokersOf = (seed: number): number => fixedBrokers ?? (seed % 2 === 1 ? 3 : 1);
+const seeds = Array.from({ length: wholeNumber(help, 'count', values.count) }, (_, at) => firstSeed + at);
+const listed = Object.keys(expectedVerdicts);
 const combinations =
-  (values.alone ? drawableLimitations : values.only)?.map((names) => names.split(',')) ??
-  Array.from({ length: wholeNumber(help, 'count', values.count) }, (_, at) =>
-    drawLimitations(firstSeed + at),
-  );
+  (values.alone ? listed : values.only)?.map((names) => names.split(',')) ??
+  seeds.map((seed) => drawLimitations(seed, listed));
 const unknown = combinations.flat().find((name) => !limitationNamed(name));
 if (unknown !== undefined)
   refuse(help, `There is no limitation "${unknown}"; choose from ${limitationForms.join(', ')}.`);
+if (values['many-faults'] && (values.alone || values.only || values.write || values.cases || values.mutants))
+  refuse(help, '--many-faults takes only --seed, --count and --brokers.');
+if (values.write && combinations.some(({ length }) => length > 1))
+  refuse(help, '--write needs --alone, or --only with one limitation.');
 
-const uses = await usesOf(await loadSuite(), '.ktck/limited-uses.json');
-const allMutants = await loadMutants();
-let sound = 0;
-for (const [at, names] of combinations.entries()) {
-  const seed = firstSeed + at;
-  const brokers = fixedBrokers ?? (seed % 2 === 1 ? 3 : 1);
-  const { problems, cases, leftOut, exceptions, mutants } = await checkLimited(
-    { names, brokers },
-    uses,
-    allMutants,
-    {
-      seed,
-      ...sizes,
-    },
-  );
-  const heading = `--seed ${seed} --brokers ${brokers} --only ${names}: ${cases} cases, ${leftOut} left out, ${exceptions} known silences, ${mutants} mutants`;
-  process.stdout.write(`${[heading, ...problems].join('\n  ')}\n`);
-  if (problems.length === 0) sound++;
+const tell = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n  ')}\n`);
+
+async function checkCombinations(): Promise<boolean> {
+  const uses = await usesOf(await loadSuite(), '.ktck/limited-uses.json');
+  const allMutants = await loadMutants();
+  let sound = 0;
+  for (const [at, names] of combinations.entries()) {
+    const seed = firstSeed + at;
+    const brokers = brokersOf(seed);
+    const { problems, corrections, cases, leftOut, mutants } = await checkLimited(
+      { names, brokers },
+      uses,
+      allMutants,
+      { seed, ...sizes },
+    );
+    tell(
+      `--seed ${seed} --brokers ${brokers} --only ${names}: ${cases} cases, ${leftOut} left out, ${mutants} mutants`,
+      ...problems,
+    );
+    if (values.write) writeCorrections(names[0]!, corrections);
+    if (problems.length === 0) sound++;
+  }
+  tell(`${sound} of ${combinations.length} limited brokers have no problem in their sample.`);
+  return sound === combinations.length;
 }
-process.stdout.write(`${sound} of ${combinations.length} limited brokers have no problem in their sample.\n`);
-process.exitCode = sound === combinations.length ? 0 : 1;
+
+async function checkManyFaults(): Promise<boolean> {
+  const [cases, mutants] = [await runnableCases(await loadSuite()), await loadMutants()];
+  let [shown, withLoss] = [0, 0];
+  for (const seed of seeds) {
+    const draw = drawOf(seed, brokersOf(seed), cases, mutants);
+    const { place, entries, miss, falseLosses } = await tryDraw(draw);
+    const problems = [
+      ...(miss ? [`hidden: ${miss}`] : []),
+      ...falseLosses.map((loss) => `false loss: ${loss}`),
+    ];
+    tell(
+      `--many-faults --seed ${seed} --count 1 --brokers ${draw.brokers}: ${draw.mutant.id} is ${place ? `entry ${place}` : 'in none'} of ${entries}`,
+      ...(problems.length > 0 ? [...problems, `with ${draw.names}`] : []),
+    );
+    if (!miss) shown++;
+    if (falseLosses.length > 0) withLoss++;
+  }
+  tell(
+    `${shown} of ${seeds.length} draws show the mutant as new among the first three entries; ${withLoss} report a loss without it.`,
+  );
+  return shown >= 0.9 * seeds.length && withLoss === 0;
+}
+
+process.exitCode = (await (values['many-faults'] ? checkManyFaults() : checkCombinations())) ? 0 : 1;

@@ -64,7 +64,7 @@ export const endingCauses = {
     'not-repeated',
     // Data that was acknowledged could not be read back.
     'not-read',
-    // A full disk or a blocked runner explains its failure.
+    // A full disk or a blocked runner explains its failure, or a connection took too long.
     'machine',
   ],
   gone: ['node-gone', 'stopped-serving'],

@@ -127,5 +127,9 @@ async function operationFailed(error: OperationFailed, run: CaseRun): Promise<Ou
     return { ending: { kind: 'gone', how: 'crash', message } };
   }
   const ending = await silenceEnding(run, error.message);
+  if (!ending && error.error.code === 'CONNECTION_SLOW') {
+    const reason = `${error.error.message}; the subject or the machine was too busy to accept it`;
+    return { ending: { kind: 'inconclusive', cause: 'machine', reason } };
+  }
   return ending ? { ending } : { fault: { of: 'harness', message: error.message } };
 }

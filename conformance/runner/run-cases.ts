@@ -171,6 +171,8 @@ export class CaseRunner {
       const found = await runAndKeep(queue.shift()!, job);
       if (!found.needsFullWaits && failedSlowly(found.definition, found.result, host.session))
         await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await runAndKeep(each, job)));
+      // A broker that was too busy to accept a connection may stay so.
+      isSpoiled ||= found.result.ending?.cause === 'machine';
       isSpoiled ||=
         found.definition.destructive === true && (found.leavesFault || mayHaveEndedEarly(found.result));
     };

@@ -2,9 +2,11 @@
  * Goal    cases share faults, waits overlap, and several clusters run at once, without a change of any verdict.
  * Method  a subject that notes its operations, and cases that can only end if they run at the same time.
  */
+
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
+import { OperationFailed } from '../driver/endings.ts';
 import type { Subject } from '../driver/operations.ts';
 import { preparation, promised } from '../driver/waits.ts';
 import { crashingSubject } from '../self/crashing.ts';
@@ -72,6 +74,18 @@ test('cases that need the same restart share it', async () => {
   const cases = [restarts('a', ['clean']), restarts('b', ['clean', 'kill']), restarts('c', ['clean'])];
   expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass', 'c pass']);
   expect(log).toEqual(['cluster', 'clean', 'start', 'kill', 'start']);
+});
+
+test('a connection that takes too long is no fault of the adapter, and a new cluster follows', async () => {
+  const log: string[] = [];
+  const slow = new OperationFailed('wire.open', {
+    code: 'CONNECTION_SLOW',
+    definite: true,
+    message: 'no connection',
+  });
+  const cases = [make('a', () => Promise.reject(slow)), make('b', async () => String(log.push('b')))];
+  expect(await verdictsOf(noting(log), cases, { jobs: 1 })).toEqual(['a inconclusive', 'b pass']);
+  expect(log.slice(0, 3)).toEqual(['cluster', 'cluster', 'b']);
 });
 
 test('with one job each case has its own cluster', async () => {

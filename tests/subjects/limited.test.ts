@@ -2,6 +2,7 @@
  * Goal    a broker that is unfinished, or different on purpose, gets true verdicts.
  * Method  examples on `builtin:limited`, and a small sample of `npm run limited`.
  */
+
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -12,6 +13,7 @@ import { drawLimitations } from '../../conformance/self/limited/catalogue.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
+import { expectedVerdicts } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -129,7 +131,10 @@ test('seeded combinations have no false failure, needless silence or lost power'
   ];
   const uses = await usesOf(await loadCases(ids));
   for (const seed of [1, 2, 3, 4]) {
-    const broker = { names: drawLimitations(seed), brokers: seed % 2 === 1 ? 3 : 1 };
+    const broker = {
+      names: drawLimitations(seed, Object.keys(expectedVerdicts)),
+      brokers: seed % 2 === 1 ? 3 : 1,
+    };
     const { problems } = await checkLimited(broker, uses, await loadMutants(), {
       seed,
       cases: 2,
@@ -142,7 +147,7 @@ test('seeded combinations have no false failure, needless silence or lost power'
 test('the check reports each kind of problem', limits, async () => {
   const [sound] = await loadCases(['produce/invalid-acks']);
   const mutants = (await loadMutants()).filter(({ id }) => id === 'PRD-002-a');
-  const problemsWith = async (withoutApi): Promise<string> => {
+  const problemsWith = async (withoutApi, lists = {}): Promise<string> => {
     const faulty = defineCase({
       ...sound!,
       minEvidence: {},
@@ -154,7 +159,13 @@ test('the check reports each kind of problem', limits, async () => {
     });
     const broker = { names: ['hides:ListGroups'], brokers: 1 };
     return (
-      await checkLimited(broker, await usesOf([faulty]), mutants, { seed: 1, cases: 1, mutants: 1 })
+      await checkLimited(
+        broker,
+        await usesOf([faulty]),
+        mutants,
+        { seed: 1, cases: 1, mutants: 1 },
+        { 'hides:ListGroups': lists },
+      )
     ).problems.join();
   };
   const checking = (value: boolean) => (context) => {
@@ -163,4 +174,7 @@ test('the check reports each kind of problem', limits, async () => {
   expect(await problemsWith(checking(false))).toMatch(/^false failure: PRD-002/);
   expect(await problemsWith((context) => context.untestable('no'))).toMatch(/^needless silence: PRD-002/);
   expect(await problemsWith(checking(true))).toMatch(/^lost power: .* PRD-002-a/);
+  expect(await problemsWith((context) => context.untestable('no'), { silent: sound!.checks })).toBe('');
+  for (const list of ['silent', 'violated'])
+    expect(await problemsWith(checking(true), { [list]: ['PRD-002'] })).toMatch(/^stale id: PRD-002/);
 });

@@ -2,16 +2,13 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
-import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { rowsOf } from '../../../conformance/driver/destinations.ts';
 import type { Sent } from '../../../conformance/driver/refusals.ts';
-import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { stateOf } from '../../../conformance/runner/summary.ts';
-import { withLimitations } from '../../../conformance/self/limited/limited-subject.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { briefly, claimsOf, type LimitedBroker, runLimited, versionsOf } from './limited-run.ts';
+import { briefly, type LimitedBroker, runLimited, runnableCases, versionsOf } from './limited-run.ts';
 
 interface Use {
   readonly versions: Record<string, number[]>;
@@ -26,13 +23,10 @@ export interface UsingCase extends Use {
 
 /** Runs the cases that apply. With `cacheFile` a case runs again only when its definition has changed. */
 export async function usesOf(cases: readonly CaseDefinition[], cacheFile?: string): Promise<UsingCase[]> {
-  const claims = claimsOf([]);
-  const subject = withLimitations(await openSimulated(claims), []);
   const cache: Record<string, Use> =
     cacheFile && existsSync(cacheFile) ? JSON.parse(readFileSync(cacheFile, 'utf8')) : {};
   const found: UsingCase[] = [];
-  for (const definition of cases) {
-    if (definition.isDrawn || refusalOf(definition, subject, { ...claims, allowCrash: false })) continue;
+  for (const definition of await runnableCases(cases)) {
     const key = digest(`${JSON.stringify(definition)}${definition.run}`);
     cache[key] ??= await useOf(definition);
     if (cache[key].verdicts.length > 0) found.push({ definition, ...cache[key] });

@@ -1,8 +1,9 @@
 /**
  * Checks the verdicts on one limited broker:
  *   no false failure      only a requirement fails that a limitation violates, as one entry, and no case is inconclusive;
- *   no needless silence   a requirement keeps a verdict, from any case, unless it needs what is missing;
- *   no lost power         a case that still passes a requirement fails on its mutant.
+ *   no needless silence   a requirement keeps a verdict, from any case, unless it is listed;
+ *   no lost power         a case that still passes a requirement fails on its mutant;
+ *   no stale id           a limitation alone has each effect that expected-verdicts.json lists for it.
  */
 import type { Mutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
@@ -16,8 +17,7 @@ import { isEnforced } from '../../../conformance/runner/verdicts.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';
 import { touches, type UsingCase } from './case-uses.ts';
-import { disables, needsMissing, violates } from './expected-verdicts.ts';
-import { isKnownSilence } from './known-silences.ts';
+import { type Correction, expectedVerdicts, type List } from './expected-verdicts.ts';
 import { briefly, claimsOf, type LimitedBroker, runLimited, versionsOf } from './limited-run.ts';
 
 export interface Sample {
@@ -27,24 +27,43 @@ export interface Sample {
   readonly mutants: number;
 }
 
+interface Problem {
+  readonly text: string;
+  readonly correction?: Correction;
+}
+
 export interface Checked {
   readonly problems: readonly string[];
+  /** The changes of the lists that would accept them. */
+  readonly corrections: readonly Correction[];
   readonly cases: number;
   /** Cases that a limitation touches, and that are not in the sample. */
   readonly leftOut: number;
-  /** Requirements without a verdict in the sample that known-silences.ts lists. */
-  readonly exceptions: number;
   readonly mutants: number;
+}
+
+/** One limited broker, with the results of the cases that have run on it. */
+interface Trial {
+  readonly broker: LimitedBroker;
+  readonly all: readonly UsingCase[];
+  readonly results: CaseResult[];
+  /** The cases that have run with all their axis values. */
+  readonly whole: Set<UsingCase>;
+  listed(list: List): string[];
 }
 
 const hasVerdict = (id: string, results: readonly CaseResult[]): boolean =>
   stateOf(id, results).startsWith('covered');
+
+const isViolated = (id: string, results: readonly CaseResult[]): boolean =>
+  results.some(({ checks }) => checks.some((check) => isViolation(check) && check.req === id));
 
 export async function checkLimited(
   broker: LimitedBroker,
   all: readonly UsingCase[],
   allMutants: readonly Mutant[],
   sample: Sample,
+  expected = expectedVerdicts,
 ): Promise<Checked> {
   const lot = (id: string): string => digest(`${sample.seed} ${broker.names} ${id}`);
   const shuffled = all.toSorted((a, b) => (lot(a.definition.id) < lot(b.definition.id) ? -1 : 1));
@@ -57,84 +76,126 @@ export async function checkLimited(
   const results: CaseResult[] = [];
   for (const { definition } of chosen)
     results.push(...(await runLimited(broker, briefly(definition, broker.names))));
+  const whole = new Set([...chosen].filter(({ definition }) => !definition.axes));
+  const listed = (list: List): string[] => broker.names.flatMap((name) => expected[name]?.[list] ?? []);
+  const trial: Trial = { broker, all, results, whole, listed };
 
-  const problems: string[] = [];
-  let exceptions = 0;
-  for (const id of new Set([...chosen, ...refused].flatMap(({ verdicts }) => verdicts))) {
-    if (hasVerdict(id, results) || !isOwed(broker, id)) continue;
-    const cases = all.filter(({ verdicts }) => verdicts.includes(id));
-    if (cases.some((each) => !broker.names.some((name) => touches(name, each, broker)))) continue;
-    if (broker.names.some((name) => isKnownSilence(name, id))) exceptions++;
-    else problems.push(...(await silenceOf(broker, id, cases, results)));
-  }
-  problems.push(...results.flatMap((result) => falseFailures(broker, result)), ...splitEntries(results));
-
+  const problems = showsAllEffects(broker) ? await staleIds(trial) : [];
+  for (const id of new Set([...chosen, ...refused].flatMap(({ verdicts }) => verdicts)))
+    problems.push(...(await needlessSilence(trial, id)));
+  problems.push(...results.flatMap((result) => falseFailures(trial, result)), ...splitEntries(results));
   const mutants = allMutants
-    .filter(({ requirement, killedBy, release, mode }) => {
-      const own = results.filter(({ caseId, verdict }) => caseId === killedBy && verdict === 'pass');
-      return (
-        !release && !mode && hasVerdict(requirement, own) && isOwed(broker, requirement as RequirementId)
-      );
-    })
-    .filter(({ id }) => !broker.names.some((name) => disables(name, id)))
+    .filter((mutant) => isTested(trial, mutant))
     .sort((a, b) => (lot(a.id) < lot(b.id) ? -1 : 1))
     .slice(0, sample.mutants);
-  for (const mutant of mutants) problems.push(...(await lostPower(broker, mutant, all)));
-  const leftOut = new Set(touched.flat()).size - refused.size - chosen.size;
+  for (const mutant of mutants) problems.push(...(await lostPower(trial, mutant)));
   return {
-    problems: [...new Set(problems)],
+    problems: [...new Set(problems.map(({ text }) => text))],
+    corrections: problems.flatMap(({ correction }) => correction ?? []),
     cases: chosen.size,
-    leftOut,
-    exceptions,
+    leftOut: new Set(touched.flat()).size - refused.size - chosen.size,
     mutants: mutants.length,
   };
 }
 
+/** A further limitation may hide an effect, and a single broker has nothing to place. */
+const showsAllEffects = ({ names, brokers }: LimitedBroker): boolean =>
+  names.length === 1 && (brokers >= 3 || names[0]!.includes(':'));
+
 const isRefused = ({ names }: LimitedBroker, { definition }: UsingCase): boolean =>
   missingApi(definition.apis ?? {}, { common: (api) => versionsOf(names, api) }) !== undefined;
 
-const isOwed = ({ names }: LimitedBroker, id: RequirementId): boolean =>
-  isEnforced(requirements[id], claimsOf(names)) && !names.some((name) => needsMissing(name, id));
+const isTouched = (broker: LimitedBroker, each: UsingCase): boolean =>
+  broker.names.some((name) => touches(name, each, broker));
 
-function falseFailures({ names }: LimitedBroker, result: CaseResult): string[] {
+const casesOf = ({ all }: Trial, id: string): UsingCase[] =>
+  all.filter(({ verdicts }) => verdicts.includes(id as RequirementId));
+
+const isOwed = ({ broker, listed }: Trial, id: RequirementId): boolean =>
+  isEnforced(requirements[id], claimsOf(broker.names)) &&
+  ![...listed('silent'), ...listed('violated')].includes(id);
+
+function isTested(trial: Trial, { requirement, killedBy, release, mode }: Mutant): boolean {
+  const own = trial.results.filter(({ caseId, verdict }) => caseId === killedBy && verdict === 'pass');
+  return !release && !mode && hasVerdict(requirement, own) && isOwed(trial, requirement as RequirementId);
+}
+
+/** Runs further cases of the requirement, with all their axis values, until the results show this. */
+async function shows(trial: Trial, id: string, isShown: typeof hasVerdict): Promise<boolean> {
+  const { broker, results, whole } = trial;
+  for (const each of casesOf(trial, id)) {
+    if (isShown(id, results)) break;
+    if (whole.has(each) || isRefused(broker, each) || !isTouched(broker, each)) continue;
+    if (each.definition.axes)
+      results.push(...(await runLimited(broker, briefly(each.definition, broker.names))));
+    if (isShown(id, results)) break;
+    whole.add(each);
+    results.push(...(await runLimited(broker, each.definition)));
+  }
+  return isShown(id, results);
+}
+
+const keepsVerdict = async (trial: Trial, id: string): Promise<boolean> =>
+  casesOf(trial, id).some((each) => !isTouched(trial.broker, each)) || (await shows(trial, id, hasVerdict));
+
+const stale = (list: List, id: string): Problem => ({
+  text: `stale id: ${id} does not belong under "${list}"`,
+  correction: { list, id, isStale: true },
+});
+
+async function staleIds(trial: Trial): Promise<Problem[]> {
+  const problems: Problem[] = [];
+  for (const id of trial.listed('silent'))
+    if (await keepsVerdict(trial, id)) problems.push(stale('silent', id));
+  for (const id of trial.listed('violated'))
+    if (casesOf(trial, id).length > 0 && !(await shows(trial, id, isViolated)))
+      problems.push(stale('violated', id));
+  return problems;
+}
+
+async function needlessSilence(trial: Trial, id: RequirementId): Promise<Problem[]> {
+  if (!isOwed(trial, id) || (await keepsVerdict(trial, id)) || (await isSilencedInParts(trial, id)))
+    return [];
+  const caseId = casesOf(trial, id)[0]!.definition.id;
+  const reason = trial.results.find((result) => result.caseId === caseId)?.reason ?? 'not checked';
+  return [{ text: `needless silence: ${id} in ${caseId}: ${reason}`, correction: { list: 'silent', id } }];
+}
+
+/** Whether one limitation silences some cases of the requirement and another the rest, so that no list has it. */
+async function isSilencedInParts(trial: Trial, id: RequirementId): Promise<boolean> {
+  const { names, brokers } = trial.broker;
+  if (names.length === 1 || casesOf(trial, id).length === 1) return false;
+  for (const name of names) {
+    const alone: Trial = { ...trial, broker: { names: [name], brokers }, results: [], whole: new Set() };
+    if (!(await keepsVerdict(alone, id))) return false;
+  }
+  return true;
+}
+
+function falseFailures({ listed }: Trial, result: CaseResult): Problem[] {
   const { caseId, verdict, checks, reason, claimedNotExercised } = result;
   if (claimedNotExercised || !['pass', 'fail', 'warn', 'inapplicable', 'untestable'].includes(verdict))
-    return [`false failure: ${caseId} is ${verdict}: ${reason}`];
+    return [{ text: `false failure: ${caseId} is ${verdict}: ${reason}` }];
   return checks
     .filter(isViolation)
-    .filter(
-      ({ req, followsFrom = req }) =>
-        !names.some((name) => violates(name, req) || violates(name, followsFrom)),
-    )
+    .filter(({ req, followsFrom }) => !listed('violated').some((id) => id === req || id === followsFrom))
     .slice(0, 1)
-    .map(({ req, message }) => `false failure: ${req} in ${caseId}: ${message}`);
+    .map(({ req, message }) => ({
+      text: `false failure: ${req} in ${caseId}: ${message}`,
+      correction: { list: 'violated', id: req },
+    }));
 }
 
 /** The report must list the failures that follow from a violated requirement under its entry. */
-function splitEntries(cases: readonly CaseResult[]): string[] {
+function splitEntries(cases: readonly CaseResult[]): Problem[] {
   const entries = findingsOf({ cases }).map(({ requirement }) => requirement);
   const entriesOf = (...ids: string[]): number => entries.filter((id) => id && ids.includes(id)).length;
   return cases
     .flatMap(({ checks }) => checks.filter(isViolation))
     .filter(({ req, followsFrom = req }) => entriesOf(req, followsFrom) > 1)
-    .map(({ req, followsFrom = req }) => `false failure: ${followsFrom} has a second entry, for ${req}`);
-}
-
-/** Runs further cases of the requirement, with all their axis values, until one gives a verdict. Adds their results. */
-async function silenceOf(
-  broker: LimitedBroker,
-  id: RequirementId,
-  cases: readonly UsingCase[],
-  results: CaseResult[],
-): Promise<string[]> {
-  for (const { definition } of cases.filter((each) => !isRefused(broker, each))) {
-    if (definition.axes || !results.some(({ caseId }) => caseId === definition.id))
-      results.push(...(await runLimited(broker, definition)));
-    if (hasVerdict(id, results)) return [];
-  }
-  const caseId = cases[0]!.definition.id;
-  const reason = results.find((result) => result.caseId === caseId)?.reason ?? 'not checked';
-  return [`needless silence: ${id} in ${caseId}: ${reason}`];
+    .map(({ req, followsFrom = req }) => ({
+      text: `false failure: ${followsFrom} has a second entry, for ${req}`,
+    }));
 }
 
 /** Some mutants keep a cluster of three brokers from starting. */
@@ -144,16 +205,15 @@ function withoutCluster(error: unknown): CaseResult[] {
 }
 
 /** A mutant counts if its case finds it without the limitations, on the same cluster and under the same profiles. */
-async function lostPower(
-  broker: LimitedBroker,
-  mutant: Mutant,
-  all: readonly UsingCase[],
-): Promise<string[]> {
+async function lostPower({ broker, all, listed }: Trial, mutant: Mutant): Promise<Problem[]> {
   const { definition } = all.find((each) => each.definition.id === mutant.killedBy)!;
   const isFound = async (on: LimitedBroker): Promise<boolean> =>
     (await runLimited(on, definition, { mutant }).catch(withoutCluster)).some((result) =>
       isKill(result, mutant.requirement),
     );
+  if (listed('survivors').includes(mutant.id))
+    return showsAllEffects(broker) && (await isFound(broker)) ? [stale('survivors', mutant.id)] : [];
   if ((await isFound(broker)) || !(await isFound({ ...broker, names: [] }))) return [];
-  return [`lost power: ${definition.id} does not find the mutant ${mutant.id}`];
+  const text = `lost power: ${definition.id} does not find the mutant ${mutant.id}`;
+  return [{ text, correction: { list: 'survivors', id: mutant.id } }];
 }

@@ -5,6 +5,7 @@ import { type Mutant, openMutant } from '../../../adapters/reference/mutant-adap
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { Axis, CaseDefinition } from '../../../conformance/case.ts';
 import { commonRange, specifiedRange, type VersionRange } from '../../../conformance/driver/ranges.ts';
+import { refusalOf } from '../../../conformance/runner/plan.ts';
 import type { CaseResult } from '../../../conformance/runner/result.ts';
 import { Run } from '../../../conformance/runner/run.ts';
 import type { Claims } from '../../../conformance/runner/verdicts.ts';
@@ -30,7 +31,11 @@ export const claimsOf = (names: readonly string[]): Claims => ({
 
 export const versionsOf = (names: readonly string[], api: string): VersionRange | undefined =>
   limitationsOf(names).reduce(
-    (left, { versions }) => commonRange(left, versions?.[api] ?? left),
+    (left, { versions, apis, unserved }) =>
+      commonRange(
+        left,
+        unserved && apis?.includes(api) ? { min: 0, max: unserved.from - 1 } : (versions?.[api] ?? left),
+      ),
     specifiedRange(api, release),
   );
 
@@ -42,6 +47,18 @@ export function briefly(definition: CaseDefinition, names: readonly string[]): C
     return [name, { ...axis, from: Math.max(axis.from ?? 0, highest) }];
   });
   return { ...definition, axes: Object.fromEntries(axes) };
+}
+
+/** The cases that apply to a limited broker, without those that draw long histories. */
+export async function runnableCases(cases: readonly CaseDefinition[]): Promise<CaseDefinition[]> {
+  const claims = claimsOf([]);
+  const subject = withLimitations(await openSimulated(claims), []);
+  return cases.filter(
+    (each) =>
+      !each.isDrawn &&
+      !each.id.startsWith('situations/') &&
+      !refusalOf(each, subject, { ...claims, allowCrash: false }),
+  );
 }
 
 interface Extras {
