@@ -229,11 +229,15 @@ function sampleOf(failures: readonly Failure[]): Finding['sample'] {
 
 const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinary');
 
+/** The first requirement of a case is the one that it is about. */
+const isIncidental = ({ result, requirement }: Failure): number => Number(result?.reqs[0] !== requirement);
+
 /** A played client is simpler than a case, and a case with few requirements simpler than a drawn one. */
 const simplerFirst = (a: Failure, b: Failure): number =>
   needsFault(a) - needsFault(b) ||
   Number(!a.cell) - Number(!b.cell) ||
   Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
+  isIncidental(a) - isIncidental(b) ||
   b.clients.length - a.clients.length ||
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 

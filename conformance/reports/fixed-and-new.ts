@@ -1,7 +1,9 @@
 /** The first lines of a comparison with a baseline or an earlier report: the requirements that are fixed, and the new failures. */
 
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { caseName } from '../runner/case-result.ts';
+import { requirementIn } from '../runner/check-names.ts';
 import { grouped } from '../runner/grouped.ts';
 import { mechanismOf } from '../runner/mechanisms.ts';
 import type { CaseResult } from '../runner/result.ts';
@@ -14,6 +16,14 @@ interface Violation {
   readonly case: string;
 }
 
+/** For a requirement that the case had violated. One that only its preparation checks is absent from a pass. */
+export function holdsAgain(id: string, result: CaseResult): boolean {
+  const isOfPreparation = !result.reqs.includes(id) && !ofAcknowledgedData.some((each) => each === id);
+  if (!isOfPreparation) return stateOf(id, [result]) === 'covered-pass';
+  const hasHeld = Object.keys(result.held ?? {}).some((name) => requirementIn(name) === id);
+  return result.verdict === 'pass' || (hasHeld && result.ending === undefined);
+}
+
 /** The requirements that no result violates, and that hold in each formerly failing case that ran again. */
 export function fixedRequirements(before: readonly Violation[], results: readonly CaseResult[]): string[] {
   const byName = new Map(results.map((result) => [caseName(result.caseId, result.axes), result]));
@@ -22,8 +32,8 @@ export function fixedRequirements(before: readonly Violation[], results: readonl
     const again = violations
       .flatMap((each) => byName.get(each.case) ?? [])
       .filter(({ isDrawn, caseId }) => !isDrawn || mechanismOf(caseId) === 'situations');
-    const holds = (some: readonly CaseResult[]): boolean => stateOf(id, some) === 'covered-pass';
-    return again.length > 0 && again.every((result) => holds([result])) && holds(results) ? [id] : [];
+    const isViolated = ['covered-fail', 'covered-warn'].includes(stateOf(id, results));
+    return again.length > 0 && again.every((result) => holdsAgain(id, result)) && !isViolated ? [id] : [];
   });
 }
 

@@ -45,6 +45,14 @@ test.each([
   );
 });
 
+test.each([
+  ['GUA-064', 'fixed'],
+  ['ACK-002', 'undecided'],
+])('%s, which a passing case does not declare, is %s', (id, state) => {
+  const [entry] = findingsOf({ cases: [result({ [id]: false })] });
+  expect(verificationOf(entry, { cases: [result({ 'FET-004': true })] }).state).toBe(state);
+});
+
 test('takes the quickest case that does not depend on chance, and leaves out entries that do not fit', () => {
   const taking = (durationMs, id, more = {}) => ({ ...result({ [id]: false }), durationMs, ...more });
   const cases = [

@@ -11,10 +11,10 @@ import { isViolation } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
-import { stateOf } from '../runner/summary.ts';
 import { failedChecksOf, progressOf, progressText } from './baseline/named-checks.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import type { Findable, Finding } from './findings.ts';
+import { holdsAgain } from './fixed-and-new.ts';
 
 export interface Verification {
   readonly state: 'fixed' | 'not fixed' | 'undecided';
@@ -78,11 +78,7 @@ function ofCase(sample: NonNullable<Finding['sample']>, cases: readonly CaseResu
   }
   const { verdict, ending, reason = failures[0]?.found ?? 'the check was not reached' } = result;
   const hasEnded = ending === undefined && ['pass', 'warn', 'fail'].includes(verdict);
-  const wasChecked =
-    key !== requirement ||
-    endedBy !== undefined ||
-    (verdict === 'pass' && !result.reqs.includes(key)) ||
-    stateOf(key, [result]) === 'covered-pass';
+  const wasChecked = key !== requirement || endedBy !== undefined || holdsAgain(key, result);
   if (!(hasEnded && wasChecked) && !getsPast(checks, sample.result, result))
     return { state: 'undecided', detail: `${name} (${verdict}): ${reason}` };
   const others = failures.map((each) => each.requirement ?? each.key).join(', ');
