@@ -23,7 +23,13 @@ import { plannedMs, recordedDurations } from '../../conformance/runner/durations
 import { evidenceOf } from '../../conformance/runner/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/header.ts';
 import { endedInTime } from '../../conformance/runner/left-out.ts';
-import { firstOfEachAxis, parsePatterns, selectCases, wantsAxis } from '../../conformance/runner/plan.ts';
+import {
+  firstOfEachAxis,
+  parsePatterns,
+  selectCases,
+  shortFormOf,
+  wantsAxis,
+} from '../../conformance/runner/plan.ts';
 import { mostRequirementsFirst, roundsOf, valuesOf } from '../../conformance/runner/rounds.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
@@ -131,7 +137,7 @@ async function runOnBroker(
   const suite = await (request.few ? loadCases(request.few) : loadSuite());
   const { cases: selected, facts } = chosenCases(suite, request);
   const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
-    all.map((each) =>
+    (request.hasShortForms ? all.map(shortFormOf) : all).map((each) =>
       (typeof request.briefly === 'function' ? request.briefly(each.id) : request.briefly)
         ? firstOfEachAxis(each, release)
         : each,

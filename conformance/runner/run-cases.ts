@@ -44,6 +44,7 @@ export class CaseRunner {
   readonly #parts: RunParts;
   readonly #attempts: CaseAttempts;
   readonly #repetitions: Repetitions;
+  #hasHadWorkload = false;
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -81,17 +82,14 @@ export class CaseRunner {
     await kept.finish();
   }
 
-  /** Marks the last value of each case, which has the newest versions. */
+  /** Marks the last value of each case, which has the newest versions. A run with a time limit has time for one restart. */
   #withWorkload({ session }: ClusterHost, planned: readonly Planned[]): Planned[] {
-    const last = new Set(new Map(planned.map((each) => [each.definition, each])).values());
-    return planned.map((each) => ({
-      ...each,
-      isWorkload:
-        !this.#parts.options.skipsRestarts &&
-        !each.isAlone &&
-        last.has(each) &&
-        isWorkload(each.definition, session),
-    }));
+    const { skipsRestarts, plan } = this.#parts.options;
+    if (skipsRestarts || (plan && this.#hasHadWorkload)) return [...planned];
+    const fitting = planned.filter((each) => !each.isAlone && isWorkload(each.definition, session));
+    const last = new Set(new Map(fitting.map((each) => [each.definition, each])).values());
+    this.#hasHadWorkload ||= last.size > 0;
+    return planned.map((each) => ({ ...each, isWorkload: last.has(each) }));
   }
 
   async runWithSharedFaults(

@@ -57,14 +57,15 @@ export async function restartWith(
   mayGoOn: () => boolean,
 ): Promise<string | undefined> {
   const permits = new Permits(host.subject.clock === 'real' ? readsAtOnce : 1);
+  let open = kept;
   const forEach = async (work: (data: CaseData) => Promise<void>): Promise<unknown> =>
     await Promise.all(
-      kept.map(async (data) => await permits.use(async () => mayGoOn() && (await work(data)))),
+      open.map(async (data) => await permits.use(async () => mayGoOn() && (await work(data)))),
     );
   const stops = stopsOf(host.subject);
   await forEach(async (data) => await data.takeBaseline('before the restart'));
   for (const how of stops) {
-    if (!mayGoOn()) break;
+    if (!mayGoOn() || open.length === 0) break;
     // A clean stop may wait for the other nodes, so they restart in turn if a kill of all follows.
     const { isDone, refusal } = await restartAll(host, how, how !== stops.at(-1));
     if (refusal !== undefined) await forEach(async (data) => await data.giveUp());
@@ -75,7 +76,7 @@ export async function restartWith(
         await (data.journal.nowMs() > data.deadlineMs + overtimeMs ? data.giveUp() : data.read(true, value)),
     );
     // A further restart might repair what cannot be read now.
-    if (kept.some(({ undecided }) => undecided.length > 0)) break;
+    open = open.filter(({ undecided }) => undecided.length === 0);
   }
   return undefined;
 }
