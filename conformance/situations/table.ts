@@ -113,8 +113,8 @@ export async function playCells(
   context.evidence('partitions', workload.logs.length);
   nameUnanswered(scene);
   throwFirstEnding(workload);
-  // The files of a failure stay, for --keep-data.
-  if (failed.size === 0) await workload.topics.delete();
+  // The files of a failure stay, for --keep-data. The first topic stays for the final read of the runner.
+  if (failed.size === 0) await workload.topics.delete(workload.topics.created.slice(1));
   if (scene.missed && rows.length === 1) context.untestable(`the case needs ${scene.missed}`);
 }
 

@@ -24,7 +24,7 @@ export class Journal implements ExchangeObserver {
   readonly rawReceivers = new Set<number>();
   /** Without a write or a fault, no exchange needs to be decoded for a verdict. */
   hasWritten = false;
-  readonly #scopes = new Scopes();
+  #scopes = new Scopes();
   /** Requests, and requests with their responses, in the order of time. */
   readonly #pending: Frames[] = [];
   /** Of the exchanges that have kept their frames, by their response. */
@@ -81,6 +81,12 @@ export class Journal implements ExchangeObserver {
     this.scopes();
     for (const reading of this.#readings.values()) dropFramesOf(reading);
     this.#readings.clear();
+  }
+
+  /** For a soak that goes on with new topics. */
+  forgetExchanges(): void {
+    this.dropFrames();
+    this.#scopes = new Scopes();
   }
 
   #add(frames: Frames): void {

@@ -15,7 +15,7 @@ import { probeAll, type Session } from '../../driver/session.ts';
 import { ClusterWatch } from '../../timeline/cluster-watch.ts';
 import { Journal } from '../../timeline/journal.ts';
 import { untilEnded } from '../../timeline/node-output.ts';
-import { timelineOf } from '../../timeline/timeline.ts';
+import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { activate } from './active-controller.ts';
 import { compareLogs } from './compare-logs.ts';
 import { chooseController } from './controller-choice.ts';
@@ -37,8 +37,8 @@ export type SoakOptions = LoadOptions & StartOptions;
 
 /** About as many as a producer writes until a killed broker is back. */
 const batchesPerKill = 800;
-/** Each takes about 500 bytes. */
-const mostInHistory = 150_000;
+/** Each takes about 1 kB, together with the timeline. */
+const mostInHistory = 80_000;
 
 /** Runs the soak on a subject that was opened for it. */
 export async function soak(subject: Subject, options: SoakOptions): Promise<SoakResult> {
@@ -49,7 +49,13 @@ export async function soak(subject: Subject, options: SoakOptions): Promise<Soak
 export async function soakCluster(session: Session, options: LoadOptions): Promise<SoakResult> {
   const journal = new Journal(new ClusterWatch(session.subject));
   const running = new Soak({ ...session, subject: journal.watch.subject, journal }, options);
-  const result = await running.run();
+  /** Of the first problems, if their exchanges have been forgotten. */
+  let earlier: Timeline | undefined;
+  const result = await running.run((findings) => {
+    if (findings.length > 0) earlier ??= timelineOf({ journal, session }, findings, true);
+    journal.forgetExchanges();
+  });
+  if (earlier && result.durability !== 'lost') return { ...result, timeline: earlier };
   if (result.problems.length === 0 && result.undecided === undefined) return result;
   return {
     ...result,
@@ -115,12 +121,13 @@ class Soak {
     });
   }
 
-  async run(): Promise<SoakResult> {
+  async run(beforeNewTopics: (findings: Finding[]) => void): Promise<SoakResult> {
     const lasting = this.#clients.length;
     await this.#runRound();
     while (this.#isHistoryFull && this.#undecided === undefined) {
       this.#history.renew();
       if (this.#history.hasLoss) break;
+      beforeNewTopics(this.#history.findings.filter((each) => !this.#isKnown(each)));
       for (const client of this.#clients.splice(lasting)) await client.close();
       this.#formerTopics.push(this.#topic, ...(this.#coordinated?.topics ?? []));
       this.#topic = `${this.#stem}-after-${this.#faults.done}`;
@@ -151,14 +158,16 @@ class Soak {
     if (this.#history.acknowledged.some((count) => count > 0)) await this.#readBack();
   }
 
+  #isKnown(finding: Finding): boolean {
+    return !isLoss(finding) && (this.#options.knownRequirements ?? []).includes(finding.requirement ?? '');
+  }
+
   #result(): SoakResult {
     const history = this.#history;
     const all = [...history.anomalies(), ...history.findings].sort(
       (a, b) => Number(isLoss(b)) - Number(isLoss(a)),
     );
-    const known = all.filter(
-      (each) => !isLoss(each) && this.#options.knownRequirements?.includes(each.requirement ?? ''),
-    );
+    const known = all.filter((each) => this.#isKnown(each));
     this.findings = all.filter((each) => !known.includes(each));
     const problems = this.findings.map(findingText);
     const [ofLoad, ofSituations] = [history.finalRead, this.#driver.finalRead];
