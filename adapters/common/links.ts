@@ -25,7 +25,9 @@ const firstRequestMs = 2_000;
 
 /** The node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or `raft-client-1`. */
 export function senderOf(clientId: string): number | undefined {
-  const named = /^(\d+)$|\b(?:broker|controller|raft-client|node)-(\d+)/.exec(clientId);
+  const named = /^(\d+)$|\b(?:broker|controller|(?:raft|AddPartitionsManager)-client|node)-(\d+)/.exec(
+    clientId,
+  );
   return named ? Number(named[1] ?? named[2]) : undefined;
 }
 

@@ -56,6 +56,7 @@ const controllers: Lack = ({ controllers: count, needs = [] }, subject) => {
 /** Under `needs`, `controllers` only asks that no broker is the controller. */
 function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability): boolean {
   if (capabilities.has(need)) return true;
+  if (need === 'isolate') return capabilities.has('links');
   if (need === 'controllers') return linksCarryMetadata === false && !capabilities.has('zookeeper');
   return !capabilities.has('lifecycle') && ofStartedBrokers.includes(need);
 }
@@ -63,7 +64,8 @@ function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability)
 const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
-  return lacking.length > 0 ? `the subject offers no ${lacking.join(', ')}` : undefined;
+  const named = lacking.map((need) => (need === 'isolate' ? 'links' : need)); // Either will do.
+  return lacking.length > 0 ? `the subject offers no ${named.join(', ')}` : undefined;
 };
 
 const links: Lack = ({ needs = [] }, { linksCarryMetadata }) =>

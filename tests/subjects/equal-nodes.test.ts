@@ -58,7 +58,8 @@ test('no case that needs links gives a verdict if cuts have no effect', limits, 
   const reasons = results
     .filter(({ verdict }) => verdict !== 'inapplicable')
     .map(({ verdict, reason }) => `${verdict}: ${reason}`);
-  expect([...new Set(reasons)], command).toEqual([expect.stringMatching(/^untestable: links: /)]);
+  expect(reasons).not.toEqual([]);
+  for (const reason of reasons) expect(reason, command).toMatch(/^untestable: .*KTCK_ADVERTISED_PORT_/);
 });
 
 test('other cases pause or kill the node that a cut does not reach', limits, async () => {

@@ -52,14 +52,27 @@ export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   run: async (context) => await playDrawn(context, model, true),
 });
 
+/** Scenarios with faults that every run has, whatever its seed. */
+export const fixedCase = (
+  model: Model,
+  scenarios: Readonly<Record<string, readonly Step[]>>,
+): CaseDefinition => ({
+  ...factsOf(model, true),
+  id: `properties/${model.name}`,
+  axes: { scenario: Object.keys(scenarios) },
+  run: async (context) => await playOnce(context, model, scenarios[String(context.axis.scenario)]!),
+});
+
+const playOnce = async (context: CaseContext, model: Model, steps: readonly Step[]): Promise<void> =>
+  await judged(context, model, async (plays) => {
+    await play(plays, { steps, onFailure: plays.add });
+  });
+
 export const savedCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
   ...factsOf(model, hasFaults(model, steps)),
   id,
   why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
-  run: async (context) =>
-    await judged(context, model, async (plays) => {
-      await play(plays, { steps, onFailure: plays.add });
-    }),
+  run: async (context) => await playOnce(context, model, steps),
 });
 
 /** The plays of one case, and what they have shown so far. Each has new topics. */

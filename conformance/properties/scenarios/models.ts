@@ -7,6 +7,7 @@ import { compaction } from '../models/compaction.ts';
 import { consumerGroups } from '../models/consumer-groups.ts';
 import { fetchSessions } from '../models/fetch-sessions.ts';
 import { idempotence } from '../models/idempotence.ts';
+import { majorities } from '../models/majorities.ts';
 import { mixed, mixedOnOneBroker } from '../models/mixed/mixed.ts';
 import { oneGroup } from '../models/one-group.ts';
 import { onePartition } from '../models/one-partition.ts';
@@ -36,6 +37,7 @@ export const models: readonly Model[] = [
   tieredReplicas,
   mixed,
   mixedOnOneBroker,
+  majorities,
 ];
 
 /** Far more than a shortened scenario has. */

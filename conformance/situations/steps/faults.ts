@@ -3,10 +3,12 @@
  *
  * Units   milliseconds.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
 import type { Scene } from '../scene.ts';
 import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
+import { sendAll } from '../workload/writers.ts';
 import { durableLogs, expectHandOver, getLeaders, hold, mayHold } from './failover.ts';
 import { changeReplicas, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
@@ -14,6 +16,9 @@ import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated 
 /** Longer than voters wait for their leader, and shorter than a session. */
 const awayMs = 2_500;
 const lateMs = 700;
+const effectiveCut =
+  'a cut with an effect: the isolated leader still acknowledges records. Brokers must reach each other only ' +
+  'at the ports in KTCK_NODES_… or KTCK_ADVERTISED_PORT_…';
 
 export async function moveAllLeaders(scene: Scene): Promise<void> {
   const moved = await moveLeaders(scene.workload, toNext);
@@ -116,19 +121,38 @@ export async function diverge(
   if (await mayHold(scene)) await hold(scene);
 }
 
+/** Where the cut also hits the metadata, no progress is required until it ends. */
 export async function isolate(scene: Scene): Promise<void> {
-  const { workload, brokers, victim } = scene;
+  const { workload, brokers, judge, victim } = scene;
   const logs = await ledBy(brokers, durableLogs(scene), victim);
   await scene.lose('isolate', victim);
-  await writeUnreplicated(scene, victim, logs, 'GUA-016');
-  if (await mayHold(scene)) await hold(scene);
+  const { acknowledged } = await writeUnreplicated(scene, victim, logs, 'GUA-016');
+  const isReplaced = await mayHold(scene);
+  // A leader that acknowledges too early shows the cut only by being replaced.
+  if (!isReplaced && acknowledged.length > 0) scene.miss(effectiveCut);
+  if (isReplaced && !judge.cluster.linksCarryMetadata) await hold(scene);
+  else {
+    for (let count = 0; count < 3; count++) await writeOnce(scene);
+    await scene.ask('anyTime');
+  }
   const unsequenced = logs.filter((log) => workload.writerFor(log, 1) === workload.plain);
   await writeUnreplicated(scene, victim, unsequenced, 'GUA-016');
+}
+
+/** One cut link need not stop a majority, but no design replicates without any link. */
+async function areCutsEffective(scene: Scene): Promise<boolean> {
+  const { workload, brokers, victim } = scene;
+  const logs = (await ledBy(brokers, durableLogs(scene), victim)).slice(0, 1);
+  await scene.lose('isolate', victim);
+  const errors = await sendAll(victim, await workload.plain.nextAll(logs, 1), lateMs);
+  await scene.bringBack(victim);
+  return ![...errors.values()].includes(NONE);
 }
 
 /** What the broker sends to another one is late, or does not arrive. */
 export async function disturbLink(scene: Scene, how: 'slow' | 'cut'): Promise<void> {
   const { judge, victim, other } = scene;
+  if (!(await areCutsEffective(scene))) scene.miss(effectiveCut);
   scene.afterRepair.push(async () => await judge.cluster.mend(victim, other));
   await (how === 'cut' ? judge.cluster.cut(victim, other) : judge.cluster.slow(victim, other, lateMs));
   await writeOnce(scene);
@@ -193,7 +217,7 @@ export async function replaceController(scene: Scene): Promise<void> {
 }
 
 /** In KRaft mode Metadata names any broker. */
-async function controllerAmong(
+export async function controllerAmong(
   { brokers, workload }: Scene,
   nodes: readonly number[],
 ): Promise<number | undefined> {

@@ -1,24 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
-import { Commits, commitApis } from '../../testkit/groups/commits.ts';
+import { workingCommits } from '../../testkit/groups/commits.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
-
-/** How long a new cluster may take to serve a group. */
-const firstCommitMs = 5_000;
-
-/** One commit, if the cluster acknowledges and returns it. */
-async function workingCommits({ brokers, topic }: Partition): Promise<Commits | undefined> {
-  if (!Object.keys(commitApis).every((api) => brokers.client.versions(api))) return undefined;
-  const commits = new Commits(new Coordinator(brokers, 'group', topic), topic, 1);
-  return await brokers.within(firstCommitMs, async () => {
-    const response = (await commits.tryCommit()) !== undefined && (await commits.tryFetch());
-    return response && (await commits.wrongAtCoordinator()).length === 0 ? commits : undefined;
-  });
-}
 
 export default defineCase({
   id: 'guarantees/whole-restart',

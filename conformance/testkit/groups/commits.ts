@@ -12,8 +12,9 @@ import { errorCodeOf } from '../../driver/response-errors.ts';
 import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from '../cluster/brokers.ts';
-import type { Coordinator } from '../cluster/coordinator.ts';
+import { Coordinator } from '../cluster/coordinator.ts';
 import { topicApis } from '../cluster/durable-topics.ts';
+import type { Partition } from '../cluster/partition-requests.ts';
 
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 
@@ -161,6 +162,19 @@ export class Commits {
     this.acknowledged += 1;
     return errorCode;
   }
+}
+
+/** How long a new cluster may take to serve a group. */
+const firstCommitMs = 5_000;
+
+/** One commit, if the cluster acknowledges and returns it. */
+export async function workingCommits({ brokers, topic }: Partition): Promise<Commits | undefined> {
+  if (!Object.keys(commitApis).every((api) => brokers.client.versions(api))) return undefined;
+  const commits = new Commits(new Coordinator(brokers, 'group', topic), topic, 1);
+  return await brokers.within(firstCommitMs, async () => {
+    const response = (await commits.tryCommit()) !== undefined && (await commits.tryFetch());
+    return response && (await commits.wrongAtCoordinator()).length === 0 ? commits : undefined;
+  });
 }
 
 export type CommittedTopics = NonNullable<RequestOf<'OffsetCommit'>['topics']>;
