@@ -138,6 +138,7 @@ export const gua = area('GUA', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
+    followsFrom: ['ACK-001'],
     applies: both,
     seenBy: withFault,
     source: ['KIP-500', 'KIP-631'],

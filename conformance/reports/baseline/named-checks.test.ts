@@ -76,6 +76,11 @@ test('diff tells a failure that a fix has uncovered from one that it has caused'
   const kinds = (holds) => differencesOf(report(result(holds)), now).failures.map(({ kind }) => kind);
   expect(kinds({ 'FET-004': false })).toEqual(['gone', 'uncovered']);
   expect(kinds({ 'FET-004': false, 'GRP-007': true })).toEqual(['gone', 'new']);
+  const unanswered = ended(
+    { kind: 'unexpected', diagnosis: 'no-answer', message: 'x' },
+    { checks: ['GRP-007'], exchange: { api: 'Produce', version: 7 } },
+  );
+  expect(differencesOf(report(unanswered), now).failures).toMatchObject([{ kind: 'uncovered' }]);
 });
 
 test('a promised state that is reached is fixed, although the case then meets another fault', () => {

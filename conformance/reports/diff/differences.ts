@@ -168,7 +168,14 @@ function changeOf(
     before.failures.some((each) => hasDiagnosis(each, failure)) ||
     (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun));
   if (isRated(before.result) && now.failures.every(isNoWorse)) return { kind: 'alike', ...fixed };
-  return { kind: isUncovered(requirement, before.result, now.result) ? 'uncovered' : 'changed', ...fixed };
+  const getsFurther =
+    [before, now].every(({ result }) => result.verdict === 'fail') &&
+    before.failures.every(({ isEnding }) => isEnding) &&
+    !now.failures.some(({ isEnding }) => isEnding);
+  return {
+    kind: getsFurther || isUncovered(requirement, before.result, now.result) ? 'uncovered' : 'changed',
+    ...fixed,
+  };
 }
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */
