@@ -36,7 +36,7 @@ export interface AcknowledgedData {
   readonly findings: readonly Finding[];
 }
 
-type Cluster = Pick<Session, 'nodes' | 'config' | 'zookeeper'>;
+type Cluster = Pick<Session, 'nodes' | 'config'>;
 
 export function acknowledgedData(
   journal: Journal,
@@ -69,12 +69,12 @@ export function acknowledgedData(
   };
 }
 
-const treatmentOf = (journal: Journal, { nodes, config = {}, zookeeper }: Cluster): Treatment => ({
+const treatmentOf = (journal: Journal, { nodes, config = {} }: Cluster): Treatment => ({
   calls: journal.calls,
   brokers: nodes.map(({ id }) => id),
   settings: Object.keys(config),
-  hasPlayedNode: journal.scopes().hasPlayedNode || journal.rawReceivers.has(zookeeper ?? -1),
-  hasSentRawBytes: journal.rawReceivers.size > 0,
+  hasPlayedNode: journal.scopes().hasPlayedNode || journal.hasChangedZooKeeper,
+  hasSentRawBytes: journal.hasSentRawBytes,
   elapsedMs: journal.nowMs(),
 });
 

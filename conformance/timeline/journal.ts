@@ -4,7 +4,9 @@
  * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older ones
  *         keep their frames only if they show a contradiction.
  */
+import type { Session } from '../driver/session.ts';
 import type { ExchangeObserver, TranscriptFrame } from '../driver/transcript.ts';
+import { isZkWrite } from '../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
 import type { Reading } from './scope.ts';
 import { Scopes } from './scopes.ts';
@@ -20,10 +22,12 @@ const sizeOf = (frames: Frames): number => frames.at(-1)!.bytes.byteLength + ove
 export class Journal implements ExchangeObserver {
   readonly watch: ClusterWatch;
   readonly beganMs: number;
-  /** The nodes that were sent bytes which the case has encoded itself. */
-  readonly rawReceivers = new Set<number>();
+  /** The case has encoded a request to a broker itself. */
+  hasSentRawBytes = false;
+  hasChangedZooKeeper = false;
   /** Without a write or a fault, no exchange needs to be decoded for a verdict. */
   hasWritten = false;
+  readonly #zookeeper: number | undefined;
   #scopes = new Scopes();
   /** Requests, and requests with their responses, in the order of time. */
   readonly #pending: Frames[] = [];
@@ -31,8 +35,8 @@ export class Journal implements ExchangeObserver {
   readonly #readings = new Map<TranscriptFrame | undefined, Reading>();
   #pendingBytes = 0;
 
-  /** `config` has the broker settings of the cluster. */
-  constructor(watch: ClusterWatch, config: Readonly<Record<string, string>> = {}) {
+  constructor(watch: ClusterWatch, { config = {}, zookeeper }: Pick<Session, 'config' | 'zookeeper'> = {}) {
+    this.#zookeeper = zookeeper;
     this.watch = watch;
     this.beganMs = watch.nowMs();
     for (const [name, value] of Object.entries(config)) this.#scopes.topics.defaults.note(name, value);
@@ -57,8 +61,9 @@ export class Journal implements ExchangeObserver {
 
   sent(request: TranscriptFrame): void {
     this.hasWritten ||= request.api === 'Produce' || request.api === 'TxnOffsetCommit';
-    if (request.api === undefined) this.rawReceivers.add(request.node!);
-    else this.#add([request]);
+    if (request.api !== undefined) this.#add([request]);
+    else if (request.node === this.#zookeeper) this.hasChangedZooKeeper ||= isZkWrite(request.bytes);
+    else this.hasSentRawBytes = true;
   }
 
   exchanged(request: TranscriptFrame, response: TranscriptFrame): void {

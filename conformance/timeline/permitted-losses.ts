@@ -13,7 +13,7 @@ export interface Treatment {
   readonly brokers: readonly number[];
   /** The names of the broker settings that the runner has set. */
   readonly settings: readonly string[];
-  /** The case has sent requests as a node of the cluster, or has used ZooKeeper. */
+  /** The case has sent requests as a node of the cluster, or has written to ZooKeeper. */
   readonly hasPlayedNode: boolean;
   readonly hasSentRawBytes: boolean;
   readonly elapsedMs: number;

@@ -170,6 +170,12 @@ export function encodeZkRequest(xid: number, { op, fields, operations: parts }: 
   return writer.finish();
 }
 
+const writes = ['create', 'create2', 'delete', 'setData', 'multi'] as const;
+
+/** Whether the request may change a znode. Its type follows its xid. */
+export const isZkWrite = (payload: Uint8Array): boolean =>
+  writes.some((op) => operations[op].type === payload[7]);
+
 /** The request, or `undefined` for an operation that Kafka does not use. */
 export function decodeZkRequest(payload: Uint8Array): (ZkRequest & { readonly xid: number }) | undefined {
   const reader = new Reader(payload);

@@ -43,7 +43,7 @@ export class DataAttempt {
   constructor({ watch, session }: ClusterHost, attempted: Attempted, surroundings: Surroundings) {
     const { definition, axis } = attempted;
     const { prefix, place } = surroundings;
-    const journal = new Journal(watch, session.config);
+    const journal = new Journal(watch, session);
     const subject = place instanceof Job ? place.watching(session.subject) : session.subject;
     const stem = `${prefix}${digest(caseName(definition.id, axis)).slice(0, 6)}`;
     this.observed = { journal, session };
