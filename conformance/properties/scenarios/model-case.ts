@@ -49,6 +49,7 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
+  ...(model.faults?.inShortForm !== undefined && { optionalAxes: { form: ['short'] } }),
   run: async (context) => await playDrawn(context, model, true),
 });
 
@@ -125,7 +126,7 @@ async function judged(
     isJudged = true;
     judge(plays);
   };
-  // The limit of a case is real time also on a virtual clock, and a failure must not be lost to it.
+  // A case has a time limit also on a virtual clock, and a failure must not be lost to it.
   context.atTimeLimit(conclude);
   await work(plays).finally(conclude);
 }
@@ -135,8 +136,15 @@ const counts = ({ context }: Plays, { error }: Failure): boolean =>
 
 const hasEndedBroker = (failure: Failure): boolean => causeOf(failure) === undefined;
 
+function inForm({ axis, leaveOut }: CaseContext, { faults }: Model, steps: readonly Step[]): readonly Step[] {
+  if (axis.form !== 'short' || faults?.inShortForm === undefined) return steps;
+  const places = steps.flatMap((step, at) => (step.do in faults.steps ? at : []));
+  leaveOut(`${places.length - faults.inShortForm} of its ${places.length} faults, in its short form`);
+  return steps.slice(0, places[faults.inShortForm]);
+}
+
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
-  const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
+  const steps = inForm(context, model, await drawSteps(model, context.random(2 ** 31), withFaults));
   const { client } = context;
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
