@@ -6,7 +6,7 @@
  *         because a replica may lag. Only the last 20,000 offsets are kept.
  */
 import type { Contradiction, TimelineEvent } from './events.ts';
-import type { ServedRecord, ShortRecord } from './records.ts';
+import { type ServedRecord, type ShortRecord, valueText } from './records.ts';
 import type { Comparison, Reading, Sighting } from './scope.ts';
 import { SentRecords } from './sent-records.ts';
 import type { Removals } from './topic-state.ts';
@@ -135,6 +135,14 @@ export class PartitionLog {
       if (offset < this.startOffset && (hasRetention || timestamp < wallMs - leastRetentionMs)) return false;
       return !(isCompacted && this.#mayBeCompacted(record));
     });
+  }
+
+  /** The record with this short text as its value, if it was served since this time. */
+  servedWith(text: string, sinceMs: number): ServedRecord | undefined {
+    const value = valueText(new TextEncoder().encode(text));
+    return [...this.#slots.values()].findLast(
+      ({ served }) => served?.record.value === value && served.event.atMs > sinceMs,
+    )?.served?.record;
   }
 
   /** Whether consumers with read_committed still wait for a transaction that was committed. */

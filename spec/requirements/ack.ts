@@ -29,7 +29,7 @@ export const ack = area('ACK', {
     text: `A broker MUST NOT acknowledge or serve another record at the offset of an acknowledged one. Once all faults have ended, the leader
       MUST eventually serve each acknowledged record at its offset, with its key and value, unless its loss is permitted.`,
     why: 'A producer discards a record when it is acknowledged.',
-    followsFrom: ['ACK-001'],
+    followsFrom: ['ACK-001', 'PRD-007'],
     ...common,
     source: [design],
   }),

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { withRows } from '../../conformance/self/limited/limitation.ts';
+import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
@@ -96,6 +98,20 @@ test('records that get no answer are neither lost nor have they survived', async
   const { verdicts, exitCode, text } = await run([writing('a/one', { destructive: true })], { answer });
   expect([verdicts, exitCode]).toEqual([['inconclusive'], 2]);
   expect(text).toMatch(/^It is unknown.* 0 read back, 3 could not be read/);
+});
+
+test.each([
+  ['Produce', 'responses.partitionResponses', () => ({ baseOffset: 0n })],
+  ['Produce', 'responses.partitionResponses', ({ baseOffset }) => ({ baseOffset: baseOffset + 1n })],
+  ['Fetch', 'responses.partitions', ({ highWatermark }) => ({ highWatermark: highWatermark - 1n })],
+  ['Fetch', 'responses.partitions', () => ({ records: null })],
+  ['OffsetFetch', 'topics.partitions', () => ({ committedOffset: -1n })],
+])('a wrong response to %s that needs no fault is no loss (%#)', async (api, path, change) => {
+  const response = (body) => withRows(body, path, (row) => ({ ...row, ...change(row) }));
+  const subject = withLimitations(await openSimulated(allProfiles), [{ apis: [api], response }]);
+  const { results } = await simRun(subject, [writing('a/one'), writing('a/two', { destructive: true })]);
+  expect(results[1].readBack.lost).toBe(0);
+  expect(durabilityOf({ cases: results }).state).not.toBe('lost');
 });
 
 test('a node that does not start with the data of the cases is one crash', async () => {

@@ -59,7 +59,7 @@ describe('a cluster that answers only ApiVersions after ListGroups', () => {
     expect(results.filter(({ verdict }) => verdict !== 'pass')).toMatchObject([
       {
         verdict: 'timeout',
-        checks: [],
+        checks: [{ verdict: 'inconclusive', excusedBy: 'outage' }],
         reason: expect.stringMatching(
           /stopped serving.*answered: DescribeCluster v0 \(own\/a\), ListGroups v0 \(own\/b\);.*an earlier request/,
         ),
@@ -94,7 +94,9 @@ describe('a cluster that no longer answers CreateTopics', () => {
   test('is replaced, and one result says so', async () => {
     const outcome = await simRun(await ignoring(stalls), cases);
     expect(verdictsOf(outcome)).toEqual(['a pass', 'b timeout', 'c pass', 'd pass']);
-    expect(outcome.results[1].reason).toContain('no longer answers CreateTopics');
+    expect(outcome.results.find(({ verdict }) => verdict === 'timeout').reason).toContain(
+      'no longer answers CreateTopics',
+    );
   });
 
   test('ends the run if ktck did not start it', async () => {

@@ -126,7 +126,7 @@ export class CaseData {
       const unread = read.unreadIn(scope).filter(isOld).length;
       counts.found += scope.log.requiredAt(read.wallMs).filter(isOld).length - unread;
       counts.unread += unread;
-      counts[scope.isUnreadable && !scope.log.wasReadBack ? 'unread' : 'lost'] += scope.log.lost;
+      counts[scope.isUnreadable ? 'unread' : 'lost'] += scope.log.lost;
     }
     this.readBack = { ...counts, faults: faultKinds(this.journal.calls) };
     const { topics, partitions, groups } = read.open;

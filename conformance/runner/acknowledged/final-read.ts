@@ -14,6 +14,12 @@ import type { PartitionScope } from '../../timeline/partition-scope.ts';
 import type { TopicState } from '../../timeline/topic-state.ts';
 import type { Reader } from './reader.ts';
 
+/** A record that the leader has acknowledged during the read. */
+interface Control {
+  readonly offset: number;
+  readonly value: string;
+}
+
 type Group = AcknowledgedData['groups'][number];
 
 /** For so long a wrong response must last before a control decides. */
@@ -30,10 +36,11 @@ export class FinalRead {
   readonly #data: AcknowledgedData;
   /** Of the control topic and of the control group. */
   readonly #controlName: string;
-  readonly #controlOffsets = new Map<PartitionScope, number | undefined>();
+  readonly #controls = new Map<PartitionScope, Control>();
   readonly #suspectSinceMs = new Map<object, number>();
   readonly #leaders = new Map<string, number>();
   #passes = 0;
+  #passBeganMs = 0;
 
   constructor(reader: Reader, journal: Journal, data: AcknowledgedData, controlName: string) {
     this.#reader = reader;
@@ -68,10 +75,10 @@ export class FinalRead {
 
   async once(isLast = false): Promise<void> {
     const { topics, partitions, groups } = this.open;
-    const sinceMs = this.#journal.nowMs();
+    this.#passBeganMs = this.#journal.nowMs();
     await this.#describeTopics();
-    for (const topic of topics) if (await this.#decideTopic(topic, sinceMs, isLast)) topics.delete(topic);
-    for (const scope of partitions) if (await this.#decideRecords(scope)) partitions.delete(scope);
+    for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
+    for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
     for (const group of groups) if (await this.#decideCommits(group, isLast)) groups.delete(group);
   }
 
@@ -129,16 +136,17 @@ export class FinalRead {
   }
 
   /** A single broker that lacks a topic has another bug than a loss. */
-  async #decideTopic(topic: TopicState, sinceMs: number, isLast: boolean): Promise<boolean> {
+  async #decideTopic(topic: TopicState, isLast: boolean): Promise<boolean> {
     const { acknowledged } = topic;
     if (acknowledged === undefined) return true;
-    const views = [...topic.views].filter(([, { event }]) => event.atMs > sinceMs);
+    const views = [...topic.views].filter(([, { event }]) => event.atMs > this.#passBeganMs);
     const lacking = views.filter(([, { count }]) => count < acknowledged.count);
     const { length: brokers } = this.#reader.running;
     if (2 * lacking.length <= brokers)
       return 2 * (views.length - lacking.length) >= brokers && views.length > 0;
     const [node, { count, event }] = lacking[0]!;
-    if (!isLast && !(this.#hasLasted(topic) && (await this.#knowsNewerTopic(node, sinceMs)))) return false;
+    if (!isLast && !(this.#hasLasted(topic) && (await this.#knowsNewerTopic(node, this.#passBeganMs))))
+      return false;
     const { topics } = this.#journal.scopes();
     const scope = topics.partition(topic.name, count);
     scope.contradict({
@@ -165,33 +173,53 @@ export class FinalRead {
     return false;
   }
 
-  async #decideRecords(scope: PartitionScope): Promise<boolean> {
+  async #decideRecords(scope: PartitionScope, isLast: boolean): Promise<boolean> {
     const { log, topic, index } = scope;
     if (topic.acknowledged === undefined || (index >= topic.acknowledged.count && log.lost > 0)) return true;
     const leader = this.#leaderOf(scope);
     if (leader === undefined || !(await this.#scan(leader, scope)))
       return log.requiredAt(this.wallMs).length === 0;
     const unread = this.unreadIn(scope);
-    const absent = unread.filter((record) => !this.#wasRead(record));
-    const controlOffset = this.#controlOffsets.get(scope);
+    const isComplete = log.lost === 0 && unread.every((record) => this.#wasRead(record));
+    const control = this.#controls.get(scope);
+    if (control)
+      return isComplete ? unread.length === 0 : await this.#decideByControl(leader, scope, control, isLast);
     // A batch may be served whole although the log ends within it. The next write then replaces its last records.
-    const mayBeCut =
-      controlOffset === undefined &&
-      log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
-    if (absent.length === 0 && !mayBeCut && (log.lost === 0 || log.wasReadBack)) return unread.length === 0;
-    if (controlOffset === undefined) {
-      this.#controlOffsets.set(
-        scope,
-        await this.#reader.write(leader, scope, `control ${Math.round(this.#journal.nowMs())}`),
-      );
-      return false;
+    const mayBeCut = log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
+    if (isComplete && !mayBeCut) return unread.length === 0;
+    const value = `control ${Math.round(this.#journal.nowMs())}`;
+    const offset = await this.#reader.write(leader, scope, value);
+    if (offset !== undefined) this.#controls.set(scope, { offset, value });
+    // A partition that takes no record, as below min.insync.replicas, has still served all that it must.
+    return offset === undefined && unread.length === 0;
+  }
+
+  async #decideByControl(
+    leader: number,
+    scope: PartitionScope,
+    control: Control,
+    isLast: boolean,
+  ): Promise<boolean> {
+    const { log, lastRead } = scope;
+    const absent = this.unreadIn(scope).filter(
+      (record) => !this.#wasRead(record) && record.sentMs < this.beganMs,
+    );
+    if (!log.servedWith(control.value, this.#passBeganMs)) {
+      if (!isLast && !this.#hasLasted(scope)) return false;
+      // The scan has stopped before the control record. That may pass, as with a slow remote tier.
+      await this.#reader.scan(leader, scope, control.offset);
+      this.#journal.scopes();
+      const isServed = log.servedWith(control.value, this.#passBeganMs) !== undefined;
+      scope.isUnreadable ||= !isServed && !log.wasReadBack;
+      if (!isServed || !isLast) return scope.isUnreadable;
     }
-    if (log.acknowledgedRecords.some((record) => record.offset === controlOffset && this.#wasRead(record))) {
-      log.missing(absent, scope.lastRead!);
-      return true;
-    }
-    scope.isUnreadable ||= this.#hasLasted(scope) && !log.wasReadBack;
-    return scope.isUnreadable;
+    // If Produce names wrong offsets, only a record that was served before can be missing.
+    scope.isUnreadable ||= log.servedWith(control.value, this.#passBeganMs)!.offset !== control.offset;
+    log.missing(
+      absent.filter(({ readAtMs }) => !scope.isUnreadable || readAtMs !== undefined),
+      lastRead!,
+    );
+    return true;
   }
 
   async #scan(leader: number, scope: PartitionScope): Promise<boolean> {
