@@ -81,6 +81,8 @@ ${clusterClaims}
 # Replace the rest of this file with your command, for example:
 #   exec ./my-broker --id "$KTCK_NODE_ID" --listen "$KTCK_LISTEN" --data "$KTCK_DATA_DIR" --peers "$KTCK_NODES_PEER"
 for peer in $(echo "$KTCK_NODES_PEER" | tr , ' '); do set -- "$@" --controller "$peer"; done
+# With partition under control, followers must fetch through a proxy.
+[ "$KTCK_ADVERTISED_PORT_CLIENT" = "$KTCK_PORT_CLIENT" ] || set -- "$@" --peer-port "$KTCK_ADVERTISED_PORT_CLIENT"
 exec ${reference} \\
   --combined --node-id "$KTCK_NODE_ID" --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR" \\
   --cluster-id "$KTCK_CLUSTER_ID" "$@"

@@ -87,9 +87,9 @@ export const mixedMutants: readonly Mutant[] = [
     // A replica stays eligible although it has lost its disk.
     id: 'ELE-033-a',
     requirement: 'ELE-033',
-    file: 'reference/cluster/membership/register-broker.ts',
-    from: 'const isClean = Number(previousBrokerEpoch) === lastEpoch;',
-    to: 'const isClean = true;',
+    file: 'reference/cluster/election/change-partition.ts',
+    from: 'assigned, wanted.unclean ?? [], rules)',
+    to: 'assigned, [], rules)',
     killedBy: 'situations/wipe',
   },
   {
