@@ -101,8 +101,13 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
   };
 }
 
-export const isReported = (observation: Observation, { checks }: CaseResult): boolean =>
-  !observation.passed && checks.some((check) => reports(check, observation));
+export const isReported = (observation: Observation, { checks, knownFault }: CaseResult): boolean =>
+  !observation.passed &&
+  checks.some((check) => reports(check, observation) && (knownFault || !understates(check, observation)));
+
+/** A case calls a lost commit a wrong offset, which ranks below many small faults. */
+const understates = (check: CheckResult, { consequence }: Observation): boolean =>
+  consequence === 'lost' && check.consequence !== 'lost';
 
 /** A lost topic is always named, because it explains what the case has seen. */
 function reports(check: CheckResult, { key, consequence }: Observation): boolean {

@@ -14,7 +14,7 @@ export default defineCase({
   id: 'transactions/offsets-of-two-producers',
   why: 'The instances of an application commit for one group, each for its own partitions and in its own transaction.',
   checks: ['TXN-012', 'TXN-029'],
-  apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis },
+  apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis, FindCoordinator: 1 },
 
   async run(context) {
     const { client, enforces, expect, topicName } = context;

@@ -16,7 +16,7 @@ export default defineCase({
   why: 'An offset that no marker follows would make the group wait forever for a stable offset.',
   checks: ['TXN-030', 'TXN-013', 'GRP-012'],
   since: '3.7',
-  apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5 },
+  apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5, FindCoordinator: 1 },
 
   async run(context) {
     const { client, expect, topicName } = context;

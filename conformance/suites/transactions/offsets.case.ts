@@ -18,6 +18,7 @@ export default defineCase({
     ...groupApis,
     ...offsetApis,
     ...groupOffsetApis,
+    FindCoordinator: 1,
   },
   minEvidence: { pending: 2 },
 
