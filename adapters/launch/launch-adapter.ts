@@ -8,7 +8,8 @@ import type { Adapter } from '../../conformance/driver/operations.ts';
 import { isListening } from '../tcp/discover.ts';
 import { permittedAddresses, tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
-import type { LaunchOptions } from './launch-options.ts';
+import { buildOnce } from './build-command.ts';
+import { type LaunchOptions, settingsOf } from './launch-options.ts';
 import { openLaunched } from './launched-subject.ts';
 
 /** Creates the adapter for one subject file. */
@@ -26,6 +27,7 @@ export const launchAdapter = (options: LaunchOptions): Adapter => ({
     const fixed = 'commands' in options ? options.commands.addresses : undefined;
     const addresses = fixed ? permittedAddresses(`tcp:${fixed.join()}`, allowRemote) : given;
     const command = 'launch' in options ? options.launch.argv.join(' ') : options.commands.start;
+    await buildOnce(settingsOf(options), adapterOptions);
     progress(`Starting ${command} …`);
     const name = addresses[0] ? hostAndPort(addresses[0]) : command;
     return await openLaunched({ name, address, options, addresses }, adapterOptions);

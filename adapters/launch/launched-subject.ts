@@ -21,7 +21,6 @@ import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
-import { buildOnce } from './build-command.ts';
 import {
   capabilitiesOf,
   hasSeveralNodes,
@@ -34,7 +33,6 @@ import {
   type Config,
   controllerCounts,
   type LaunchOptions,
-  settingsOf,
   sizeFor,
   statedAddresses,
   usualControllers,
@@ -56,7 +54,6 @@ export async function openLaunched(stated: Launch, adapterOptions: AdapterOption
     throw new SubjectUnavailable(
       'ktck cannot start and stop nodes on Windows. Run it in WSL, or start the broker yourself and test it with tcp:HOST:PORT.',
     );
-  await buildOnce(settingsOf(stated.options), adapterOptions);
   const launch = { ...stated, options: await withPossibleControl(stated.options, adapterOptions) };
   const clusters = new Clusters(launch, adapterOptions);
   const first = await clusters.startFirst().catch((error: unknown) => {

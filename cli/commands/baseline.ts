@@ -27,12 +27,16 @@ Examples:
   ktck baseline prune report
   ktck baseline show`;
 
+const reportHint =
+  '(the report is the folder in the last line of a run, such as .ktck/file-ktck.subject.yaml)';
+
 /** The command. */
 export function baselineCommand(): Command {
   const command = new Command('baseline').description('keep a list of known failures');
   const file = ['--baseline <file>', 'file with the known failures', defaultBaseline] as const;
   command
     .command('update')
+    .showHelpAfterError(reportHint)
     .description('record the failures of a report, and remove those that no longer occur')
     .argument('<report>', 'folder of the report')
     .option(...file)
@@ -41,6 +45,7 @@ export function baselineCommand(): Command {
     .action((report: string, flags: BaselineFlags) => change(report, flags, flags.reason));
   command
     .command('prune')
+    .showHelpAfterError(reportHint)
     .description('remove failures that no longer occur, and add none')
     .argument('<report>', 'folder of the report')
     .option(...file)

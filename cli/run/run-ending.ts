@@ -11,10 +11,12 @@ import {
   type Screen,
   summaryLine,
 } from '../../conformance/reports/terminal.ts';
+import { runCommand } from '../../conformance/runner/command-line.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { SubjectRun } from './run-report.ts';
 
 const shownLeftovers = 5;
+const knownFailureGone = 3;
 
 /** The details, then what should stay on the screen. `changes` are lines about a baseline. */
 export function endingText(
@@ -33,6 +35,11 @@ export function endingText(
     lastScreenText(report ?? { cases: [] }, screen),
     ...changes.map((line) => `${line}\n`),
   ];
+  const baseline = report?.header.baseline?.path;
+  if (baseline !== undefined && summary.exitCode === knownFailureGone)
+    parts.push(
+      `Remove the fixed failures: ${runCommand(['baseline', 'prune', folder, '--baseline', baseline])}\n`,
+    );
   const notRun = report && notRunNotice(summary, report.header.subject);
   if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);
   if (notRun?.command) parts.push(`  ${notRun.command}\n`);
