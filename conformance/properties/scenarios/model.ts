@@ -71,6 +71,8 @@ export interface Model<State = unknown>
   end(state: State): Promise<void>;
   /** Brings back the brokers that a failed scenario has left stopped or paused. */
   restore?(state: State): Promise<void>;
+  /** Deletes the topics of a play, unless the final read of the runner needs them. */
+  discard?(state: State): Promise<unknown>;
 }
 
 export const stepKind = <State, Of extends Fields>(

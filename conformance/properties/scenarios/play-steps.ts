@@ -162,6 +162,9 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
     if (state !== undefined) await model.restore?.(state).catch(() => undefined);
     const goesOn = begun > 0 && (error instanceof Violation || causeOf({ error }) === 'closed');
     return { held, failures, hasTimedOut, rest: goesOn ? steps.slice(begun) : [] };
+  } finally {
+    const isReadLater = stage.hasFaults && !play.isImpatient;
+    if (state !== undefined && !isReadLater) await model.discard?.(state).catch(() => undefined);
   }
 }
 

@@ -87,6 +87,8 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
   const rule = dataRules[violates!];
   const records = recordCounts[violates as keyof typeof recordCounts];
   const isLoss = isDueToFault && violates !== 'repeated' && violates !== 'outcome';
+  // Without a fault, the likely cause is a wrong offset in the response to Produce.
+  const otherwise = violates === 'replaced' ? 'offset' : 'records';
   return {
     ...rule,
     passed: false,
@@ -94,7 +96,7 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
     key: violates!,
     actual: `${rule.actual} (${scope.name}: node ${event.node} ${text})`,
     difference: { kind: 'log', actual: rule.actual, expected: rule.expected, ...(records && { records }) },
-    consequence: isLoss ? 'lost' : 'records',
+    consequence: isLoss ? 'lost' : otherwise,
     trigger: isDueToFault ? 'node-loss' : 'fault',
     after: event.frames ? [event.frames] : [],
     ...(scope instanceof PartitionScope && { partition: `${scope.topic.name}-${scope.index}` }),

@@ -40,10 +40,9 @@ const common = {
     await playAt(workload, workload.movesLeaders ? situations['moved-leader'] : noSituation, {
       isShort: true,
     });
-    await workload.topics.delete();
   },
   /** The topics of earlier attempts would slow down the later ones. */
-  restore: async (workload: Workload): Promise<void> => void (await workload.topics.delete()),
+  discard: async (workload: Workload): Promise<unknown> => await workload.topics.delete(),
 } satisfies Partial<Model<Workload>>;
 
 export const mixed: Model<Workload> = {
