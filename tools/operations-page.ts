@@ -16,7 +16,7 @@ import { bytes, int64 } from '../conformance/driver/library/shapes.ts';
 import { type Example, exampleRequests } from '../conformance/library/example-requests.ts';
 import { libraryCases } from '../conformance/library/library-cases.ts';
 import { recordedExamples } from '../conformance/library/recorded-examples.ts';
-import { jsonLines } from '../conformance/runner/json-lines.ts';
+import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { requirements } from '../spec/requirements/index.ts';
 
 type Schema = Readonly<Record<string, unknown>>;

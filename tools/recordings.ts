@@ -18,7 +18,7 @@ import { zkScenarios } from '../conformance/campaigns/recording/zk-scenarios.ts'
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { canonical } from '../conformance/runner/canonical.ts';
-import { jsonLines } from '../conformance/runner/json-lines.ts';
+import { jsonLines } from '../conformance/wire/json-lines.ts';
 import { flagsOf } from './flags.ts';
 
 const help = `Records the requests between the nodes of a cluster, on Apache Kafka and on the reference, and compares them.

@@ -130,7 +130,7 @@ export class PartitionScope extends Scope {
     ].join('');
     const words = remark === '' ? plain : { text: `${plain.text}${remark}`, caption: plain.caption };
     const event = this.add(reading, { kind: 'write', ...words });
-    if (this.topic.mayBeDeleted) return;
+    if (this.topic.mayConcernDeleted(reading)) return;
     const isRequired = isDurable && !this.log.sent.isAmbiguous(batch);
     this.topic.has(reading, 1);
     for (const record of records)
@@ -151,7 +151,7 @@ export class PartitionScope extends Scope {
       text: `serves ${what}${follower < 0 ? '' : ` to follower ${follower}`}, high watermark ${end}${stable}`,
       caption: range ? `read ${rangeText(...range)}` : `end ${end}`,
     });
-    if (follower >= 0 || this.topic.mayBeDeleted) return;
+    if (follower >= 0 || this.topic.mayConcernDeleted(reading)) return;
     const { log } = this;
     this.lastRead = event;
     log.highWatermark = end;

@@ -50,6 +50,11 @@ export class TopicState {
     return this.#isDeleted;
   }
 
+  /** A paused node answers a request for the deleted topic after the name has been used again. */
+  mayConcernDeleted({ sentMs }: Reading): boolean {
+    return this.#isDeleted || (this.wasDeleted && sentMs <= this.#deletedAtMs);
+  }
+
   deleting(): void {
     this.#openDeletions++;
     this.#isDeleted = true;

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommittedVerdicts, withKnownFacts } from '../../conformance/ledger/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
-import { jsonLines } from '../../conformance/runner/json-lines.ts';
+import { jsonLines } from '../../conformance/wire/json-lines.ts';
 
 /** Where they are in the clone. */
 export const verdictsFolder = (root: string): string => join(root, 'docs/generated/verdicts');

@@ -6,7 +6,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { jsonLines } from '../../runner/json-lines.ts';
+import { jsonLines } from '../../wire/json-lines.ts';
 import { scenarioSchema } from './models.ts';
 
 const target = new URL('../../../spec/schemas/scenario.schema.json', import.meta.url);

@@ -1,6 +1,6 @@
 /** The ids whose verdicts each limitation changes, from expected-verdicts.json. `npm run limited -- --write` corrects that file. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { jsonLines } from '../../../conformance/runner/json-lines.ts';
+import { jsonLines } from '../../../conformance/wire/json-lines.ts';
 
 /** Requirements that fail, requirements that lose their verdict, and mutants that their case no longer finds. */
 export type List = 'violated' | 'silent' | 'survivors';

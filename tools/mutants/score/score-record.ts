@@ -5,7 +5,7 @@
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { jsonLines } from '../../../conformance/runner/json-lines.ts';
+import { jsonLines } from '../../../conformance/wire/json-lines.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Score } from './scores.ts';
 import type { Finding } from './search.ts';
