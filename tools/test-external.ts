@@ -24,8 +24,8 @@ import {
   differences,
 } from '../conformance/ledger/verdict-file.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
-import { showsWrongData } from '../conformance/runner/attempts.ts';
 import { caseName } from '../conformance/runner/case-result.ts';
+import { showsWrongData } from '../conformance/runner/checks.ts';
 import type { Verdict } from '../conformance/runner/result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { isClaimed } from '../conformance/runner/verdicts.ts';

@@ -7,8 +7,7 @@
  *           a missed deadline, a quota, a failed preparation, an end by the runner       pass
  */
 import { errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
-import { isAboutData } from '../driver/consequences.ts';
-import { consequenceOfCheck, harmOf, isCutShort } from './checks.ts';
+import { consequenceOfCheck, harmOf, isCutShort, showsWrongData } from './checks.ts';
 import { excusedChecks } from './excuses.ts';
 import type { Attempt, CaseResult, CheckResult, ReadBack } from './result.ts';
 
@@ -66,9 +65,6 @@ export const isCrowded = ({ verdict, ending }: CaseResult): boolean =>
 
 const failedChecks = ({ checks }: Attempt): CheckResult[] =>
   checks.filter(({ verdict }) => verdict === 'fail');
-
-export const showsWrongData = (check: CheckResult): boolean =>
-  check.verdict === 'fail' && isAboutData(consequenceOfCheck(check));
 
 function weightOf(result: CaseResult): Weight {
   const { verdict, ending, exchange, knownFault } = result;

@@ -7,7 +7,7 @@ import { clausesOf } from '../../spec/requirements/clauses.ts';
 import type { Harm, Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
-import { consequenceOf } from '../driver/consequences.ts';
+import { consequenceOf, isAboutData } from '../driver/consequences.ts';
 import type { Ending, Unexpected } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import type { Consequence } from '../driver/meaning.ts';
@@ -186,3 +186,6 @@ export const consequenceOfCheck = (check: CheckResult): Consequence =>
 
 export const triggerOfCheck = ({ trigger, req }: CheckResult): Trigger =>
   trigger ?? requirements[req as RequirementId]?.trigger ?? 'fault';
+
+export const showsWrongData = (check: CheckResult): boolean =>
+  check.verdict === 'fail' && isAboutData(consequenceOfCheck(check));

@@ -16,8 +16,7 @@ import type { Observation } from '../driver/expectations.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { RecentExchanges } from '../driver/transcript.ts';
 import type { Awaited } from '../driver/waits.ts';
-import { showsWrongData } from './attempts.ts';
-import { checksOf, heldNames, triggerIn } from './checks.ts';
+import { checksOf, heldNames, showsWrongData, triggerIn } from './checks.ts';
 import { exchangeOfEnding } from './exchanges.ts';
 import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from './result.ts';
 

@@ -67,7 +67,8 @@ export class BugTrials extends Trials {
   override async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
     const result = await super.run(baseline, on);
     const saysNothing = ['pass', 'warn', 'inapplicable'].includes(result.verdict);
-    if (saysNothing || (await super.record(baseline)).verdict !== 'pass') return { ...result, verdict: 'pass' };
+    if (saysNothing || (await super.record(baseline)).verdict !== 'pass')
+      return { ...result, verdict: 'pass' };
     const { bugs, found } = this.#options;
     if (on.length === 1 && isFound({ result: result.verdict }))
       found(bugs.find(({ id }) => id === on[0])!, baseline.caseId);
