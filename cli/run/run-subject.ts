@@ -215,7 +215,7 @@ async function withClients(
   if (request.clientsMs === undefined) return await run();
   const early = subject.capabilities.has('lifecycle') || request.showClients ? undefined : await run();
   if (early && (early.notRun || signal?.aborted)) return early;
-  request.progress.note('Playing the requests of the known clients.');
+  request.progress.note('Emulating the known clients.');
   const beganMs = performance.now();
   const played = playClients(subject, {
     ...options,
