@@ -67,10 +67,10 @@ export function onSharedStorage(storage: Subject): Subject {
       return { nodes: ids.map(addressOf) };
     },
     'cluster.stop': async () => await perform(storage, 'cluster.stop', {}),
-    'node.stop': async ({ node }) => {
+    'node.stop': async ({ node, how }) => {
       lost.set(node, 'killed');
       for (const line of lines.values()) line.isClosed ||= line.node === node;
-      return { bySignal: true };
+      return { bySignal: how !== 'clean' };
     },
     'node.start': async ({ node }) => {
       lost.delete(node);
