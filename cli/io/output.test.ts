@@ -92,6 +92,7 @@ test.each([
   lock.release();
   expect([status, stderr]).toEqual([exitCode, expect.stringContaining(words)]);
   expect(read(`${folder}/events.ndjson`)).toBe('first\n');
+  fs.rmSync(join(cwd, folder), { recursive: true });
 });
 
 const usersFiles = [
