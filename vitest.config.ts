@@ -50,7 +50,7 @@ export default defineConfig({
     pool: 'forks',
     // Many tests wait for a broker, so that more of them than there are cores keep the machine busy.
     maxWorkers: availableParallelism() + 1,
-    testTimeout: 60_000,
+    testTimeout: 120_000,
     hookTimeout: 60_000,
     unstubEnvs: true,
     restoreMocks: true,

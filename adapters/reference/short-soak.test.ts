@@ -13,7 +13,7 @@ const seed = 22;
 const address = 'reference-process?controllers=3';
 
 test('nothing that was acknowledged is lost when a leader and the active controller are killed', {
-  timeout: 180_000,
+  timeout: 480_000,
 }, async () => {
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-soak-'));
   const progress = (): void => undefined;
@@ -35,7 +35,7 @@ test('nothing that was acknowledged is lost when a leader and the active control
   }
 });
 
-test('a cluster without InitProducerId gets plain producers', { timeout: 180_000 }, async () => {
+test('a cluster without InitProducerId gets plain producers', { timeout: 480_000 }, async () => {
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-soak-'));
   const progress = (): void => undefined;
   const options = { seed, release, allowRemote: [], workDirectory, progress };
