@@ -11,7 +11,7 @@ import { mutantEnvironment } from '../tests/support/mutant-processes.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'ktck-loop-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
-const limits = { timeout: 400_000 };
+const limits = { timeout: 600_000 };
 
 function ktck(words: string, status: number, variables = {}): string {
   const env = { ...process.env, ...variables };

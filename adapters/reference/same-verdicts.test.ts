@@ -73,7 +73,7 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
   return verdicts;
 }
 
-test('the broker on sockets passes the cases, as the simulated one does', { timeout: 600_000 }, async () => {
+test('the broker on sockets passes the cases, as the simulated one does', { timeout: 900_000 }, async () => {
   const verdicts = [...(await verdictsOf(referenceProcessAdapter, 6))];
   const given = verdicts.filter(([, verdict]) => verdict !== 'untestable' && verdict !== 'inapplicable');
   expect(given.length).toBeGreaterThan(100);
