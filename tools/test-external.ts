@@ -43,7 +43,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every axis (about an hour)
   npm run test:external -- --brief               everything, the first value of each axis
-  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, without restarts; a minor failure runs once more
+  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, with few restarts; a minor failure runs once more
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
