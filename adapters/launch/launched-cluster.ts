@@ -26,7 +26,7 @@ import { CommandedNode } from './commanded-node.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
 import { becomesHealthy, untilReady } from './readiness.ts';
 
-/** When all nodes stop at once, each may wait in vain for another one to take over. */
+/** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
 
 export interface ClusterRequest extends PlanRequest {

@@ -21,7 +21,7 @@ export class OverdueStates {
   readonly #overdue = new Set<string>();
   /** By requirement, the longest time after which its state has come. */
   readonly #longestMs = new Map<string, number>();
-  /** By case name, the requirements that it has waited for in vain. */
+  /** By case name, the requirements whose waits have timed out. */
   readonly #missed = new Map<string, (string | undefined)[]>();
 
   constructor(stated: Waits = {}) {

@@ -120,7 +120,7 @@ test('reports a crash that does not happen again, with the cases that were runni
   expect(results.filter(({ verdict }) => verdict === 'pass')).toHaveLength(4);
 });
 
-test('after a second crash, cases that wait in vain do not all do so one after the other', async () => {
+test('after a second crash, cases that time out do not all do so one after the other', async () => {
   const ids = ['a', 'b', 'c', 'd'];
   let [arrived, waiting, mostWaiting] = [0, 0, 0];
   const run: CaseDefinition['run'] = async (context) => {
@@ -165,7 +165,7 @@ test('what a failed case leaves behind is not blamed on the next one', async () 
   expect(verdictsOf(outcome)).toEqual(['a-halfway fail', 'a-halfway fail']);
 });
 
-describe('after one version has waited in vain', () => {
+describe('after one version has timed out', () => {
   /** Version 0 fails after its deadline; the others end only when all three are running. */
   function waiting(more: Partial<CaseDefinition>): CaseDefinition {
     const { promise: together, resolve } = Promise.withResolvers<void>();

@@ -178,7 +178,7 @@ export class Workload {
     this.judge.leaveOut('all states but the first, because the clients stalled before the fault');
   }
 
-  /** After a wait in vain: a partition that no broker knows has lost its records, whatever the wait was for. */
+  /** After a timeout: a partition that no broker knows has lost its records, whatever the wait was for. */
   async requireTopics(): Promise<void> {
     const { brokers, intact } = this;
     const written = intact.filter(({ end }) => end > 0n).map(({ partition }) => partition);
