@@ -19,7 +19,8 @@ import { ambiguitiesPage } from '../conformance/ledger/render.ts';
 import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
-import { scorePages } from './mutants/score/pages.ts';
+import { readFields } from './mutants/score/field-record.ts';
+import { fieldsPage } from './mutants/score/fields-page.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 import { faultsPage } from './products/faults-page.ts';
 import { schemaFiles } from './schemas/index.ts';
@@ -78,11 +79,21 @@ const recordings: Generator = {
 
 const pictures: Generator = { name: 'pictures', generate: async () => pictureFiles() };
 
-const score: Generator = { name: 'mutation score', generate: async () => scorePages() };
+const responseFields: Generator = {
+  name: 'response fields',
+  generate: async () => new Map([['docs/generated/response-fields.md', fieldsPage(readFields())]]),
+};
 
 const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
 
-export const generators: readonly Generator[] = [ledger, operations, schemas, recordings, pictures, score];
+export const generators: readonly Generator[] = [
+  ledger,
+  operations,
+  schemas,
+  recordings,
+  pictures,
+  responseFields,
+];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [

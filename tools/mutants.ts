@@ -56,8 +56,8 @@ Bugs that were written without a case run with only the means of a subject file:
   with all:   --select 'fetch/*'   only these cases; may be repeated
               --jobs 4             four processes side by side instead of two
               --continue           goes on after an interruption, at the same commit
-              --write              renews the record from which npm run update writes the page of the score or of the fields,
-                                   or foundBy in the lists of bugs
+              --write              renews the record from which npm run update writes the page of the fields,
+                                   or foundBy in the lists of bugs; with --generated, saves the results in .ktck
 `;
 
 const { values } = flagsOf(help, {

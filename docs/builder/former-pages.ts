@@ -12,6 +12,8 @@ const movedTo: Readonly<Record<string, string>> = {
   'crash-points': 'architecture.html#tools-for-data-directories',
   'group-clients': 'clients.html',
   'kill-matrix': 'guides/write-a-mutant.html',
+  'mutation-score': 'guides/write-a-mutant.html#generated-mutants',
+  'subject-file-score': 'guides/write-a-mutant.html#generated-mutants',
   'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#what-is-wrong',
 };
 

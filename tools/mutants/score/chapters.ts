@@ -9,7 +9,6 @@ import { readFileSync } from 'node:fs';
 export interface Chapter {
   /** The name of its file without the ending: `34-quorum`. */
   readonly name: string;
-  readonly title: string;
   readonly folders: readonly string[];
   readonly areas: readonly string[];
 }
@@ -18,14 +17,11 @@ const guide = readFileSync(new URL('../../../docs/guides/read-the-reference.md',
 const row = /^\| \[(.+)\]\(\.\.\/\.\.\/spec\/text\/(.+)\.md\) \| (`.+`) \| (.+) \|$/gm;
 
 /** Those that have code of their own. */
-export const chapters: readonly Chapter[] = [...guide.matchAll(row)].map(
-  ([, title, name, folders, areas]) => ({
-    name: name!,
-    title: title!,
-    folders: folders!.replaceAll('`', '').split(', '),
-    areas: areas!.split(', '),
-  }),
-);
+const chapters: readonly Chapter[] = [...guide.matchAll(row)].map(([, , name, folders, areas]) => ({
+  name: name!,
+  folders: folders!.replaceAll('`', '').split(', '),
+  areas: areas!.split(', '),
+}));
 
 export const isOfChapter = ({ areas }: Chapter, requirement: string): boolean =>
   areas.includes(requirement.split('-')[0]!);

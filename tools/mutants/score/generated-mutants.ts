@@ -42,7 +42,10 @@ export async function runGenerated(request: SampleRequest): Promise<number> {
     : await search(request, chosen);
   for (const line of outcome.unusable)
     progress(`left out, because it does not pass without mutants: ${line}`);
-  if (request.isWritten) writeScore(score, { commit: currentCommit(), seed, population, ...outcome });
+  if (request.isWritten) {
+    const path = writeScore(score, { commit: currentCommit(), seed, population, ...outcome });
+    progress(`Wrote ${path}.`);
+  }
   const repeating = `npm run mutants -- ${score.flags} --sample ${size} --seed ${seed} --only ID`;
   return report(outcome.mutants, readLabels(score), repeating);
 }

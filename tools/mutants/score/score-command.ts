@@ -35,7 +35,7 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
   const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofAll].includes(name));
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
-    refuse(help, '--write publishes a whole sample on all cases: leave out --only and --select.');
+    refuse(help, '--write records a whole sample on all cases: leave out --only and --select.');
   const size = wholeNumber(help, 'sample', flags.sample ?? '100');
   const seed = wholeNumber(help, 'seed', flags.seed ?? '1', 0);
   const request = {

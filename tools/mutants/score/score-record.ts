@@ -1,10 +1,10 @@
 /**
- * The published sample of a score, in `docs/generated`, and the labels of its survivors.
+ * The results of a sample of generated mutants, and the labels of its survivors.
  *
  * Shape   the labels are a file of their own, because no command writes them. A survivor without a label counts as observable.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { jsonLines } from '../../../conformance/wire/json-lines.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
 import type { Score } from './scores.ts';
@@ -39,20 +39,20 @@ export interface ScoreRecord {
 }
 
 export interface Label {
-  /** In the sense of the score's `observable`. */
+  /** It differs from the reference by more than speed, memory or a free choice. With `--subject-file`, only what a client sees counts. */
   readonly observable: boolean;
   readonly reason: string;
 }
 
 export type Labels = Readonly<Record<string, Label>>;
 
-const recordFile = ({ name }: Score): URL => new URL(`../../../docs/generated/${name}.json`, import.meta.url);
-
-export const readScore = (score: Score): ScoreRecord =>
-  JSON.parse(readFileSync(recordFile(score), 'utf8')) as ScoreRecord;
-
 export const readLabels = ({ labels }: Score): Labels =>
   JSON.parse(readFileSync(new URL(labels, import.meta.url), 'utf8')) as Labels;
 
-export const writeScore = (score: Score, record: ScoreRecord): void =>
-  writeFileSync(recordFile(score), jsonLines(record, 2));
+/** Returns the path of the file. */
+export function writeScore({ name }: Score, record: ScoreRecord): string {
+  const path = `.ktck/${name}.json`;
+  mkdirSync('.ktck', { recursive: true });
+  writeFileSync(path, jsonLines(record, 2));
+  return path;
+}

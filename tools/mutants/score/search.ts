@@ -13,7 +13,7 @@ import { type Baseline, nameOf, type Trials } from './trials.ts';
 
 const casesInRound = 10;
 /** A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases from then on. */
-export const mostDisturbedCases = 12;
+const mostDisturbedCases = 12;
 
 export interface Candidate {
   readonly id: string;
