@@ -75,7 +75,7 @@ describe('exit codes', () => {
       '--out',
       out,
     ]);
-    expect(ran.stderr.trimEnd().split('\n').at(-1)).toMatch(/^\d+ fail; exit 1; report: /);
+    expect(ran.stderr.trimEnd().split('\n').at(-1)).toMatch(/^\d+ failed; exit 1; report: /);
   });
 });
 

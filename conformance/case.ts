@@ -9,6 +9,7 @@
 import type { Trigger } from '../spec/requirements/define.ts';
 import type { RequirementId } from '../spec/requirements/index.ts';
 import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own.ts';
+import { type ControlName, capabilityNamed } from './driver/capability-names.ts';
 import type { Client } from './driver/client.ts';
 import type { Cluster } from './driver/cluster.ts';
 import type { CaseExpect } from './driver/expect.ts';
@@ -46,9 +47,9 @@ export interface CaseFacts<Id = RequirementId> {
   run(context: never): Promise<void>;
 }
 
-export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
+export interface CaseDefinition<Id = RequirementId, Need = Capability> extends CaseFacts<Id> {
   /** Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs on a secured cluster. With `remote` it waits for `tiering`. */
-  readonly needs?: readonly Exclude<Capability, 'wire'>[];
+  readonly needs?: readonly Exclude<Need, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
   readonly apis?: Readonly<Record<string, number>>;
   /** The case runs once for each combination of values, for example of versions, codecs and sizes. */
@@ -61,7 +62,7 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   readonly optionalConfig?: Readonly<Record<string, string>>;
   /** Work that the case waits for: as long as the subject states in `cluster.waits`, or else with broker configurations that make it frequent. */
   readonly waitsFor?: readonly BackgroundWork[];
-  /** The number of brokers, by default one. What the case does to them stands in `needs`: `crash`, `pause`, `links`. */
+  /** The number of brokers, by default one. What the case does to them stands in `needs`: `kill`, `pause`, `partition`. */
   readonly nodes?: number;
   /**
    * The number of nodes that are only controllers; needs the capability `controllers`, or `migration`. With that they are KRaft controllers,
@@ -83,13 +84,13 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   /** Why a correct broker may lose data that it has acknowledged to this case, if its requests and faults do not show that. */
   readonly mayLoseData?: string;
   /** Runs under the same id on a subject that lacks something above. It states all its needs itself. */
-  readonly fallback?: Fallback<Id>;
+  readonly fallback?: Fallback<Id, Need>;
   run(context: CaseContext<Id>): Promise<void>;
 }
 
 /** A case with fewer means. By default it has the same `run` and `checks`; it may check fewer requirements. */
-export type Fallback<Id = RequirementId> = Partial<
-  Omit<CaseDefinition<Id>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
+export type Fallback<Id = RequirementId, Need = Capability> = Partial<
+  Omit<CaseDefinition<Id, Need>, 'id' | 'why' | 'since' | 'until' | 'fallback'>
 >;
 
 export interface CaseContext<Id = RequirementId> {
@@ -131,8 +132,18 @@ export interface CaseContext<Id = RequirementId> {
 }
 
 /** The runner looks up the requirements of a user as it does those of the specification. */
-export const defineCase = (definition: CaseDefinition<RequirementId | OwnRequirementId>): CaseDefinition =>
-  definition as CaseDefinition;
+export function defineCase(
+  definition: CaseDefinition<RequirementId | OwnRequirementId, Capability | ControlName>,
+): CaseDefinition {
+  const { fallback } = definition;
+  return {
+    ...withCapabilities(definition),
+    ...(fallback && { fallback: withCapabilities(fallback) }),
+  } as CaseDefinition;
+}
+
+const withCapabilities = <Form extends { readonly needs?: unknown }>(form: Form): Form =>
+  Array.isArray(form.needs) ? { ...form, needs: form.needs.map(capabilityNamed) } : form;
 
 /** The default export of a file of `--cases`. */
 export interface OwnCases {

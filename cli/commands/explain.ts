@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
+import { nameOfCapability } from '../../conformance/driver/capability-names.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { grouped } from '../../conformance/runner/grouped.ts';
 import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/known-faults.ts';
@@ -190,7 +191,7 @@ export function explainCase(definition: Explained): string {
       'Requirements',
       definition.checks.map((id) => `${id} (${requirements[id].level}) ${requirements[id].title}`),
     ),
-    ...section('Needs', [...(definition.needs ?? [])]),
+    ...section('Needs', (definition.needs ?? []).map(nameOfCapability)),
     ...section('Waits for', definition.waitsFor ?? []),
     ...section('Configuration', settingsOf(definition.config)),
     ...section('Optional configuration', settingsOf(definition.optionalConfig)),

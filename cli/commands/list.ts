@@ -2,6 +2,7 @@
 import { Argument, Command } from 'commander';
 import type { CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
+import { nameOfCapability } from '../../conformance/driver/capability-names.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -53,7 +54,7 @@ async function listCases(flags: ListFlags): Promise<void> {
   if (flags.json) return void process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);
   for (const row of rows) {
     const notes = [
-      ...row.needs,
+      ...row.needs.map(nameOfCapability),
       ...row.axes.map((axis) => `×${axis}`),
       ...(row.destructive ? ['destructive'] : []),
     ];

@@ -13,12 +13,11 @@ import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
-import { commandConfigOption } from '../login/with-access.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { reproChoice } from '../run/repro-choice.ts';
 import { runSubject } from '../run/run-subject.ts';
 import { describedRequest } from '../subjects/described-request.ts';
-import { isFile, usualName } from '../subjects/subject-flags.ts';
+import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjects/subject-flags.ts';
 import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
 
 const examples = `
@@ -28,50 +27,52 @@ Examples:
   ktck repro GUA-014 --subject ktck.subject.yaml
   ktck repro InitProducerId
   ktck repro produce/invalid-acks
-  ktck repro 'produce/invalid-acks[version=9]' --subject apache-kafka@4.3.1 --seed 7`;
+  ktck repro 'produce/invalid-acks[version=9]' apache-kafka@4.3.1 --seed 7`;
 
-interface ReproFlags extends DebugFlags, ClaimFlags {
+interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
   timeoutScale?: number;
-  subject?: string;
   seed?: number;
-  allowRemote: string[];
   allowCrash?: boolean;
-  commandConfig?: string;
 }
 
 /** The command. */
 export function reproCommand(): Command {
-  return addDebugFlags(addClaims(withOwnCases(new Command('repro'))))
+  return addDebugFlags(addClaims(addSubjectFlags(withOwnCases(new Command('repro')))))
     .description('run one case and show every frame that it sends and receives')
     .argument(
       '<case>',
       'id of the case, optionally with axis values in brackets; or a requirement, or an API',
     )
-    .option(
-      '--subject <address>',
-      'address or subject file of the broker (default: builtin:reference, in the mode and release that the case needs)',
+    .argument(
+      '[subject]',
+      'what to test (default: builtin:reference, in the mode and release that the case needs)',
     )
     .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', integer)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
-    .addOption(commandConfigOption())
-    .option(
-      '--allow-remote <host>',
-      'allow a host other than this machine (repeatable)',
-      (value: string, all: string[]) => [...all, value],
-      [],
-    )
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
     .addHelpText('after', helpText(examples))
     .action(reproAction);
 }
 
-async function reproAction(pattern: string, flags: ReproFlags): Promise<void> {
+/** Earlier releases took the address only in `--subject`, so that form works too. */
+async function subjectOf(
+  address: string | undefined,
+  flags: ReproFlags,
+): ReturnType<typeof describedRequest> {
+  const { subject, ...others } = flags;
+  if (address !== undefined) return await describedRequest(address, flags);
+  if (subject === undefined)
+    return await describedRequest(flags.adapter ? undefined : 'builtin:reference', flags);
+  const isPath = isFile(subject) || /^[^:]*\.ya?ml$/.test(subject);
+  return await (isPath ? describedRequest(undefined, flags) : describedRequest(subject, others));
+}
+
+async function reproAction(pattern: string, address: string | undefined, flags: ReproFlags): Promise<void> {
   const screen = standardScreen();
-  const { subject: named = 'builtin:reference', ...rest } = flags;
-  if (flags.subject === undefined && isFile(usualName))
+  const { subject: file, adapter, ...rest } = flags;
+  if ((address ?? file ?? adapter) === undefined && isFile(usualName))
     screen.write(`This runs on the reference. For your broker, add --subject ${usualName}.\n`);
-  const isPath = isFile(named) || /^[^:]*\.ya?ml$/.test(named);
-  const subject = await describedRequest(isPath ? `file:${named}` : named, rest);
+  const subject = await subjectOf(address, flags);
   const { select, note, ...chosen } = await reproChoice(pattern, subject.address);
   if (note) screen.write(`${note}\n`);
   const outcome = await runSubject({

@@ -8,11 +8,12 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
-import type { CaseDefinition, CaseFacts, OwnCases } from '../../conformance/case.ts';
+import { type CaseDefinition, type CaseFacts, defineCase, type OwnCases } from '../../conformance/case.ts';
 import type { ClientCase } from '../../conformance/client/client-case.ts';
 import { addOwnClientCases, clientCases } from '../../conformance/client/client-cases.ts';
 import { savedClientCase } from '../../conformance/client/fuzz/mixed-faults.ts';
 import { clientScenario, type Step, scenarioModel } from '../../conformance/client/fuzz/steps.ts';
+import { capabilityNamed, nameOfCapability } from '../../conformance/driver/capability-names.ts';
 import { capabilities } from '../../conformance/driver/operations.ts';
 import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
@@ -83,7 +84,7 @@ async function addCasesOf(file: string): Promise<void> {
     ids.add(definition.id);
   }
   addOwnClientCases(own.cases.filter(isForClient));
-  addOwnCases(own.cases.filter((each): each is CaseDefinition => !isForClient(each)));
+  addOwnCases(own.cases.filter((each): each is CaseDefinition => !isForClient(each)).map(defineCase));
 }
 
 function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCases {
@@ -116,6 +117,6 @@ function faultOf({ run, checks, needs = [] }: CaseFacts & Pick<CaseDefinition, '
   const unknown = checks.find((id) => !Object.hasOwn(requirements, id));
   if (unknown !== undefined)
     return `checks ${unknown}, which is neither in the specification nor under \`requirements\``;
-  const lacking = needs.find((need) => !capabilities.includes(need));
-  return lacking && `needs ${lacking}, which is not one of ${capabilities.join(', ')}`;
+  const lacking = needs.find((need) => !capabilities.includes(capabilityNamed(need)));
+  return lacking && `needs ${lacking}, which is not one of ${capabilities.map(nameOfCapability).join(', ')}`;
 }

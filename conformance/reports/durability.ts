@@ -74,8 +74,12 @@ const namesOf = (failures: readonly Failure[]): string =>
 /** It says why the exit code is 0 in spite of a loss. */
 function lossText(losses: readonly Failure[]): string {
   const open = losses.filter(({ result }) => !result || !isKnownFailure(result));
-  const known = new Set(losses.map(({ result }) => result?.knownFault?.id ?? 'the baseline'));
-  const why = open.length === 0 ? `known from ${[...known].join(', ')}` : 'only a warning';
+  const known = new Set(
+    losses.map(({ result }) =>
+      result?.knownFault ? `known fault ${result.knownFault.id}` : 'listed in the baseline',
+    ),
+  );
+  const why = open.length === 0 ? [...known].join(', ') : 'only a warning';
   const remark = open.every(({ verdict }) => verdict === 'warn') ? ` (${why})` : '';
   const what = losses.every(({ requirement }) => requirement === 'ACK-004') ? 'commits' : 'records';
   return `Acknowledged ${what} were LOST: ${namesOf(losses)}${remark}.`;

@@ -277,7 +277,7 @@ test('counts the cases that did not run, with reason and next step', () => {
     notRun: { cases: 324, reason, cause: 'subject-gone' },
   } as unknown as Summary;
   const subject = (kind: string) => ({ kind, address: 'tcp:127.0.0.1:9092' }) as Header['subject'];
-  expect(summaryLine(summary, 'r.html')).toBe('2 pass, 324 cases not run; exit 1; report: r.html');
+  expect(summaryLine(summary, 'r.html')).toBe('2 passed, 324 cases not run; exit 1; report: r.html');
   expect(notRunNotice(summary, subject('attached'))).toEqual({
     text: expect.stringMatching(/^324 cases were not run: the subject ended during a\/b .*"launch"/),
     command: 'npm run ktck -- run tcp:127.0.0.1:9092 --subject FILE',
@@ -301,3 +301,15 @@ test.each([
   ],
   [requirements['ISR-022'].title, refuses('ISR-022', 0, 'NOT_LEADER_OR_FOLLOWER', exchange('Produce', 7))],
 ])('the heading says what was seen: %s', (title, result) => expect(findings(result)[0].title).toBe(title));
+
+test('the last line counts three groups, and names the other verdicts as their reasons', () => {
+  const counts = { pass: 3, warn: 1, fail: 1, crash: 1, untestable: 2 };
+  expect(summaryLine({ counts, exitCode: 1 }, 'r')).toBe(
+    '4 passed (1 warn), 2 failed (1 crash), 2 not decided (2 untestable); exit 1; report: r',
+  );
+});
+
+test('a label that is a question gets an answer, and no comma before it', () =>
+  expect(
+    lines(checked((check) => check('FET-004', false, 'whether it lists t, which has grown,').equals(true))),
+  ).toContain('Found: whether it lists t, which has grown: no'));

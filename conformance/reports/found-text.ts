@@ -1,16 +1,20 @@
 /** What a failed check has found, in one line. It names a field where it can, and never a position in a tuple. */
+
 import { faultOfTheClient } from '../client/expect-none.ts';
 import type { Difference, RecordCounts } from '../driver/difference.ts';
+import { isOfChecker } from '../runner/acknowledged/data-checks.ts';
 import type { CheckResult } from '../runner/result.ts';
 
 const shortValues = 60;
 /** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
 const shortLabel = 100;
 
-/** The label may be a plural or a whole phrase, so no verb follows it. */
+/** The label of a case may be a plural or a whole phrase, so no verb follows it. */
 export function foundIn(check: CheckResult): string {
-  const { message, path: label = 'the value', difference } = check;
+  const { message, difference } = check;
+  const label = check.path?.replace(/,$/, '') ?? 'the value';
   if (difference === undefined || label === faultOfTheClient) return message;
+  if (isOfChecker(check)) return `${label} is ${check.actual}`;
   const { path, records } = difference;
   const values = withoutUndefined(valuesText(check, difference));
   const found = records && path !== undefined ? `${countsText(records)}; ${values}` : values;
@@ -20,6 +24,7 @@ export function foundIn(check: CheckResult): string {
 function valuesText(check: CheckResult, difference: Difference): string {
   const { actual: whole = '', expected: wanted = '' } = check;
   const { kind, actual, expected } = difference;
+  if (whole === 'false' && wanted === 'true' && check.path?.startsWith('whether ')) return 'no';
   const name = nameOfPart(check, difference);
   const isShort = kind !== 'error' && whole.length + wanted.length <= shortValues;
   if (isShort || kind === 'reply') return `got ${whole}, expected ${wanted}`;

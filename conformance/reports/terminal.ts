@@ -19,6 +19,14 @@ import { durabilityOf } from './durability.ts';
 import { failuresOf } from './failures.ts';
 import { harmText, linesOf, timesText } from './finding-text.ts';
 import { type Findable, type Finding, findingsOf } from './findings.ts';
+import {
+  countByGroup,
+  type GroupCount,
+  groupLabel,
+  reasonsText,
+  type VerdictCounts,
+  verdictGroups,
+} from './verdict-groups.ts';
 
 /** Where the text goes. */
 export interface Screen {
@@ -51,7 +59,7 @@ const colourOf = (verdict: Verdict): keyof typeof codes => {
 const [liveLineMs, logLineMs] = [100, 15_000];
 /** Each further failure gets one line, unless it is the first of a serious entry. */
 const detailedFailures = 10;
-const failures: readonly Verdict[] = ['fail', 'crash', 'timeout'];
+const failures: readonly Verdict[] = verdictGroups.failed;
 
 /** Shows a run while it happens. */
 export class Progress {
@@ -181,40 +189,29 @@ export class Progress {
   }
 }
 
-const columns: readonly [string, readonly Verdict[]][] = [
-  ['pass', ['pass']],
-  ['fail', ['fail', 'crash', 'timeout']],
-  ['warn', ['warn']],
-  ['untestable', ['untestable']],
-  ['inapplicable', ['inapplicable']],
-  ['other', ['inconclusive', 'harness-fault', 'kit-fault']],
-];
+const groupColours = { passed: 'green', failed: 'red', 'not decided': 'grey' } as const;
 
 /** The table by mechanism, then one row for all. */
 export function mechanismTable(summary: Pick<Summary, 'counts' | 'byMechanism'>, screen: Screen): string {
   const known = mechanisms.map((mechanism) => mechanism.slug as string);
   const others = Object.keys(summary.byMechanism).filter((slug) => !known.includes(slug));
-  const rows = [...known, ...others]
-    .filter((slug) => summary.byMechanism[slug] !== undefined)
-    .map((slug) => tableRow(slug, summary.byMechanism[slug]!));
-  const all = tableRow('all', summary.counts);
-  const width = Math.max(...[...rows, all].map(([name]) => name!.length), 9);
-  const line = ([name, ...cells]: readonly string[]): string =>
-    `${name!.padEnd(width)}${cells.map((cell, i) => painted(screen, i, cell.padStart(Math.max(columns[i]![0].length, 5) + 2))).join('')}`;
-  const head = `${'mechanism'.padEnd(width)}${columns.map(([name]) => name.padStart(Math.max(name.length, 5) + 2)).join('')}`;
-  return [paint(screen, 'bold', head), ...rows.map(line), paint(screen, 'bold', line(all)), ''].join('\n');
-}
-
-function tableRow(name: string, counts: Readonly<Partial<Record<Verdict, number>>>): string[] {
-  const sum = (wanted: readonly Verdict[]): number =>
-    wanted.reduce((total, verdict) => total + (counts[verdict] ?? 0), 0);
-  return [name, ...columns.map(([, wanted]) => (sum(wanted) === 0 ? '·' : String(sum(wanted))))];
-}
-
-function painted(screen: Screen, column: number, cell: string): string {
-  if (cell.trim() === '·') return paint(screen, 'grey', cell);
-  if (column === 0) return paint(screen, 'green', cell);
-  return column === 1 || column === 5 ? paint(screen, 'red', cell) : cell;
+  const slugs = [...known, ...others].filter((slug) => summary.byMechanism[slug] !== undefined);
+  const width = Math.max(...[...slugs, 'mechanism'].map(({ length }) => length));
+  const cell = ({ name, count }: GroupCount): string =>
+    paint(screen, count === 0 ? 'grey' : groupColours[name], String(count || '·').padStart(name.length));
+  const line = (name: string, counts: VerdictCounts): string =>
+    [name.padEnd(width), ...countByGroup(counts).map(cell), reasonsText(counts)].join('  ').trimEnd();
+  const head = [
+    'mechanism'.padEnd(width),
+    ...Object.keys(verdictGroups),
+    reasonsText(summary.counts) && 'among them',
+  ];
+  return [
+    paint(screen, 'bold', head.join('  ').trimEnd()),
+    ...slugs.map((slug) => line(slug, summary.byMechanism[slug]!)),
+    paint(screen, 'bold', line('all', summary.counts)),
+    '',
+  ].join('\n');
 }
 
 const stateColours = {
@@ -332,9 +329,9 @@ export function knownFaultsText(results: readonly CaseResult[], screen: Screen):
 /** The last line: everything in one sentence. */
 export function summaryLine(summary: Summary, where: string): string {
   const { counts, notRun, knownFaults = 0 } = summary;
-  const parts = Object.entries({ ...counts, fail: counts.fail - knownFaults })
-    .filter(([, count]) => count > 0)
-    .map(([verdict, count]) => `${count} ${verdict}`);
+  const parts = countByGroup({ ...counts, fail: counts.fail - knownFaults })
+    .filter(({ count }) => count > 0)
+    .map((group) => `${group.count} ${groupLabel(group)}`);
   if (knownFaults > 0) parts.push(`${knownFaults} known ${knownFaults === 1 ? 'fault' : 'faults'}`);
   if (notRun) parts.push(`${notRun.cases} ${notRun.cases === 1 ? 'case' : 'cases'} not run`);
   const notice = hasTestedNothing(summary) ? 'No selected case applies, so nothing was tested: ' : '';

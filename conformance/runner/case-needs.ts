@@ -4,7 +4,9 @@
  * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not started the broker is the reason
  *         only if nothing else is lacking.
  */
+
 import type { CaseDefinition, CaseFacts } from '../case.ts';
+import { nameOfCapability } from '../driver/capability-names.ts';
 import type { Capability, Subject } from '../driver/operations.ts';
 import { missingWaits, workOf } from './background-work.ts';
 
@@ -64,8 +66,9 @@ function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability)
 const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
   const lacking = [...wanted].filter((need) => !offers(subject, need));
-  const named = lacking.map((need) => (need === 'isolate' ? 'links' : need)); // Either will do.
-  return lacking.length > 0 ? `the subject offers no ${named.join(', ')}` : undefined;
+  const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need)); // Either will do.
+  const hint = named.includes('partition') ? ' (under control, partition cuts the network)' : '';
+  return lacking.length > 0 ? `the subject offers no ${named.join(', ')}${hint}` : undefined;
 };
 
 const links: Lack = ({ needs = [] }, { linksCarryMetadata }) =>

@@ -53,3 +53,13 @@ test.each([
   const { status, stderr } = ktck('list --cases wrong.mjs');
   expect([status, stderr]).toEqual([65, expect.stringContaining(sentence)]);
 });
+
+test('needs takes both names of a fault, and the list shows that of the subject file', () => {
+  writeFileSync(
+    join(folder, 'needs.mjs'),
+    example.replace("checks: ['OWN-001']", "$&, needs: ['kill', 'disk']"),
+  );
+  const list = 'list --cases needs.mjs --select own/large-value';
+  expect(ktck(list).stdout).toContain('(kill, dataDir');
+  expect(JSON.parse(ktck(`${list} --json`).stdout)[0].needs).toEqual(['crash', 'disk']);
+});

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
+import { foundIn } from '../../conformance/reports/found-text.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
@@ -40,7 +41,16 @@ async function run(cases, { afterStop, answer, ...facts } = {}) {
   const verdicts = results.map(({ verdict, checks }) =>
     [verdict, ...new Set(checks.filter((check) => check.verdict !== 'pass').map(({ req }) => req))].join(' '),
   );
-  return { verdicts, leftovers, exitCode: exitCodeOf(results, false), ...durabilityOf({ cases: results }) };
+  const found = results.flatMap(({ checks }) =>
+    checks.filter(({ verdict }) => verdict === 'fail').map(foundIn),
+  );
+  return {
+    verdicts,
+    found,
+    leftovers,
+    exitCode: exitCodeOf(results, false),
+    ...durabilityOf({ cases: results }),
+  };
 }
 
 const wipe = async (subject) => await subject.call('node.wipe', { node: 1 });
@@ -63,6 +73,9 @@ test.each(['clean', 'kill'])(
     };
     expect(await run([writing('a/one'), writing('a/two')], { afterStop })).toMatchObject({
       verdicts: ['pass', 'fail ACK-002'],
+      found: expect.arrayContaining([
+        expect.stringMatching(/^an acknowledged record is (missing|replaced) \(.*node 1/),
+      ]),
       state: 'lost',
       exitCode: 1,
     });

@@ -30,7 +30,7 @@ test('the example for a library is loaded by the command', limits, async () => {
   const words = ['--adapter', join(examples, 'library-adapter.ts'), '--out', join(folder, 'report')];
   const { status, stderr } = await start(['run', ...words]).ended;
   expect(status, stderr).toBe(0);
-  expect(stderr).toContain('2 pass, ');
+  expect(stderr).toContain('2 passed, ');
 });
 
 async function run(file: string, select: string, timeoutScale = 1): ReturnType<typeof runSubject> {
@@ -63,6 +63,12 @@ test('the example for a broker passes', limits, async () => {
   const { report, exitCode } = await run(written('broker-adapter.mts', text), oneCase);
   expect(report!.cases).toMatchObject([{ caseId: 'produce/invalid-acks', verdict: 'pass' }]);
   expect(exitCode).toBe(0);
+});
+
+test('repro takes an address and an adapter, as run does', limits, async () => {
+  const words = ['repro', oneCase, `my-broker:${port}`, '--adapter', join(examples, 'broker-adapter.ts')];
+  const { status, stdout, stderr } = await start(words).ended;
+  expect([status, stdout], stderr).toEqual([0, expect.stringContaining('ProduceResponse')]);
 });
 
 /** An adapter that does this instead of opening connections, after it has opened those that the runner needs before the first case. */

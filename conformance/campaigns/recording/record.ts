@@ -4,6 +4,7 @@
  * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of cases.
  */
 
+import { nameOfCapability } from '../../driver/capability-names.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
@@ -53,7 +54,9 @@ export async function record(subject: Subject, name: string, release: string): P
   if (scenario === undefined) throw new SubjectUnavailable(`The scenario ${name} needs ZooKeeper mode.`);
   const lacking = needed.filter((capability) => !subject.capabilities.has(capability));
   if (lacking.length > 0)
-    throw new SubjectUnavailable(`${subject.name} cannot be recorded: it offers no ${lacking.join(', ')}.`);
+    throw new SubjectUnavailable(
+      `${subject.name} cannot be recorded: it offers no ${lacking.map(nameOfCapability).join(', ')}.`,
+    );
   const session = await startCluster(subject, { config: scenario.config ?? {}, brokers, release });
   const client = new KafkaClient(session, new Transcript());
   try {

@@ -3,26 +3,27 @@
 import type { VNode } from 'preact';
 import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
-import type { Report, Verdict } from '../../runner/result.ts';
+import type { Report } from '../../runner/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { claimedPart, unclaimedText } from '../claimed.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
+import { durabilityOf } from '../durability.ts';
 import { linesOf, timesText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { leftOutText, notRunNotice } from '../not-run.ts';
+import {
+  countByGroup,
+  groupLabel,
+  reasonsText,
+  type VerdictCounts,
+  verdictGroups,
+} from '../verdict-groups.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
 import { headline } from './model.ts';
-import { badge, caseLink, command, page, requirementLink, resultLink, row, table, toneOf } from './parts.ts';
+import { badge, caseLink, command, page, requirementLink, resultLink, row, table } from './parts.ts';
 
-const groups: readonly [string, readonly Verdict[]][] = [
-  ['pass', ['pass']],
-  ['fail', ['fail', 'crash', 'timeout']],
-  ['warn', ['warn']],
-  ['untestable', ['untestable']],
-  ['inapplicable', ['inapplicable']],
-  ['undecided', ['inconclusive', 'harness-fault', 'kit-fault']],
-];
+const groupTones = { passed: 'good', failed: 'bad', 'not decided': 'calm' } as const;
 
 /** The overview. */
 export function overview(report: Report): VNode {
@@ -32,6 +33,7 @@ export function overview(report: Report): VNode {
   const claimed = claimedPart(report);
   return page('/', 'Overview', [
     h('p', { class: `headline ${tone}` }, text),
+    ...durability(report),
     ...notRun(report),
     h('p', { class: 'muted' }, [
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
@@ -47,6 +49,11 @@ export function overview(report: Report): VNode {
     h('p', { class: 'muted' }, unclaimedText(report, claimed) ?? ''),
     ...blindSpots(claimed),
   ]);
+}
+
+function durability(report: Report): VNode[] {
+  const found = durabilityOf(report);
+  return found ? [h('p', {}, h('b', {}, found.text))] : [];
 }
 
 const tones = { works: 'good', breaks: 'bad', 'not offered': 'calm', 'not tested': 'warn' } as const;
@@ -99,17 +106,16 @@ function knownFaults({ cases }: Report): VNode[] {
   return views.length === 0 ? [] : [h('h3', {}, 'Known faults of this release'), ...views];
 }
 
-const sum = (counts: Readonly<Partial<Record<Verdict, number>>>, wanted: readonly Verdict[]): number =>
-  wanted.reduce((total, verdict) => total + (counts[verdict] ?? 0), 0);
-
 function tiles(report: Report): VNode {
   return h(
     'ul',
     { class: 'tiles' },
-    groups.map(([name, wanted]) => {
-      const count = sum(report.summary.counts, wanted);
-      const tone = count === 0 ? 'none' : toneOf(wanted[0]!);
-      return h('li', { class: `tile ${tone}` }, [h('b', {}, String(count)), h('span', {}, name)]);
+    countByGroup(report.summary.counts).map((group) => {
+      const tone = group.count === 0 ? 'none' : groupTones[group.name];
+      return h('li', { class: `tile ${tone}` }, [
+        h('b', {}, String(group.count)),
+        h('span', {}, groupLabel(group)),
+      ]);
     }),
   );
 }
@@ -124,28 +130,25 @@ function mechanismTable(report: Report): VNode {
     .map((slug) => [slug, slug.replace(/^./, (first) => first.toUpperCase())] as const);
   const rows = [...known, ...others].map(([slug, title]) => {
     const counts = byMechanism[slug]!;
-    const cells = groups.map(([, wanted]) => {
-      const count = sum(counts, wanted);
-      return count === 0
-        ? h('span', { class: 'zero' }, '0')
-        : h('span', { class: `number ${toneOf(wanted[0]!)}` }, String(count));
-    });
-    return row([h('a', { href: `#/cases?${slug}/` }, title), bar(counts), ...cells]);
+    const cells = countByGroup(counts).map(({ name, count }) =>
+      h('span', { class: count === 0 ? 'zero' : `number ${groupTones[name]}` }, String(count)),
+    );
+    return row([h('a', { href: `#/cases?${slug}/` }, title), bar(counts), ...cells, reasonsText(counts)]);
   });
   return table(
     'Results by mechanism',
-    ['mechanism', 'share', ...groups.map(([name]) => name)],
+    ['mechanism', 'share', ...Object.keys(verdictGroups), 'among them'],
     rows,
     'numbers',
   );
 }
 
 /** The shares as one bar; the numbers stand beside it. */
-function bar(counts: Readonly<Partial<Record<Verdict, number>>>): VNode {
+function bar(counts: VerdictCounts): VNode {
   const total = Object.values(counts).reduce((all, count) => all + count, 0);
-  const pieces = groups.map(([, wanted]) => {
-    const share = (sum(counts, wanted) / Math.max(1, total)) * 100;
-    return share === 0 ? null : h('i', { class: toneOf(wanted[0]!), style: `width:${share.toFixed(2)}%` });
+  const pieces = countByGroup(counts).map(({ name, count }) => {
+    const share = (count / Math.max(1, total)) * 100;
+    return share === 0 ? null : h('i', { class: groupTones[name], style: `width:${share.toFixed(2)}%` });
   });
   return h('span', { class: 'bar', 'aria-hidden': 'true' }, pieces);
 }

@@ -1,5 +1,6 @@
 /** The page about the run itself: the subject, the tool, the machine, and the versions that the subject advertises. */
 import type { VNode } from 'preact';
+import { nameOfCapability } from '../../driver/capability-names.ts';
 import { runCommand } from '../../runner/command-line.ts';
 import type { Report } from '../../runner/result.ts';
 import { h } from './element.ts';
@@ -12,7 +13,7 @@ export function runPage(report: Report): VNode {
   const version = subject.version === 'unknown' ? [] : [subject.version];
   const facts: readonly (readonly [string, string])[] = [
     ['Subject', `${[subject.name, ...version].join(' ')} (${subject.address})`],
-    ['Capabilities', subject.claims.capabilities.join(', ')],
+    ['Capabilities', subject.claims.capabilities.map(nameOfCapability).join(', ')],
     ['Profiles and release', `${subject.claims.profiles.join(', ')}; ${subject.claims.release}`],
     ['Tool', `ktck ${tool.version} (${tool.commit}) on Node ${tool.node}`],
     ['Requirements', suite.requirementSetDigest.slice(0, 16)],
