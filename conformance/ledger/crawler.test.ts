@@ -31,7 +31,7 @@ const linksOf = (text: string): string[] =>
   [...withoutCode(text).matchAll(/\]\(([^)\s]+)\)|href="([^"]+)"/g)].map((found) => found[1] ?? found[2]!);
 /** The pages that people write, and the generated ones that are committed. */
 const committedPages =
-  '{*.md,docs/*.md,docs/{guides,decisions,generated}/*.md,spec/**/README.md,spec/text/*.md,conformance/**/README.md}';
+  '{*.md,docs/*.md,docs/{guides,decisions,generated}/*.md,spec/**/README.md,spec/text/*.md,{adapters,conformance}/**/README.md}';
 const isRelative = (link: string): boolean => !/^([a-z]+:|#)/i.test(link);
 
 /** What is wrong with one link of one page, in words. */

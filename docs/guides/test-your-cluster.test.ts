@@ -1,4 +1,4 @@
-/** Tests that test-your-cluster.md shows the files of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
+/** Tests that cluster-setups.md shows the files of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import type { Report } from '../../conformance/runner/result.ts';
 import { endAll, start } from '../../tests/support/children.ts';
 import { fileInGuide } from '../../tests/support/cluster-guide.ts';
 
-const page = readFileSync(join(import.meta.dirname, 'test-your-cluster.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, 'cluster-setups.md'), 'utf8');
 const example = join(import.meta.dirname, '../../examples/cluster');
 const out = mkdtempSync(join(tmpdir(), 'ktck-guide-'));
 afterAll(async () => {

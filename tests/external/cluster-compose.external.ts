@@ -1,5 +1,5 @@
 /**
- * Tests the files for Docker Compose in test-your-cluster.md. The real Docker Compose from conda-forge reads each
+ * Tests the files for Docker Compose in cluster-setups.md. The real Docker Compose from conda-forge reads each
  * Compose file and each command line; cluster-compose/docker.ts performs the commands, with the reference as image.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Runs the smallest subject file of test-your-cluster.md, and the one with services: with etcd, the AWS CLI and
+ * Runs the smallest subject file of test-your-cluster.md, and the one with services of cluster-setups.md: with etcd, the AWS CLI and
  * `rclone serve s3` from conda-forge.
  *
  * Shape   `my-broker` is the reference. It finds its peers in etcd, and has its remote tier in the bucket.

@@ -119,7 +119,7 @@ function checkGuides(folder: string, node: string): void {
 
 /** With the commands of the guide. */
 function runClusterExample(folder: string, node: string): void {
-  const guide = readFileSync(join(clone, 'docs/guides/test-your-cluster.md'), 'utf8');
+  const guide = readFileSync(join(clone, 'docs/guides/cluster-setups.md'), 'utf8');
   run(folder, node, 'sh', ['-ec', /^cp -R node_modules[^`]*/m.exec(guide)![0]]);
 }
 

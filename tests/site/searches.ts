@@ -28,7 +28,7 @@ const expected: Readonly<Record<string, string>> = {
   JoinGroup: 'apis/JoinGroup',
   NOT_ENOUGH_REPLICAS: 'errors/NOT_ENOUGH_REPLICAS',
   'error 74': 'errors/FENCED_LEADER_EPOCH',
-  'Docker Compose': '~guides/test-your-cluster',
+  'Docker Compose': '~guides/cluster-setups',
   'known failures baseline': '~guides/run-in-ci',
   'mutant meaning glossary': '~glossary',
   'delete horizon': 'glossary',

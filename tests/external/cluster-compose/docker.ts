@@ -1,5 +1,5 @@
 /**
- * A stand-in for the `docker` commands of test-your-cluster.md. It contacts no daemon.
+ * A stand-in for the `docker` commands of cluster-setups.md. It contacts no daemon.
  *
  * Shape   config.json is the output of `docker-compose config`. A container is the script images/SERVICE, with
  *         its volume as the argument. Containers and volumes are entries of state/. A network only has members.
