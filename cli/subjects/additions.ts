@@ -65,7 +65,7 @@ const setUps: readonly Addition[] = [
     after: 'lifecycle',
   },
   {
-    text: 'control: [partition]: the nodes advertise the proxies of ktck',
+    text: 'control: [partition]: ktck may cut the network, as the nodes reach each other only at the ports that it passes',
     capabilities: ['links'],
     after: 'nodes',
   },

@@ -182,7 +182,7 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     '## Apache Kafka',
     overviewTable(ledger, ledger.products.filter(isApacheKafka), address),
     '## Runs',
-    'Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
+    '`npm run verdicts -- --all` repeats these runs. Each verdict is a measurement at one commit of this project; cases and runner may have changed since. A run of some cases keeps the verdicts of the others. Compare two products only where both were checked.',
     runTable(ledger),
     apacheCoverage(ledger),
     ...clientTables(ledger),

@@ -105,7 +105,7 @@ function getsPast(checks: readonly CheckResult[], before: CaseResult, now: CaseR
 function ofCell(before: ClientCell, cells: readonly ClientCell[]): Verification {
   const name = `${before.feature} with ${before.client}`;
   const now = cells.find((each) => isSameCell(each, before));
-  if (now === undefined) return { state: 'undecided', detail: `${name} was not played` };
+  if (now === undefined) return { state: 'undecided', detail: `${name} was not emulated` };
   if (now.state === 'works') return { state: 'fixed', detail: `${name} works` };
   return failuresOfCell(now)[0]?.key === failuresOfCell(before)[0]!.key
     ? { state: 'not fixed', detail: `${name}: ${now.cause}` }

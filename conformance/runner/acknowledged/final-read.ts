@@ -187,7 +187,7 @@ export class FinalRead {
     // A batch may be served whole although the log ends within it. The next write then replaces its last records.
     const mayBeCut = log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
     if (isComplete && !mayBeCut) return unread.length === 0;
-    const value = `control ${Math.round(this.#journal.nowMs())}`;
+    const value = `new record ${Math.round(this.#journal.nowMs())}`;
     const offset = await this.#reader.write(leader, scope, value);
     if (offset !== undefined) this.#controls.set(scope, { offset, value });
     // A partition that takes no record, as below min.insync.replicas, has still served all that it must.
