@@ -68,6 +68,26 @@ test('open entries outlive a narrow run, and a case names its entries', { timeou
   }
 });
 
+test('notices a version that is no longer advertised, until the list is updated', () => {
+  const recorded = ['--baseline', 'versions.yaml'];
+  const upTo = (version: number, ...args: string[]): ReturnType<typeof ktck> =>
+    ktck(
+      'run',
+      `builtin:limited/max:Produce:${version}`,
+      '--select',
+      'produce/invalid-acks',
+      '--out',
+      'versions',
+      ...args,
+    );
+  upTo(5);
+  ktck('baseline', 'update', 'versions', ...recorded);
+  const { status, stderr } = upTo(4, ...recorded);
+  expect([status, stderr]).toEqual([2, expect.stringContaining('no longer offers Produce v5')]);
+  ktck('baseline', 'update', 'versions', ...recorded);
+  expect(upTo(4, ...recorded).status).toBe(0);
+});
+
 test('refuses a folder and a missing file', () => {
   const expected = 'expected a file that ktck baseline update has written';
   expect(() => readBaseline(folder)).toThrow(`${folder} is a folder: ${expected}`);

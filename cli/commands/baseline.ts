@@ -73,12 +73,14 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   const { seeds: former = before.failures.length > 0 ? [1] : [] } = before;
   const seeds = reason === undefined ? before.seeds : [...new Set([...former, header.invocation.seed])];
   const tested = reason === undefined ? before.tested : testedAfter(before.tested ?? [], results);
+  const { apiVersions } = reason === undefined ? before : header.subject.identity;
   const { schemaVersion, ...recorded } = after;
   writeBaseline(flags.baseline, {
     schemaVersion,
     ...(seeds && { seeds }),
     ...recorded,
     ...(tested && { tested }),
+    ...(apiVersions && { apiVersions }),
   });
   const [old, now] = [new Set(linesOf(before)), new Set(linesOf(after))];
   const removed = [...old].filter((line) => !now.has(line)).map((line) => `- ${line}`);

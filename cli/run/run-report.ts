@@ -4,9 +4,10 @@
  * Shape   `opened` once, `judged` for each result, `finish` at the end.
  */
 
-import type { CaseFacts } from '../../conformance/case.ts';
+import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
 import { markedIfUntested } from '../../conformance/reports/baseline/tested-cases.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
@@ -96,6 +97,7 @@ export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
   #claims: Claims | undefined;
+  #droppedBeside: (result: CaseResult) => CaseResult[] = () => [];
 
   constructor(request: ReportRequest) {
     this.#request = request;
@@ -105,13 +107,16 @@ export class RunReport {
   /** Writes the header. */
   opened(
     subject: SubjectFacts,
-    suite: readonly CaseFacts[],
+    suite: readonly (CaseFacts & Pick<CaseDefinition, 'axes'>)[],
     claims: Claims,
     plan: Pick<Invocation, 'seed' | 'jobs' | 'shard' | 'shardPlan'>,
   ): void {
-    const { argv, selection, timeoutScale = 1 } = this.#request;
+    const { argv, selection, timeoutScale = 1, known } = this.#request;
     const { select, skip } = selection;
     this.#claims = claims;
+    const change = { before: known?.baseline.apiVersions, now: subject.apiVersions, release: claims.release };
+    const axes = new Map(suite.map((each) => [each.id, each.axes]));
+    this.#droppedBeside = (result) => ofDroppedVersions(result, axes.get(result.caseId), change);
     const invocation = { argv, out: this.folder.path, select, skip, timeoutScale, ...plan };
     this.folder.header({
       ...headerOf(subject, suite, claims, invocation, toolFacts()),
@@ -130,7 +135,9 @@ export class RunReport {
 
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
-    const results = outcome.results.map((result) => this.#compared(result));
+    const dropped = outcome.results.flatMap(this.#droppedBeside).map((result) => this.#compared(result));
+    for (const result of dropped) this.folder.case(result);
+    const results = [...outcome.results.map((result) => this.#compared(result)), ...dropped];
     return closed(this.folder, { ...outcome, results }, this.#request.strict ?? false, this.#claims);
   }
 

@@ -18,6 +18,7 @@ import {
   isWorseThan,
   keyOf,
 } from './diagnoses.ts';
+import type { ApiVersions } from './dropped-versions.ts';
 import {
   type CheckProgress,
   changedChecks,
@@ -50,6 +51,8 @@ export interface Baseline {
   readonly checks?: Readonly<Record<string, FailedChecks>>;
   /** See tested-cases.ts. */
   readonly tested?: readonly string[];
+  /** What the subject advertised. */
+  readonly apiVersions?: ApiVersions;
   /** Not in the file; see `forSeed`. */
   readonly isOfOtherSeeds?: true;
 }
