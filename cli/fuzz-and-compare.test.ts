@@ -54,6 +54,17 @@ test('compare names the field that differs, unless it is accepted', limits, () =
 });
 
 test.each([
+  ['doctor SUBJECT', 0, /advertises.*\n +wrong +CreateTopics/],
+  ['compare SUBJECT builtin:reference --model one-partition --sequences 1 --seed 1', 0, /differ: 0/],
+  ['fuzz SUBJECT --select properties/one-partition[history=1] --seed 1', 1, /seed 1: 1 passed/],
+])('%s names an unanswered version, and uses another', limits, (line, exitCode, text) => {
+  const { status, output } = ktck(line.replace('SUBJECT', 'builtin:limited/drops:CreateTopics:5'));
+  expect(output).toContain('CreateTopics v5, v6, v7: advertised, but without a readable response');
+  expect(output).toMatch(text);
+  expect(status, output).toBe(exitCode);
+});
+
+test.each([
   [{ do: 'write', partition: 7 }, /wrong\.json is not a scenario: .*partition/],
   [{ do: 'writ' }, /wrong\.json is not a scenario: steps\.0\.do must be .*"write"/],
 ])('a scenario with the step %o is refused before anything starts', limits, (step, reason) => {

@@ -13,6 +13,7 @@ import { saveFile } from '../../conformance/reports/own-files.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
+import { needsProbe, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readPatterns } from '../io/text-input.ts';
@@ -113,10 +114,15 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       timeoutScale,
       progress,
     };
+    const found = (line: string): void => progress(`${named}: ${line}`);
+    const probe = needsProbe(address) ? new VersionProbe(selected, { found }) : undefined;
     await withSubject(
       wanted,
       async (subject, _release, machine) =>
-        await work(await startCluster(subject, { config: {}, brokers: 1, release, timeoutScale }), machine),
+        await work(
+          await startCluster(subject, { config: {}, brokers: 1, release, timeoutScale, probe }),
+          machine,
+        ),
     );
   };
   await withSession(first, flags.commandConfig, async (one, ofOne) => {

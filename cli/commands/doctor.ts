@@ -23,7 +23,7 @@ import { axesOf } from '../../conformance/runner/run-each.ts';
 import { lackingFor } from '../../conformance/runner/run-library.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
-import { probingCase, unservedLines, VersionProbe } from '../../conformance/runner/version-probe.ts';
+import { probingCase, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -173,15 +173,19 @@ const needed: readonly (readonly [api: string, why: string])[] = [
   ['ListOffsets', 'the runner waits for new topics with it'],
 ];
 
-async function examineBroker(subject: Subject, stated: Stated): Promise<boolean> {
-  const { release } = stated.claims;
-  const probe = new VersionProbe();
-  const session = await startCluster(subject, { config: {}, brokers: 1, release, probe });
-  const nodes = session.nodes.map(({ id, host, port }) => `${id} at ${host}:${port}`);
-  tell(`${subject.name} answers: node ${nodes.join(', ')}.`);
+function describeCluster(session: Session): void {
+  const nodes = session.nodes
+    .toSorted((one, other) => one.id - other.id)
+    .map(({ id, host, port }) => `${id} at ${host}:${port}`);
+  tell(`${session.subject.name} answers: node ${nodes.join(', ')}.`);
   row('advertises', `${session.advertised.size} APIs`);
   for (const [api, why] of needed) if (!session.advertised.has(api)) row('lacks', `${api}: ${why}`);
-  for (const line of unservedLines(session)) row('wrong', line);
+}
+
+async function examineBroker(subject: Subject, stated: Stated): Promise<boolean> {
+  const { release } = stated.claims;
+  const probe = new VersionProbe(undefined, { began: describeCluster, found: (line) => row('wrong', line) });
+  const session = await startCluster(subject, { config: {}, brokers: 1, release, probe });
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
   if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);

@@ -20,13 +20,14 @@ interface Topic {
 async function newTopic(
   { client, cluster, topicName }: CaseContext,
   trials: VersionTrials,
+  attempt: number,
 ): Promise<Topic | undefined> {
   const listed = await trials.send('Metadata', { body: () => ({ topics: [] }), upTo: 1, isUnusual: true });
   let count = 0;
   const created = await trials.send('CreateTopics', {
     node: cluster.nodes.find((node) => node === listed?.controllerId),
     body: () => ({
-      topics: [{ name: topicName(`${count++}`), numPartitions: 1, replicationFactor: 1 }],
+      topics: [{ name: topicName(`${attempt}-${count++}`), numPartitions: 1, replicationFactor: 1 }],
       timeoutMs,
     }),
   });
@@ -72,9 +73,6 @@ async function ofTopics(
   await trials.send('OffsetForLeaderEpoch', { node, body: () => ({ replicaId: -1, topics: epochs }) });
   const resources = [{ resourceType: 2, resourceName: name, configurationKeys: null }];
   await trials.send('DescribeConfigs', { node, body: () => ({ resources }) });
-  await trials.send('InitProducerId', {
-    body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),
-  });
   await trials.send('DeleteTopics', {
     usual: 5,
     body: (version) => ({ ...(version >= 6 ? { topics: [{ name }] } : { topicNames: [name] }), timeoutMs }),
@@ -175,7 +173,11 @@ export default defineCase({
       trials.require('FindCoordinator');
       return await ofCoordinators(context, trials);
     }
-    const topic = await newTopic(context, trials);
+    // A cluster that has just started may give its first topic no leader.
+    const topic = (await newTopic(context, trials, 1)) ?? (await newTopic(context, trials, 2));
+    await trials.send('InitProducerId', {
+      body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),
+    });
     if (topic) await ofTopics(context, trials, topic);
     else leaveOut('the requests about a topic, because it was not created');
   },

@@ -40,6 +40,8 @@ interface Attempt {
 export class VersionTrials {
   readonly #context: CaseContext;
   readonly #advertised: ResponseOf<'ApiVersions'>['apiKeys'];
+  /** These are not sent again. */
+  readonly #failed = new Map<Api, readonly number[]>();
 
   constructor(context: CaseContext, { apiKeys: advertised }: ResponseOf<'ApiVersions'>) {
     this.#context = context;
@@ -53,10 +55,15 @@ export class VersionTrials {
 
   /** Returns the response of the highest version that has one. */
   async send<Name extends Api>(api: Name, trial: Trial<Name>): Promise<ResponseOf<Name> | undefined> {
-    const versions = this.#versionsOf(api, trial.upTo);
+    const versions = this.#versionsOf(api, trial.upTo).filter(
+      (version) => !this.#failed.get(api)?.includes(version),
+    );
     const usual = versions.filter((version) => version === trial.usual || version === versions.at(-1));
     let attempts = await this.#sendAll(api, trial, usual);
-    for (const attempt of attempts) await this.#receive(attempt, promptMs);
+    for (const attempt of attempts) {
+      await this.#receive(attempt, promptMs);
+      if (!attempt.body) break;
+    }
     await closeAll(attempts);
     if (attempts.some(({ body }) => !body)) {
       attempts = await this.#sendAll(api, trial, versions);
@@ -120,8 +127,10 @@ export class VersionTrials {
     evidence('versions', attempts.length);
     const failed = attempts.filter(({ body }) => !body).map(({ version }) => version);
     const { preconditions } = client;
-    if (failed.length > 0)
-      preconditions.learn({ unserved: { ...preconditions.learnt.unserved, [api]: failed } });
+    if (failed.length === 0) return;
+    const all = [...(this.#failed.get(api) ?? []), ...failed].sort((one, other) => one - other);
+    this.#failed.set(api, all);
+    preconditions.learn({ unserved: { ...preconditions.learnt.unserved, [api]: all } });
   }
 }
 
