@@ -2,11 +2,17 @@
 
 import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
-import { drawLimitations, limitationForms, limitationNamed } from '../conformance/self/limited/catalogue.ts';
+import {
+  drawableLimitations,
+  drawLimitations,
+  limitationForms,
+  limitationNamed,
+} from '../conformance/self/limited/catalogue.ts';
+import { withCompileCache } from './compile-cache.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { usesOf } from './mutants/limited/case-uses.ts';
 import { checkLimited } from './mutants/limited/check-limited.ts';
-import { expectedVerdicts, writeCorrections } from './mutants/limited/expected-verdicts.ts';
+import { writeCorrections } from './mutants/limited/expected-verdicts.ts';
 import { runnableCases } from './mutants/limited/limited-run.ts';
 import { drawOf, tryDraw } from './mutants/limited/many-faults.ts';
 
@@ -24,6 +30,7 @@ and stale ids in tools/mutants/limited/expected-verdicts.json.
   --brokers 3    for cases that need only one broker; by default 3 for odd seeds and 1 for even ones
   --write        corrects the lists of single limitations; read the difference before you commit it
 
+A limit of versions without a row in that file is judged by the next stricter row.
 The first run records what each case uses in .ktck/limited-uses.json.
 `;
 
@@ -48,10 +55,9 @@ const sizes = {
 const fixedBrokers = values.brokers === undefined ? undefined : wholeNumber(help, 'brokers', values.brokers);
 const brokersOf = (seed: number): number => fixedBrokers ?? (seed % 2 === 1 ? 3 : 1);
 const seeds = Array.from({ length: wholeNumber(help, 'count', values.count) }, (_, at) => firstSeed + at);
-const listed = Object.keys(expectedVerdicts);
 const combinations =
-  (values.alone ? listed : values.only)?.map((names) => names.split(',')) ??
-  seeds.map((seed) => drawLimitations(seed, listed));
+  (values.alone ? drawableLimitations : values.only)?.map((names) => names.split(',')) ??
+  seeds.map((seed) => drawLimitations(seed));
 const unknown = combinations.flat().find((name) => !limitationNamed(name));
 if (unknown !== undefined)
   refuse(help, `There is no limitation "${unknown}"; choose from ${limitationForms.join(', ')}.`);
@@ -109,4 +115,6 @@ async function checkManyFaults(): Promise<boolean> {
   return shown >= 0.9 * seeds.length && withLoss === 0;
 }
 
+// For the threads of the mutants.
+Object.assign(process.env, withCompileCache());
 process.exitCode = (await (values['many-faults'] ? checkManyFaults() : checkCombinations())) ? 0 : 1;

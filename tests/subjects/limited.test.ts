@@ -9,11 +9,11 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { isViolation } from '../../conformance/runner/checks.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
-import { drawLimitations } from '../../conformance/self/limited/catalogue.ts';
+import { drawableLimitations, drawLimitations } from '../../conformance/self/limited/catalogue.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
-import { expectedVerdicts } from '../../tools/mutants/limited/expected-verdicts.ts';
+import { expectedVerdicts, rowNameOf } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
 import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
@@ -121,6 +121,16 @@ test('error 53 for a transactional id that was just accepted is a failure', limi
   expect(results[0]!.verdict, lineOf(results[0]!)).toBe('fail');
 });
 
+test('each limitation that can be drawn is judged by a row', () => {
+  expect(drawableLimitations.filter((name) => !(rowNameOf(name) in expectedVerdicts))).toEqual([]);
+  const rows = { 'max:EndTxn:1': {}, 'max:EndTxn:2': {}, 'min:EndTxn:3': {} };
+  expect(['max:EndTxn:3', 'min:EndTxn:1', 'min:EndTxn:4'].map((name) => rowNameOf(name, rows))).toEqual([
+    'max:EndTxn:2',
+    'min:EndTxn:3',
+    'hides:EndTxn',
+  ]);
+});
+
 test('seeded combinations have no false failure, needless silence or lost power', limits, async () => {
   const ids = [
     'guarantees/killed-leader',
@@ -132,7 +142,7 @@ test('seeded combinations have no false failure, needless silence or lost power'
   const uses = await usesOf(await loadCases(ids));
   for (const seed of [1, 2, 3, 4]) {
     const broker = {
-      names: drawLimitations(seed, Object.keys(expectedVerdicts)),
+      names: drawLimitations(seed),
       brokers: seed % 2 === 1 ? 3 : 1,
     };
     const { problems } = await checkLimited(broker, uses, await loadMutants(), {

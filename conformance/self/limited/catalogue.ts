@@ -106,12 +106,12 @@ const families: readonly (readonly string[])[] = [
   ),
 ];
 
-const drawableLimitations: readonly string[] = families.flat();
+export const drawableLimitations: readonly string[] = families.flat();
 
 /** Two to four names. */
-export function drawLimitations(seed: number, among = drawableLimitations): string[] {
+export function drawLimitations(seed: number): string[] {
   const random = chanceOf(seed, 'limitations');
-  const chosen = families.map((family) => family.filter((name) => among.includes(name)));
+  const chosen = [...families];
   for (const count = 2 + random(3); chosen.length > count; ) chosen.splice(random(chosen.length), 1);
   return chosen.map((family) => family[random(family.length)]!);
 }

@@ -17,7 +17,7 @@ import { isEnforced } from '../../../conformance/runner/verdicts.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { isKill } from '../kill.ts';
 import { touches, type UsingCase } from './case-uses.ts';
-import { type Correction, expectedVerdicts, type List } from './expected-verdicts.ts';
+import { type Correction, expectedVerdicts, type List, rowNameOf } from './expected-verdicts.ts';
 import { briefly, claimsOf, type LimitedBroker, runLimited, versionsOf } from './limited-run.ts';
 
 export interface Sample {
@@ -49,6 +49,8 @@ interface Trial {
   readonly results: CaseResult[];
   /** The cases that have run with all their axis values. */
   readonly whole: Set<UsingCase>;
+  /** Whether each listed id must show. */
+  readonly isExact: boolean;
   listed(list: List): string[];
 }
 
@@ -77,10 +79,12 @@ export async function checkLimited(
   for (const { definition } of chosen)
     results.push(...(await runLimited(broker, briefly(definition, broker.names))));
   const whole = new Set([...chosen].filter(({ definition }) => !definition.axes));
-  const listed = (list: List): string[] => broker.names.flatMap((name) => expected[name]?.[list] ?? []);
-  const trial: Trial = { broker, all, results, whole, listed };
+  const listed = (list: List): string[] =>
+    broker.names.flatMap((name) => expected[rowNameOf(name, expected)]?.[list] ?? []);
+  const isExact = showsAllEffects(broker) && broker.names[0]! in expected;
+  const trial: Trial = { broker, all, results, whole, isExact, listed };
 
-  const problems = showsAllEffects(broker) ? await staleIds(trial) : [];
+  const problems = isExact ? await staleIds(trial) : [];
   for (const id of new Set([...chosen, ...refused].flatMap(({ verdicts }) => verdicts)))
     problems.push(...(await needlessSilence(trial, id)));
   problems.push(...results.flatMap((result) => falseFailures(trial, result)), ...splitEntries(results));
@@ -205,14 +209,14 @@ function withoutCluster(error: unknown): CaseResult[] {
 }
 
 /** A mutant counts if its case finds it without the limitations, on the same cluster and under the same profiles. */
-async function lostPower({ broker, all, listed }: Trial, mutant: Mutant): Promise<Problem[]> {
+async function lostPower({ broker, all, isExact, listed }: Trial, mutant: Mutant): Promise<Problem[]> {
   const { definition } = all.find((each) => each.definition.id === mutant.killedBy)!;
   const isFound = async (on: LimitedBroker): Promise<boolean> =>
     (await runLimited(on, definition, { mutant }).catch(withoutCluster)).some((result) =>
       isKill(result, mutant.requirement),
     );
   if (listed('survivors').includes(mutant.id))
-    return showsAllEffects(broker) && (await isFound(broker)) ? [stale('survivors', mutant.id)] : [];
+    return isExact && (await isFound(broker)) ? [stale('survivors', mutant.id)] : [];
   if ((await isFound(broker)) || !(await isFound({ ...broker, names: [] }))) return [];
   const text = `lost power: ${definition.id} does not find the mutant ${mutant.id}`;
   return [{ text, correction: { list: 'survivors', id: mutant.id } }];
