@@ -79,7 +79,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
         : watchingMachine(subject, tell, () =>
             examineBroker(subject, { claims: claimsOf(claimed, subject), isSingle }),
           ));
-      sayNext(isSound);
+      sayNext(isSound, 'operations' in subject ? [] : ['--budget', '2m']);
     } finally {
       await subject.stop();
     }
@@ -150,9 +150,9 @@ async function examineClient(address: string): Promise<void> {
   sayNext(isSound);
 }
 
-function sayNext(isSound: boolean): void {
+function sayNext(isSound: boolean, flags: readonly string[] = []): void {
   if (!isSound) process.exitCode = 2;
-  const words = process.argv.slice(3).map(quoted).join(' ');
+  const words = [...process.argv.slice(3), ...flags].map(quoted).join(' ');
   tell(
     `\nNext:  ${isSound ? asTyped(`ktck run ${words}`) : 'correct the adapter, and run this command again'}`,
   );
