@@ -1,12 +1,21 @@
 /**
  * `npm run mutants -- --bugs`: runs each bug on its recorded case, and searches for the others.
  *
- * Shape   known bugs that three equal nodes do not show are also tried on the cluster of the example. Each find is written at once.
+ * Shape   known bugs that three equal nodes do not show are also tried on the other clusters. Each find is written at once.
  * Errors  the exit code is 1 if a bug with a recorded case is no longer found.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { inParallel } from '../in-parallel.ts';
-import { type Bug, type BugList, type Cluster, faultsOfBugs, readBugs, writeFoundBy } from './bug-lists.ts';
+import {
+  type Bug,
+  type BugList,
+  type Cluster,
+  clusterOf,
+  clusters,
+  faultsOfBugs,
+  readBugs,
+  writeFoundBy,
+} from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal, progress } from './journal.ts';
 
@@ -23,6 +32,9 @@ interface Request {
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
+const reasonOf = ({ invisible, gap }: Bug): string | undefined =>
+  invisible ? `invisible to clients. ${invisible}` : gap && `open gap. ${gap}`;
+
 export async function runBugs(request: Request): Promise<number> {
   const bugs = readBugs(request.list).filter(({ id }) => id.includes(request.only));
   const faults = bugs.length > 0 ? faultsOfBugs(bugs) : [`No bug has '${request.only}' in its id.`];
@@ -34,10 +46,12 @@ export async function runBugs(request: Request): Promise<number> {
     request,
   );
   open.push(...bugs.filter(({ mode }) => mode === 'zk'));
-  if (request.list === 'known') open = await notFoundOn('exampleCluster', open, request);
-  const lost = open.filter(({ foundBy }) => foundBy?.equalNodes ?? foundBy?.exampleCluster);
+  if (request.list === 'known')
+    for (const cluster of clusters.slice(1)) open = await notFoundOn(cluster, open, request);
+  const lost = open.filter(clusterOf);
   const otherwise = request.isOwnOnly ? 'not searched' : 'not found';
-  for (const bug of open) say(`${bug.id}: ${lost.includes(bug) ? 'no longer found' : otherwise}`);
+  for (const bug of open)
+    say(`${bug.id}: ${lost.includes(bug) ? 'no longer found' : (reasonOf(bug) ?? otherwise)}`);
   say(`${bugs.length - open.length} of ${bugs.length} bugs are found.`);
   return lost.length > 0 ? 1 : 0;
 }

@@ -3,7 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Replacement, replaceOnce } from '../../../adapters/reference/replace-when-loaded.ts';
 
-export type Cluster = 'equalNodes' | 'exampleCluster';
+/** In the order in which they are tried. The last is the cluster of the example, if it also claims the profile `apache`. */
+export const clusters = ['equalNodes', 'exampleCluster', 'apacheProfile'] as const;
+export type Cluster = (typeof clusters)[number];
 
 interface Entry extends Replacement {
   readonly id?: string;
@@ -13,6 +15,10 @@ interface Entry extends Replacement {
   readonly also?: readonly Replacement[];
   /** A case that fails with the bug, or `null` if none did. A cluster that is missing was not searched. */
   readonly foundBy?: Partial<Record<Cluster, string | null>>;
+  /** Why no client can tell a broker with this bug from a correct one. */
+  readonly invisible?: string;
+  /** What a case would need to find this bug, which a client can see. */
+  readonly gap?: string;
 }
 
 export interface Bug extends Entry {
@@ -31,14 +37,20 @@ const idOf = (list: string, { id, number }: Entry): string =>
 export const readBugs = (which: BugList): Bug[] =>
   files[which].flatMap((list) => entriesOf(list).map((entry) => ({ ...entry, list, id: idOf(list, entry) })));
 
+/** The first cluster on which a case is recorded. */
+export const clusterOf = ({ foundBy }: Bug): Cluster | undefined => clusters.find((each) => foundBy?.[each]);
+
 export const changesOf = (bug: Bug): Replacement[] => [bug, ...(bug.also ?? [])];
 
 export const sourceOf = (file: string): string =>
   readFileSync(join(import.meta.dirname, '../../..', file), 'utf8');
 
 export function writeFoundBy({ list, id }: Bug, cluster: Cluster, caseId: string | null): void {
+  const reasons = caseId === null ? {} : { invisible: undefined, gap: undefined };
   const entries = entriesOf(list).map((entry) =>
-    idOf(list, entry) === id ? { ...entry, foundBy: { ...entry.foundBy, [cluster]: caseId } } : entry,
+    idOf(list, entry) === id
+      ? { ...entry, ...reasons, foundBy: { ...entry.foundBy, [cluster]: caseId } }
+      : entry,
   );
   writeFileSync(pathOf(list), `${JSON.stringify(entries, null, 2)}\n`);
 }

@@ -33,7 +33,8 @@ export class BugTrials extends Trials {
     super({
       ...options,
       mutations: [],
-      exampleProfiles: isrClaims.profiles,
+      exampleProfiles:
+        options.cluster === 'apacheProfile' ? [...isrClaims.profiles, 'apache'] : isrClaims.profiles,
       hasEqualNodes: options.cluster === 'equalNodes',
       replacements: new Map(options.bugs.map((bug) => [bug.id, changesOf(bug)])),
     });
@@ -53,7 +54,11 @@ export class BugTrials extends Trials {
     const runnable = cases.filter((definition) =>
       subjects.some((subject) => {
         const release = releases[subject.capabilities.has('zookeeper') ? 'zk' : 'kraft'];
-        return !refusalOf(definition, subject, { ...isrClaims, release, allowCrash: false });
+        return !refusalOf(definition, subject, {
+          profiles: this.exampleProfiles!,
+          release,
+          allowCrash: false,
+        });
       }),
     );
     await new Search(this, runnable.flatMap(partsOf), progress).run(bugs.map(candidateOf), casesAlone);

@@ -4,7 +4,7 @@ import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { selectCases } from '../../../conformance/runner/plan.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
-import { type Bug, faultsOfBugs, readBugs } from './bug-lists.ts';
+import { type Bug, clusterOf, faultsOfBugs, readBugs } from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal } from './journal.ts';
 
@@ -16,7 +16,7 @@ const sample = recorded
   .slice(0, 3);
 
 async function isFound(bug: Bug): Promise<boolean> {
-  const cluster = bug.foundBy?.equalNodes ? 'equalNodes' : 'exampleCluster';
+  const cluster = clusterOf(bug)!;
   const finds: Bug[] = [];
   const journal = openJournal('sample-of-bugs', false);
   const trials = new BugTrials({ cluster, bugs: [bug], journal, jobs: 1, found: (one) => finds.push(one) });
