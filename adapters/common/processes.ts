@@ -146,20 +146,23 @@ async function isOwn(port: number): Promise<boolean> {
   return blocks.has(first);
 }
 
-/** Free ports of the loopback interface. */
+const mostInARow = 10;
+
+/** Free ports of the loopback interface. Up to ten are consecutive, because some brokers derive their other ports from the first. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers: Server[] = [];
-  for (let tries = 0; servers.length < count; tries++) {
-    if (tries === highestPort - lowestPort)
-      throw new Error(`no port from ${lowestPort} to ${highestPort} is free`);
-    const port = nextPort;
-    nextPort = port + 1 < highestPort ? port + 1 : lowestPort;
-    const server = (await isOwn(port)) && (await listening(port));
-    if (server) servers.push(server);
+  if (count > mostInARow) return [...(await freePorts(mostInARow)), ...(await freePorts(count - mostInARow))];
+  for (let tried = 0; tried < highestPort - lowestPort; tried += count) {
+    if (nextPort + count > highestPort) nextPort = lowestPort;
+    const ports = Array.from({ length: count }, () => nextPort++);
+    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return ports;
   }
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
+  throw new Error(`no port from ${lowestPort} to ${highestPort} is free`);
+}
+
+async function isFree(port: number): Promise<boolean> {
+  const server = (await isOwn(port)) && (await listening(port));
+  if (server) await new Promise((resolve) => server.close(resolve));
+  return Boolean(server);
 }
 
 /** A server on this port, or `undefined` if the port is in use. */
