@@ -19,6 +19,7 @@ import { ambiguitiesPage } from '../conformance/ledger/render.ts';
 import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
+import { findsFile } from './mutants/finds.ts';
 import { readFields } from './mutants/score/field-record.ts';
 import { fieldsPage } from './mutants/score/fields-page.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
@@ -84,6 +85,8 @@ const responseFields: Generator = {
   generate: async () => new Map([['docs/generated/response-fields.md', fieldsPage(readFields())]]),
 };
 
+const finds: Generator = { name: 'order of cases', generate: findsFile };
+
 const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
 
 export const generators: readonly Generator[] = [
@@ -91,6 +94,7 @@ export const generators: readonly Generator[] = [
   operations,
   schemas,
   recordings,
+  finds,
   pictures,
   responseFields,
 ];

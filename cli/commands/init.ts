@@ -180,7 +180,7 @@ function writeStarter({ subjectFile, scriptName, script, advice }: Starter): voi
   if (existing !== undefined) throw new CommandError(exitCodes.usage, `${existing} exists already.`);
   writeFileSync(usualName, subjectFile);
   writeFileSync(scriptName, script, { mode: 0o755 });
-  const commands = ['ktck doctor', 'ktck smoke', 'ktck run'].map(asTyped).join('\n  ');
+  const commands = ['ktck doctor', 'ktck run --budget 2m'].map(asTyped).join('\n  ');
   process.stdout.write(`Wrote ${usualName} and ${scriptName}.\n${advice}\n\n  ${commands}\n`);
 }
 

@@ -131,7 +131,7 @@ export function runCommand(): Command {
     .addOption(
       new Option(
         '--budget <time>',
-        'end within this time, for example 60s; cases that check the most run first',
+        'end within this time, for example 2m; the cases that find most bugs run first',
       ).argParser(duration),
     )
     .option('--durations <report>', 'plan --shard and --budget by the durations of this report')
@@ -295,6 +295,8 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     ...(profile ? { profiles: profile } : {}),
     ...(known ? { known } : {}),
     ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
+    // With a baseline or in a repetition, each single failure decides something.
+    mayHurry: !known && !earlier,
     ...rest,
     ...(playsClients(
       continued === undefined ? selection : { ...selection, ...selectionIn(continued) },

@@ -1,24 +1,31 @@
 /** Goal: a run uses an idle machine and leaves room on a busy one. Method: examples. */
-import { availableParallelism } from 'node:os';
+import { spawnSync } from 'node:child_process';
 import { expect, test, vi } from 'vitest';
-import { defaultJobs, jobsFor } from './default-jobs.ts';
+import { defaultJobs } from './default-jobs.ts';
+import { busyShareOf, ownUsage } from './own-load.ts';
 
 const gibibyte = 2 ** 30;
 
 test.each([
-  ['an idle machine', { cores: 2, idleShare: 1, freeBytes: 16 * gibibyte }, 8],
-  ['a larger one', { cores: 16, idleShare: 1, freeBytes: 64 * gibibyte }, 64],
-  ['a busy one', { cores: 2, idleShare: 0, freeBytes: 16 * gibibyte }, 2],
-  ['little memory', { cores: 16, idleShare: 1, freeBytes: 2 * gibibyte }, 4],
-  ['hardly any memory', { cores: 16, idleShare: 1, freeBytes: gibibyte / 4 }, 1],
-])('jobs for %s', (_, machine, jobs) => expect(jobsFor(machine)).toBe(jobs));
+  ['an idle machine', { own: 1, others: 0, thread: 0.1 }, 0.25],
+  ['what others leave', { own: 1.5, others: 1, thread: 0.1 }, 0.5],
+  ['a busy machine on which the run only waits', { own: 0.2, others: 3.8, thread: 0.1 }, 0.1],
+  ['a busy machine of which the run has half', { own: 2, others: 2, thread: 0.1 }, 1],
+  ['a runner that gets no processor', { own: 0.2, others: 3.8, thread: 1 }, 1],
+])('the used share of %s', (_, load, share) => expect(busyShareOf({ cores: 4, ...load })).toBe(share));
 
-test('keeps to the memory limit of a container, and says when it limits the jobs', async ({ skip }) => {
-  skip(availableParallelism() === 1, 'one busy processor gets one job with any memory');
+test('the CPU time of a node counts, also when it has ended', ({ skip }) => {
+  skip(process.platform !== 'linux', 'only Linux has /proc');
+  const { cpuMs } = ownUsage();
+  spawnSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 200_000);']);
+  expect(ownUsage().cpuMs - cpuMs).toBeGreaterThan(150);
+});
+
+test('keeps to the memory limit of a container, and says when it limits the jobs', () => {
   const note = vi.fn();
   const memory = vi.spyOn(process, 'availableMemory').mockReturnValue(64 * gibibyte);
-  expect(await defaultJobs({ clock: 'real' }, note)).toBeGreaterThan(1);
+  expect(defaultJobs({ clock: 'real' }, note)).toBeGreaterThan(1);
   memory.mockReturnValue(gibibyte / 2);
-  expect(await defaultJobs({ clock: 'real' }, note)).toBe(1);
+  expect(defaultJobs({ clock: 'real' }, note)).toBe(1);
   expect(note.mock.calls).toEqual([[expect.stringMatching(/^Only 512 MiB .* --jobs 1\./)]]);
 });

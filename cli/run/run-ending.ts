@@ -45,7 +45,19 @@ export function endingText(
   if (notRun?.command) parts.push(`  ${notRun.command}\n`);
   for (const notice of [leftOutText(summary), nothingAppliesText(results)])
     if (notice) parts.push(`${paint(screen, 'yellow', harmless(notice))}\n`);
+  const { argv = [], shard } = report?.header.invocation ?? {};
+  if (summary.leftOut && argv[0] === 'run' && shard === undefined)
+    parts.push(`Run the rest: ${continueCommand(argv, folder)}\n`);
   return `${parts.join('')}${summaryLine(summary, `${folder}/report.html`)}\n`;
+}
+
+/** The report has the selection. */
+function continueCommand(argv: readonly string[], folder: string): string {
+  const dropped = ['--budget', '--select', '--skip', '--rerun-failed'];
+  const kept = argv.filter(
+    (word, at) => !dropped.includes(word.split('=')[0]!) && !dropped.includes(argv[at - 1] ?? ''),
+  );
+  return runCommand([...kept, '--continue', folder]);
 }
 
 function leftoversText(leftovers: readonly string[]): string {

@@ -9,15 +9,9 @@
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import {
-  type AdapterOptions,
-  type Subject,
-  SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
-import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
-import { timeLimitOf } from '../../conformance/runner/background-work.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/evidence.ts';
@@ -31,13 +25,13 @@ import {
   wantsAxis,
 } from '../../conformance/runner/plan.ts';
 import { mostRequirementsFirst, roundsOf, valuesOf } from '../../conformance/runner/rounds.ts';
-import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
+import { Run } from '../../conformance/runner/run.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { timelineEvidence } from '../../conformance/runner/timeline-evidence.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
-import { probingCase, VersionProbe } from '../../conformance/runner/version-probe.ts';
+import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
@@ -46,12 +40,14 @@ import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { prepareDebugging } from './debug-flags.ts';
 import { DebuggedRun } from './debugged-run.ts';
-import { defaultJobs, idleJobs, watchRoom } from './default-jobs.ts';
-import { cellDuring, resultDuring } from './machine-trouble.ts';
-import { diskIsFull, type MachineWatch, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
+import { defaultJobs } from './default-jobs.ts';
+import { resultDuring } from './machine-trouble.ts';
+import { diskIsFull, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
+import { watchRoom } from './own-load.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { RunReport, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
+import { type WatchedRequest, withClients } from './run-with-clients.ts';
 import { type StopSignal, stopSignal } from './stop-signal.ts';
 
 export type { RunRequest };
@@ -123,8 +119,6 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   }
 }
 
-type WatchedRequest = RunRequest & { readonly machine: MachineWatch };
-
 async function runOnBroker(
   request: WatchedRequest,
   subject: Subject,
@@ -149,10 +143,10 @@ async function runOnBroker(
     const results = valuesOf(each, claims.release);
     // Waits take no time on a virtual clock.
     const ms = subject.clock === 'virtual' ? results : plannedMs(each, durations);
-    tally.plan(each.id, results, ms, timeLimitOf(each, subject, request.timeoutScale ?? 1));
+    tally.plan(each.id, results, ms);
   }
   if (budget) tally.limit(budget);
-  const jobs = request.jobs ?? (await defaultJobs(subject, opening.progress));
+  const jobs = request.jobs ?? defaultJobs(subject, opening.progress);
   const options: RunOptions = {
     subject,
     cases,
@@ -161,8 +155,8 @@ async function runOnBroker(
     claims,
     allowCrash: request.allowCrash ?? false,
     jobs,
-    idleJobs: request.jobs ?? idleJobs(),
-    hasRoom: watchRoom(),
+    ...(jobs > 1 && { hasRoom: await watchRoom() }),
+    mayHurry: request.mayHurry,
     durations,
     seed,
     timeoutScale: request.timeoutScale ?? 1,
@@ -180,58 +174,27 @@ async function runOnBroker(
   };
   const debugged = new DebuggedRun(request, options, stop);
   const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !budget;
-  const outcome = await withClients(request, options, async () =>
+  const outcome = await withClients(request, options, async (firstWork) =>
     hasVariants
       ? await (await import('./reference-variants.ts')).runInVariants(
           { ...options, cases: selected },
           opening,
           shortened,
         )
-      : await new Run(debugged.options).go(),
+      : await new Run({ ...debugged.options, firstWork }).go(),
   );
   const finished = report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
   await debugged.holdAfterFailure(finished.folder);
   return finished;
 }
 
-/** Apache Kafka and the built-in brokers serve what they advertise, except for the limited ones. */
 function probeFor(
   { address, selection }: RunRequest,
   cases: readonly CaseDefinition[],
 ): VersionProbe | undefined {
-  const isKnown = /^(apache-kafka@|reference-process|builtin:(?!limited))/.test(address);
-  return isKnown || wantsAxis(parsePatterns(selection.skip), probingCase, {})
+  return !needsProbe(address) || wantsAxis(parsePatterns(selection.skip), probingCase, {})
     ? undefined
     : new VersionProbe(cases);
-}
-
-/** Plays the clients first. On a broker that ktck cannot start again they come last, because they might end it. */
-async function withClients(
-  request: WatchedRequest,
-  options: RunOptions,
-  run: () => Promise<RunOutcome>,
-): Promise<RunOutcome> {
-  const { subject, signal, timeoutScale } = options;
-  if (request.clientsMs === undefined) return await run();
-  const early = subject.capabilities.has('lifecycle') || request.showClients ? undefined : await run();
-  if (early && (early.notRun || signal?.aborted)) return early;
-  request.progress.note('Emulating the known clients.');
-  const beganMs = performance.now();
-  const played = playClients(subject, {
-    ...options,
-    playsCell: request.playsCell,
-    limitMs: request.clientsMs * timeoutScale,
-  });
-  const { clients: cells, leftovers } = await played.catch((error: unknown) => {
-    if (early && error instanceof SubjectUnavailable) return { clients: undefined, leftovers: [] };
-    throw error;
-  });
-  const trouble = request.machine.troubleBetween(beganMs, performance.now());
-  const clients = cells?.map((cell) => cellDuring(trouble, cell));
-  if (clients) request.showClients?.(clients);
-  if (clients && !early) request.progress.played(clients);
-  const outcome = early ?? (await run());
-  return { ...outcome, clients, leftovers: [...outcome.leftovers, ...leftovers].sort() };
 }
 
 function listenerOf(

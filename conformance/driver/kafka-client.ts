@@ -39,7 +39,8 @@ import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { requireEmpty } from './existing-topic.ts';
 import { describeTopics, isFailoverOverdue } from './leaders.ts';
 import { CaseListener } from './listener.ts';
-import type { ListenerChoice } from './operations.ts';
+import type { Hurry, ListenerChoice } from './operations.ts';
+import type { WaitClock } from './pauses.ts';
 import { perform } from './perform.ts';
 import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
 import { Preconditions } from './preconditions.ts';
@@ -52,7 +53,7 @@ import { settingsInEffect } from './topic-settings.ts';
 import { type Creation, createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
-import { CaseWaits, endAfterTimeout, preparation, promised, type WaitClock } from './waits.ts';
+import { CaseWaits, endAfterTimeout, preparation, promised } from './waits.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
@@ -384,7 +385,7 @@ export class KafkaClient implements Client {
     await perform(this.#session.subject, 'time.advance', { ms });
   }
 
-  async now(): Promise<{ monotonicMs: number; wallMs: number }> {
+  async now(): Promise<{ monotonicMs: number; wallMs: number } & Hurry> {
     return await perform(this.#session.subject, 'time.now', {});
   }
 

@@ -93,6 +93,12 @@ export interface NodeDescription {
   readonly dataDir: string;
 }
 
+/** The runner adds this to the answers of a real clock when the run has already failed. Adapters leave it out. */
+export interface Hurry {
+  /** `waitMs` limits each wait for a state. */
+  hurry?: { waitMs?: number };
+}
+
 /** A path in a log directory of a node. */
 export interface DiskPath {
   node: number;
@@ -207,8 +213,8 @@ export interface Operations {
     ok: { connection: number } | { timedOut: true };
   };
   /** Advances a virtual clock, or waits on a real one. A real clock may tell the time afterwards, by which waits notice slow reads. */
-  'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } };
-  'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } };
+  'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } & Hurry };
+  'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } & Hurry };
   /**
    * Paths are relative to one log directory of the node: the first of `log.dirs`, or the one with this index. Only on a stopped node,
    * except `disk.list` and `disk.read`. `disk.write` creates missing parent directories.

@@ -12,6 +12,7 @@ import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import { CaseEnded, type Ending } from './endings.ts';
 import type { Expect } from './expect.ts';
 import type { Meaning } from './meaning.ts';
+import { Pauses, type WaitClock } from './pauses.ts';
 import { show } from './values.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
@@ -72,12 +73,12 @@ export interface Waiter {
     isDone: (value: Value) => boolean,
     limits?: WaitLimits,
   ): Promise<Value>;
-  /** For a state that need not come: returns the last value after this time. */
+  /** For a state that need not come: returns the last value after this time. With `isDue`, a failed run may wait less. */
   within<Value>(
     timeoutMs: number,
     read: Read<Value>,
     isDone: (value: Value) => boolean,
-    limits?: Omit<WaitLimits, 'timeoutMs'>,
+    limits?: Omit<WaitLimits, 'timeoutMs'> & { readonly isDue?: boolean },
   ): Promise<Value>;
 }
 
@@ -89,6 +90,13 @@ const mostReadsMs = 45_000;
 const impatientMs = 10_000;
 /** The limit of a wait for a state whose absence the case has already reported. */
 const reportedMs = 1_000;
+
+export const hurriedText = 'shortened because the run had already failed; ktck verify waits in full';
+const whyShort = {
+  'timed-out': '',
+  shortened: ' (another case has waited in full)',
+  hurried: ` (${hurriedText})`,
+};
 
 /** The loop of all waits. */
 export async function poll<Value>(
@@ -127,17 +135,11 @@ export function endAfterTimeout(awaited: Awaited, detail: string): never {
   );
 }
 
-export interface WaitClock {
-  /** Returns the time after the pause, if the clock is real and tells it. */
-  sleep(ms: number): Promise<{ readonly monotonicMs?: number }>;
-  scaled(ms: number): number;
-}
-
 /** Shorter limits, by the requirements that other cases have violated after a full wait. */
 export type Overdue = Readonly<Record<string, number>>;
 
 export interface EndedWait {
-  readonly outcome: 'reached' | 'timed-out' | 'shortened';
+  readonly outcome: 'reached' | 'timed-out' | 'shortened' | 'hurried';
   readonly ms: number;
   /** The one that promises the state. After a timeout of `eventually`, that of the next check that fails. */
   requirement: string | undefined;
@@ -151,6 +153,8 @@ export class CaseWaits implements Waiter {
   unchecked: Ending | undefined;
   /** Whether the verdict is certain to be a failure. */
   hasFailed = false;
+  /** Whether a wait has ended early because the run had already failed. */
+  wasHurried = false;
   readonly ended: EndedWait[] = [];
   readonly reached: Awaited[] = [];
   /** `expect.undeclared` of the case. Outside a case, every timeout ends the work. */
@@ -220,8 +224,14 @@ export class CaseWaits implements Waiter {
     return value;
   };
 
-  readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
-    (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
+  readonly within: Waiter['within'] = async (timeoutMs, read, isDone, { isDue, ...limits } = {}) => {
+    if (!isDue) return (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
+    const pauses = new Pauses(this.#clock, timeoutMs);
+    const isOver = (value: Parameters<typeof isDone>[0]): boolean => isDone(value) || pauses.isHurried;
+    const { value } = await poll(pauses.sleep, read, isOver, { ...limits, timeoutMs });
+    this.wasHurried ||= pauses.isHurried && !isDone(value);
+    return value;
+  };
 
   #shortenedMs(awaited: Awaited | undefined): number {
     const ids = awaited ? [awaited.promisedBy ?? ''] : this.#declared;
@@ -240,8 +250,9 @@ export class CaseWaits implements Waiter {
     const timeoutMs = longer(statedMs);
     let beganMs: number | undefined;
     let elapsedMs = 0;
+    const pauses = new Pauses(this.#clock, timeoutMs);
     const sleep = async (ms: number): Promise<void> => {
-      const { monotonicMs } = await this.#clock.sleep(ms);
+      const monotonicMs = await pauses.sleep(ms);
       if (monotonicMs === undefined) return;
       beganMs ??= monotonicMs;
       elapsedMs = monotonicMs - beganMs;
@@ -252,11 +263,13 @@ export class CaseWaits implements Waiter {
     // The requirement of a wait may depend on the last value.
     const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= longer(this.#shortenedMs(awaited));
     const spentMs = (): number =>
-      isCut() || elapsedMs >= timeoutMs + longer(mostReadsMs)
+      isCut() || pauses.isHurried || elapsedMs >= timeoutMs + longer(mostReadsMs)
         ? Number.POSITIVE_INFINITY
         : (limits.spentMs?.() ?? 0);
     const { value, timedOut } = await poll(sleep, read, isDone, { ...limits, timeoutMs, spentMs });
-    const outcome = timedOut ? (isCut() ? 'shortened' : 'timed-out') : 'reached';
+    const missed = pauses.isHurried ? 'hurried' : isCut() ? 'shortened' : 'timed-out';
+    this.wasHurried ||= timedOut && pauses.isHurried;
+    const outcome = timedOut ? missed : 'reached';
     if (elapsedMs > 0)
       this.ended.push({
         outcome,
@@ -267,8 +280,8 @@ export class CaseWaits implements Waiter {
     if (!timedOut && awaited) this.reached.push({ ...awaited });
     if (!timedOut) return { value };
     const last = value === undefined ? '' : `; the last value was ${show(value)}`;
-    const [ms, why] = isCut() ? [elapsedMs, ' (another case has waited in full)'] : [timeoutMs, ''];
-    return { value, timeout: `after ${Math.round(ms / 1000)} s${why}${last}` };
+    const ms = missed === 'timed-out' ? timeoutMs : elapsedMs;
+    return { value, timeout: `after ${Math.round(ms / 1000)} s${whyShort[missed]}${last}` };
   }
 }
 

@@ -54,24 +54,31 @@ const hurriedMs = 2_000;
 const notTested = (cause: string): Outcome => ({ state: 'not tested', cause: withoutSecrets(cause) });
 
 /** The cells, client by client, and the topics that could not be deleted. */
-export async function playClients(
-  subject: Subject,
-  options: PlayOptions,
-): Promise<{ readonly clients: ClientCell[]; readonly leftovers: string[] }> {
+export interface PlayedTable {
+  readonly clients: ClientCell[];
+  readonly leftovers: string[];
+}
+
+export async function playClients(subject: Subject, options: PlayOptions): Promise<PlayedTable> {
   const host = new ClusterHost(subject, options);
-  const places = playedClients.flatMap((client) => clientFeatures.map((feature) => ({ client, feature })));
   try {
     await host.start({});
     await host.probeVersions();
-    const table = new Table(host, options);
-    const outcomes = await table.fill(places).finally(() => table.tidyUp());
-    return {
-      clients: places.map(({ client, feature }, at) => ({ client: client.name, feature, ...outcomes[at]! })),
-      leftovers: table.leftovers,
-    };
+    return await playClientsOn(host, options);
   } finally {
     await host.stop();
   }
+}
+
+/** On a cluster that is running. */
+export async function playClientsOn(host: ClusterHost, options: PlayOptions): Promise<PlayedTable> {
+  const places = playedClients.flatMap((client) => clientFeatures.map((feature) => ({ client, feature })));
+  const table = new Table(host, options);
+  const outcomes = await table.fill(places).finally(() => table.tidyUp());
+  return {
+    clients: places.map(({ client, feature }, at) => ({ client: client.name, feature, ...outcomes[at]! })),
+    leftovers: table.leftovers,
+  };
 }
 
 interface Place {

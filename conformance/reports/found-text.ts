@@ -2,6 +2,7 @@
 
 import { faultOfTheClient } from '../client/expect-none.ts';
 import type { Difference, RecordCounts } from '../driver/difference.ts';
+import { hurriedText } from '../driver/waits.ts';
 import { isOfChecker } from '../runner/acknowledged/data-checks.ts';
 import type { CheckResult } from '../runner/result.ts';
 
@@ -9,8 +10,11 @@ const shortValues = 60;
 /** A longer label, such as one with the steps of a scenario, would push the values out of sight. */
 const shortLabel = 100;
 
+export const foundIn = (check: CheckResult): string =>
+  `${comparisonIn(check)}${check.afterShortenedWait ? ` (a wait was ${hurriedText})` : ''}`;
+
 /** The label of a case may be a plural or a whole phrase, so no verb follows it. */
-export function foundIn(check: CheckResult): string {
+function comparisonIn(check: CheckResult): string {
   const { message, difference } = check;
   const label = check.path?.replace(/,$/, '') ?? 'the value';
   if (difference === undefined || label === faultOfTheClient) return message;

@@ -61,6 +61,10 @@ const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>
 const unstated = (definition: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
+/** The longest time that the subject states for the work of the case. */
+export const statedWaitMsOf = (definition: CaseDefinition, { waits = {} }: Offers): number =>
+  Math.max(0, ...workOf(definition).map((work) => waits[kinds[work].wait] ?? 0));
+
 /** By how much the stated times extend the time limit of the case. */
 function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
   const { destructive = false, nodes = 1 } = definition;

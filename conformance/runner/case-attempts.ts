@@ -6,7 +6,7 @@ import { answeredKinds } from '../driver/stalls.ts';
 import { DataAttempt } from './acknowledged/data-attempt.ts';
 import { timeLimitOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
-import { isViolation } from './checks.ts';
+import { isViolation, showsWrongData } from './checks.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { isOutage, type Suspected } from './crashes.ts';
 import { type Executed, execute } from './execute.ts';
@@ -112,6 +112,9 @@ export class CaseAttempts {
         : own,
     );
     record.hold(result);
+    // No repetition disproves wrong data.
+    if (host.subject.clock === 'real' && !result.knownFault && result.checks.some(showsWrongData))
+      listener.failing?.(result);
     return {
       definition,
       axis,
@@ -136,7 +139,8 @@ export class CaseAttempts {
     // The topics of earlier attempts may still exist.
     const prefix = attempt === 1 ? this.#parts.prefix : `${this.#parts.prefix}${attempt}-`;
     const naming = { prefix, tidy: host.keepsTopics };
-    const subject = place instanceof Job ? place.watching(host.subject) : place.subject;
+    const placed = place instanceof Job ? place.watching(host.subject) : place.subject;
+    const subject = record.failures.subjectFor(definition, placed);
     const violated = definition.isDrawn && host.subject.clock === 'real' ? violatedIn(record.results) : [];
     const recorder = new Recorder(
       { ...host.session, subject, answered: [...host.answered], violated, ...given },

@@ -157,7 +157,8 @@ export class CaseRun {
     caseSubject.isHalted = isViolation && execution.debugging?.haltsAt(requirement) === true;
     client.waits.hasFailed ||= isViolation;
     if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
-    this.#observations.push(passed ? observation : { ...this.#moment, ...observation });
+    const hurried = client.waits.wasHurried && { afterShortenedWait: true };
+    this.#observations.push(passed ? observation : { ...this.#moment, ...observation, ...hurried });
     this.positions.push(this.transcript.position);
   }
 }

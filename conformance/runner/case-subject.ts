@@ -7,7 +7,7 @@
 import { CaseEnded, type Ending } from '../driver/endings.ts';
 import type { Subject } from '../driver/operations.ts';
 
-const disturbances: readonly string[] = [
+export const disturbances: readonly string[] = [
   'node.stop',
   'node.pause',
   'node.isolate',

@@ -10,7 +10,7 @@ test('a cluster that stays idle is stopped while tasks still wait', async () => 
   const openAnother = async () => ({ ...crashingSubject({}), stop: async () => stopped.resolve(true) });
   const pool = new ClusterPool({ subject: { ...crashingSubject({}), openAnother } }, 2);
   const last = vi.fn(async () => true);
-  const task = (nodes, run) => ({ nodes, expectedMs: 1, run });
+  const task = (nodes, run) => ({ nodes, run });
   await pool.runAll([task(1, () => stopped.promise), task(1, async () => true), task(2, last)], () => true);
   expect(last.mock.calls[0][0]).toBe(pool.first);
 });

@@ -1,8 +1,7 @@
 /**
  * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
  *
- * Shape   the clusters together have as many nodes as the run has jobs. While the machine has room, further ones start one by one.
- *         A task that takes longer than on a correct broker mostly waits for deadlines, so its nodes then count half.
+ * Shape   the clusters together have as many nodes as the run has jobs. While there is room, further ones start one by one.
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,17 +9,18 @@ import type { Subject } from '../driver/operations.ts';
 import { ClusterHost } from './cluster-host.ts';
 import type { RunOptions } from './run-options.ts';
 
-/** With room on the machine. */
-const mostNodesPerJob = 3;
+/** However much room there is: nodes that all wait may all resume. */
+const mostNodesPerJob = 6;
 /** Until the load of a new node shows. */
-const settleMs = 250;
+const settleMs = 200;
 /** A cluster that waits for reuse takes processor time from the others: in this time about as much as a new start. */
 const longestIdleMs = 30_000;
 
 /** Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster beside the others. */
 export interface Task {
   readonly nodes: number;
-  readonly expectedMs: number;
+  /** Whether other tasks have done its work meanwhile. */
+  isDone?(): boolean;
   run(host: ClusterHost): Promise<boolean>;
 }
 
@@ -33,8 +33,7 @@ export class ClusterPool {
   readonly #idleSinceMs = new WeakMap<ClusterHost, number>();
   readonly #running = new Set<Promise<void>>();
   readonly #queue: Task[] = [];
-  /** When each running task should end. */
-  readonly #dueAtMs = new Map<Task, number>();
+  #nodes = 0;
   #openAnother: Subject['openAnother'];
   #isClosed = false;
   #settledAtMs = 0;
@@ -56,12 +55,18 @@ export class ClusterPool {
     this.#queue.unshift(task);
   }
 
+  /** Adds a task during `runAll`, after all others. */
+  runLast(task: Task): void {
+    this.#queue.push(task);
+  }
+
   /** Starts the tasks in their order, the first on the first host. */
   async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
     const queue = this.#queue;
     queue.push(...tasks);
     const hasNext = (): boolean => queue.length > 0 && mayGoOn();
     while (hasNext() || this.#running.size > 0) {
+      while (queue[0]?.isDone?.()) queue.shift();
       if (hasNext() && this.#admits(queue[0]!)) {
         this.#start(queue.shift()!);
         continue;
@@ -82,24 +87,19 @@ export class ClusterPool {
   #admits({ nodes }: Task): boolean {
     if (this.#running.size === 0) return true;
     if (this.#idle.length === 0 && this.#openAnother === undefined) return false;
-    let [total, overdue] = [nodes, 0];
-    for (const [task, dueAtMs] of this.#dueAtMs) {
-      total += task.nodes;
-      if (performance.now() > dueAtMs) overdue += task.nodes;
-    }
+    const total = this.#nodes + nodes;
     if (total <= this.#jobs) return true;
     const isSettled = performance.now() >= this.#settledAtMs;
-    const { idleJobs = this.#jobs, hasRoom } = this.#options;
-    return isSettled && total - overdue / 2 <= mostNodesPerJob * idleJobs && (hasRoom?.() ?? false);
+    return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
   }
 
   /** A task that throws stays among the running ones, so that `runAll` throws too. */
   #start(task: Task): void {
-    this.#dueAtMs.set(task, performance.now() + task.expectedMs);
+    this.#nodes += task.nodes;
     this.#settledAtMs = performance.now() + settleMs * task.nodes;
     const running: Promise<void> = this.#run(task).then((isDone) => {
       if (!isDone) this.runNext(task);
-      this.#dueAtMs.delete(task);
+      this.#nodes -= task.nodes;
       this.#running.delete(running);
     });
     running.catch(() => undefined);

@@ -1,16 +1,15 @@
 /**
  * Limits the cases that work at the same time. A case that only waits passes its job on, and goes on without one.
  *
- * Shape   the operations of a case are sampled. A missing response counts as waiting only while the machine has room: otherwise the broker
- *         may be overloaded, and more cases would make that worse.
+ * Shape   a case waits while it sleeps, and while it makes no call.
  * Units   real milliseconds.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
 
-const sampleMs = 200;
-/** The samples in which a case must have waited: with room on the machine, and without. */
-const [fewSamples, manySamples] = [3, 20];
+const sampleMs = 100;
+const samplesOfWaiting = 3;
 const pauses: readonly string[] = ['time.advance', 'node.stop', 'node.start', 'wire.accept'];
 
 export class Jobs {
@@ -32,7 +31,7 @@ export class Jobs {
     return await work(job).finally(() => job.release());
   }
 
-  /** Starts the work with each job that gets free, as long as there is more, and so that at most `most` are under way. */
+  /** Starts the work with each job that gets free, as long as there is more, and so that at most `most` are under way without room. */
   async repeat(
     hasMore: () => boolean,
     most: number,
@@ -48,14 +47,16 @@ export class Jobs {
         .then(() => void running.delete(started));
       started.catch(() => undefined);
       running.add(started);
-      while (running.size >= (this.#hasRoom() ? mostWithRoom : most)) await Promise.race(running);
+      while (running.size >= mostWithRoom) await Promise.race(running);
+      while (running.size >= most && hasMore() && !this.#hasRoom())
+        await Promise.race([...running, sleep(sampleMs)]);
     }
     await Promise.all(running);
   }
 
   async #take(): Promise<Job> {
     return await new Promise((resolve) => {
-      void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free, this.#hasRoom))));
+      void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free))));
     });
   }
 }
@@ -64,16 +65,14 @@ export class Job {
   /** Whether it was released because its case only waited. */
   wasPassedOn = false;
   readonly #free: () => void;
-  readonly #hasRoom: () => boolean;
   #timer: NodeJS.Timeout | undefined;
   #isReleased = false;
   #pausing = 0;
   #hasCalled = false;
   #waitedSamples = 0;
 
-  constructor(free: () => void, hasRoom: () => boolean) {
+  constructor(free: () => void) {
     this.#free = free;
-    this.#hasRoom = hasRoom;
   }
 
   /** The subject for the case of this job. */
@@ -100,10 +99,9 @@ export class Job {
   }
 
   #sample(): void {
-    const hasRoom = this.#hasRoom();
-    if (this.#pausing > 0 || (hasRoom && !this.#hasCalled)) this.#waitedSamples++;
+    if (this.#pausing > 0 || !this.#hasCalled) this.#waitedSamples++;
     this.#hasCalled = false;
-    if (this.#waitedSamples < (hasRoom ? fewSamples : manySamples)) return;
+    if (this.#waitedSamples < samplesOfWaiting) return;
     this.wasPassedOn = true;
     this.release();
   }

@@ -3,14 +3,16 @@
  * their topic may have kept from passing. attempts.ts decides what the repetition changes.
  *
  * Shape   each repetition that confirms a failure waits for the deadline again. So a case is confirmed once for all its axis values, and
- *         after five confirmed cases the subject's failures count at once. So does a state that never came although
- *         the broker kept answering, if five other cases have failed.
+ *         after five confirmed cases the subject's failures count at once.
  */
-import { hasFailed, isLate } from './attempts.ts';
+import { isLate } from './attempts.ts';
+import type { FailedRun } from './failed-run.ts';
 import { grouped } from './grouped.ts';
 import type { CaseResult, CheckResult } from './result.ts';
 
 const mostConfirmed = 5;
+/** In a run that has failed anyway. */
+const longestRepeatedMs = 10_000;
 
 export const topicRace = 'TOP-059';
 
@@ -34,11 +36,11 @@ export class Repetitions {
   readonly #refused = new Set<string>();
 
   readonly #hasSeveralClusters: boolean;
-  readonly #results: readonly CaseResult[];
+  readonly #failures: FailedRun;
 
   /** Beside other clusters, the runner itself may be the reason why nodes did not stop, start or catch up in time. */
-  constructor(hasSeveralClusters: boolean, results: readonly CaseResult[]) {
-    this.#results = results;
+  constructor(hasSeveralClusters: boolean, failures: FailedRun) {
+    this.#failures = failures;
     this.#hasSeveralClusters = hasSeveralClusters;
   }
 
@@ -46,7 +48,7 @@ export class Repetitions {
     const { caseId, verdict, ending } = result;
     // A refusal takes no waiting, so its repetitions are not limited.
     if (!definition.destructive && isRefusedChange(result)) return !this.#refused.has(caseId);
-    if (ending?.cause === 'timed-out' && this.#failedCases() >= mostConfirmed) return false;
+    if (this.#failures.areMany && result.durationMs > longestRepeatedMs) return false;
     const isDisturbed =
       verdict === 'inconclusive' &&
       (ending?.cause === 'no-topic' || (this.#hasSeveralClusters && definition.destructive === true));
@@ -65,10 +67,5 @@ export class Repetitions {
   note(result: CaseResult): void {
     if (result.verdict !== 'pass')
       (isRefusedChange(result) ? this.#refused : this.#confirmed).add(result.caseId);
-  }
-
-  #failedCases(): number {
-    const failed = this.#results.filter((result) => hasFailed(result) && !result.knownFault);
-    return new Set(failed.map(({ caseId }) => caseId)).size;
   }
 }

@@ -71,6 +71,8 @@ export interface CheckResult {
   readonly followsFrom?: string;
   /** Why the check does not count. Its verdict is `inconclusive`. */
   readonly excusedBy?: Excuse;
+  /** The run had already failed, and had shortened a wait of the case. */
+  readonly afterShortenedWait?: boolean;
 }
 
 /** Why a case did not run to its end. */

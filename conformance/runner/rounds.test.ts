@@ -1,13 +1,15 @@
 /**
- * Goal    a run that ends before all cases ran has checked as many requirements as possible, and names the rest.
+ * Goal    a run that ends before all cases ran has run the most productive ones, and names the rest.
  * Method  the order for durations made here, and a run that is stopped after its second case.
  */
 import { expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { crashingSubject } from '../self/crashing.ts';
 import { durationsIn, recordedDurations } from './durations.ts';
+import finds from './finds.json' with { type: 'json' };
 import { endedInTime, timeIsUp } from './left-out.ts';
-import { parsePattern, wantsAxis } from './plan.ts';
+import { bestValues, firstCases, groupsInOrder } from './order.ts';
+import { groupCases, parsePattern, wantsAxis } from './plan.ts';
 import { mostRequirementsFirst, roundsOf } from './rounds.ts';
 import { Run } from './run.ts';
 import { loadSuite } from './suite.ts';
@@ -27,7 +29,7 @@ test('cases that check more in less time come first, repeated checks last', () =
   expect(ordered.map(({ id }) => id)).toEqual(['a/short', 'a/both', 'a/long', 'a/again']);
 });
 
-test('the first rounds have each harmless case once, with most requirements in the shortest', async () => {
+test('the first rounds have each harmless case once, and begin with a restart and a failover', async () => {
   const suite = await loadSuite();
   const rounds = roundsOf(suite, recordedDurations, '4.3.1');
   const brief = rounds.filter(({ isBrief }) => isBrief).flatMap(({ cases }) => cases);
@@ -35,9 +37,25 @@ test('the first rounds have each harmless case once, with most requirements in t
     suite.filter(({ mayDamage }) => !mayDamage).map(({ id }) => id),
   );
   expect(rounds.at(-1)).toEqual({ cases: suite, isBrief: false });
-  const checked = (cases: readonly CaseDefinition[]): number =>
-    new Set(cases.flatMap(({ checks }) => checks)).size;
-  expect(checked(rounds[0]!.cases)).toBeGreaterThan(checked(suite) / 4);
+  const groups = groupsInOrder(groupCases(rounds[0].cases), ({ id }) => recordedDurations.of(id), 8);
+  expect(groups.slice(0, firstCases.length).map(({ cases }) => cases[0].id)).toEqual(firstCases);
+});
+
+test('a case that finds a known bug comes before one that finds none, unless it is much longer', () => {
+  const [id] = Object.entries(finds).find(([name, { bugs }]) => bugs > 0 && !name.includes('['));
+  const groups = groupCases(['a/none', id].map((each) => make(each, ['META-001'], { destructive: true })));
+  const firstWith = (ms) => groupsInOrder(groups, (each) => (each.id === id ? ms : 1), 8)[0].cases[0].id;
+  expect([firstWith(1), firstWith(1e7)]).toEqual([id, 'a/none']);
+});
+
+test('a brief round has the values that find known bugs, or else the newest version', () => {
+  const [, id, situation] = Object.keys(finds)
+    .map((name) => /^(.*)\[situation=([^,]*)]$/.exec(name))
+    .find(Boolean);
+  expect(bestValues({ id }, [{ situation: 'other' }, { situation }])).toEqual([{ situation }]);
+  const values = [1, 2].flatMap((size) => [3, 4].map((version) => ({ size, version })));
+  const axes = { size: [1, 2], version: { api: 'Produce' } };
+  expect(bestValues({ id: 'a/one', axes }, values)).toEqual([{ size: 1, version: 4 }]);
 });
 
 test('a run whose time is up says what it left out', async () => {

@@ -1,54 +1,47 @@
 /**
- * The order of a run that may end at any moment: the cases that check most requirements in the least time come first.
+ * The rounds of a run that may end at any moment.
  *
- * Shape   pure functions. First each case runs with the first value of its axes, in rounds of which each is about as long as all before it;
- *         the last round has all other values. Within a round, cases share clusters as in any run.
+ * Shape   pure functions. First each case runs with its best axis values, and the last round has all other values. Quick cases have a round
+ *         of their own, so that their cluster is restarted in time. Within a round, order.ts decides.
  * Units   milliseconds
  */
 
 import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import type { Durations } from './durations.ts';
+import { isFirst, productiveResults } from './order.ts';
 import { hasOnlyLowest } from './plan.ts';
 
 export interface Round {
   readonly cases: readonly CaseDefinition[];
-  /** Only the first value of each axis. */
+  /** Only the best values of each case. */
   readonly isBrief: boolean;
 }
 
-/** What a start adds to a case that needs a cluster of its own kind. */
-const startMs = 500;
-const firstRounds = 5;
+const quickMs = 1_000;
 
-/** Plans the rounds. */
 export function roundsOf(
   cases: readonly CaseDefinition[],
   durations: Durations,
   release: string,
 ): readonly Round[] {
-  const costOf = (definition: CaseDefinition): number =>
-    durations.of(definition.id) / valuesOf(definition, release) + (needsStart(definition) ? startMs : 0);
+  const isEarly = (each: CaseDefinition): boolean =>
+    isFirst(each) || (!needsStart(each) && briefMsOf(each, durations, release) < quickMs);
   // A case that may damage the cluster waits for the last round.
-  const ordered = mostRequirementsFirst(
-    cases.filter(({ mayDamage }) => !mayDamage),
-    costOf,
-  );
-  const total = ordered.reduce((sum, definition) => sum + costOf(definition), 0);
-  const rounds: CaseDefinition[][] = Array.from({ length: firstRounds }, () => []);
-  let sum = 0;
-  for (const definition of ordered) {
-    const share = sum / total;
-    // The first round ends at 1/16 of the time, the next at 1/8, and so on.
-    const at = share === 0 ? 0 : Math.max(0, firstRounds + Math.floor(Math.log2(share)));
-    rounds[Math.min(at, firstRounds - 1)]!.push(definition);
-    sum += costOf(definition);
-  }
-  const brief = rounds.filter((round) => round.length > 0).map((round) => ({ cases: round, isBrief: true }));
-  return [...brief, { cases, isBrief: false }];
+  const harmless = cases.filter(({ mayDamage }) => !mayDamage);
+  return [
+    { cases: harmless.filter(isEarly), isBrief: true },
+    { cases: harmless.filter((each) => !isEarly(each)), isBrief: true },
+    { cases, isBrief: false },
+  ];
 }
 
-/** At each place the case that checks most new requirements for its time; when all are checked, the shortest. */
+/** The time of the case with its best values. */
+export const briefMsOf = (definition: CaseDefinition, durations: Durations, release: string): number =>
+  (durations.of(definition.id) * Math.max(1, productiveResults(definition).length)) /
+  valuesOf(definition, release);
+
+/** For libraries and clients: at each place the case that checks most new requirements for its time; when all are checked, the shortest. */
 export function mostRequirementsFirst<Case extends CaseFacts>(
   cases: readonly Case[],
   costOf: (definition: Case) => number,

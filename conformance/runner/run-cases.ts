@@ -23,8 +23,8 @@ import { isSecured } from './plan.ts';
 import { Repetitions } from './repetitions.ts';
 import type { CaseResult } from './result.ts';
 
-/** The cases that may be under way on one cluster for each job, because most of them only wait. */
-const [casesPerJob, casesPerJobWithRoom] = [8, 16];
+/** The cases that may be under way on one cluster for each job, however much room there is. */
+const casesPerJob = 16;
 /** A broker that cannot delete topics keeps replicating them, and gets slower with each case. */
 const mostLeftovers = 100;
 
@@ -50,19 +50,21 @@ export class CaseRunner {
     this.#parts = parts;
     this.#repetitions = new Repetitions(
       parts.options.jobs > 1 && parts.options.subject.openAnother !== undefined,
-      parts.record.results,
+      parts.record.failures,
     );
     this.#attempts = new CaseAttempts(parts);
   }
 
-  /** Runs the cases on this host, at most `width` at a time besides those that only wait. */
+  /** Runs the cases on this host, at most `width` at a time besides those that only wait. Other clusters may take cases from a shared queue. */
   async runAll(
     host: ClusterHost,
     planned: readonly Planned[],
     width: number,
     handOver?: HandOver,
+    share?: (queue: Planned[]) => void,
   ): Promise<void> {
     const queue = this.#withWorkload(host, planned);
+    share?.(queue);
     const kept = new KeptAttempts(host, this.#parts);
     const postponed: Postponed = { crowded: [], late: [], kept };
     const { crowded, late } = postponed;
@@ -77,7 +79,7 @@ export class CaseRunner {
       handOver?.(takeFrom(queue, (each) => suspects.some((one) => one === each && one.hasWaited)));
     }
     why = await this.#repeatLate(host, late, why);
-    if (why !== undefined) this.leaveOut(host, [...queue, ...crowded], why);
+    if (why !== undefined) this.leaveOut(host, [...queue.splice(0), ...crowded], why);
     else if (crowded.length > 0) await this.runAll(host, crowded, 1);
     await kept.finish();
   }
@@ -174,8 +176,7 @@ export class CaseRunner {
       isSpoiled ||=
         found.definition.destructive === true && (found.leavesFault || mayHaveEndedEarly(found.result));
     };
-    if (width === 1) await jobs.repeat(hasNext, 1, runNext);
-    else await jobs.repeat(hasNext, casesPerJob * width, runNext, casesPerJobWithRoom * width);
+    await jobs.repeat(hasNext, width, runNext, width === 1 ? 1 : casesPerJob * width);
     return { suspects, isSpoiled };
   }
 

@@ -9,6 +9,7 @@ import type { Subject } from '../driver/operations.ts';
 import type { Session } from '../driver/session.ts';
 import type { Observed } from '../timeline/timeline.ts';
 import type { Debugging } from './case-run.ts';
+import type { ClusterHost } from './cluster-host.ts';
 import type { Durations } from './durations.ts';
 import type { Executed } from './execute.ts';
 import type { Recorder } from './history/recorder.ts';
@@ -28,7 +29,7 @@ export interface RunListener {
   started(definition: CaseDefinition, axis: AxisValues): void;
   /** It may run again before it is judged. */
   ended?(definition: CaseDefinition, axis: AxisValues): void;
-  /** The attempt has failed, and gets its result only after the restart of its cluster. */
+  /** The attempt has failed, and gets its result only after a repetition, or the restart of its cluster. */
   failing?(attempt: CaseResult): void;
   judged(result: CaseResult): void;
   note(line: string): void;
@@ -54,15 +55,17 @@ export interface RunOptions {
   readonly claims: Claims;
   readonly allowCrash: boolean;
   readonly jobs: number;
-  /** What `jobs` would be if the machine had been idle at the start. It limits the clusters that start while there is room. */
-  readonly idleJobs?: number | undefined;
   /** Whether the machine can take more work at the moment; by default it cannot. */
   readonly hasRoom?: () => boolean;
-  /** With several clusters at a time, the longest work starts first. */
+  /** For the order of the cases. */
   readonly durations?: Durations;
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
+  /** See failed-run.ts. */
+  readonly mayHurry?: boolean | undefined;
+  /** Work for the first cluster. The cases begin beside it, if the subject has several clusters. */
+  readonly firstWork?: ((host: ClusterHost) => Promise<void>) | undefined;
   /** Shared clusters are discarded without the restarts of acknowledged/restarts.ts. */
   readonly skipsRestarts?: boolean;
   /** Empty topics, each for one case whose topic the subject does not create. */

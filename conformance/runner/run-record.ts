@@ -7,6 +7,7 @@
 import type { CaseDefinition } from '../case.ts';
 import { decide, isVoid } from './attempts.ts';
 import { caseName, caseResult, refusedResult } from './case-result.ts';
+import { FailedRun } from './failed-run.ts';
 import { OverdueStates } from './overdue-states.ts';
 import type { AxisValues, Refusal } from './plan.ts';
 import type { CaseResult, NotRun } from './result.ts';
@@ -23,6 +24,7 @@ export class RunRecord {
   readonly results: CaseResult[] = [];
   readonly leftovers = new Set<string>();
   readonly overdue: OverdueStates;
+  readonly failures: FailedRun;
   readonly #options: RunOptions;
   readonly #beganMs = performance.now();
   #stoppedEarly: string | undefined;
@@ -35,6 +37,7 @@ export class RunRecord {
 
   constructor(options: RunOptions) {
     this.#options = options;
+    this.failures = new FailedRun(options);
     this.overdue = new OverdueStates(options.subject.waits);
   }
 
@@ -70,6 +73,7 @@ export class RunRecord {
     this.results.push(result);
     this.#names.add(name);
     this.overdue.noteResult(result);
+    this.failures.note(result);
     this.#options.listener.judged(result);
     if (this.#options.failFast && failures.includes(result.verdict) && !result.knownFault)
       this.#stoppedEarly ??= 'the first failure (--fail-fast)';

@@ -14,8 +14,9 @@ import { caseName } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
 import { recordedDurations } from './durations.ts';
-import { expectedMsOf, inRunningOrder } from './group-order.ts';
+import { grouped } from './grouped.ts';
 import { Jobs } from './jobs.ts';
+import { bestValues, casesInOrder, descending, groupsInOrder, isFirst, type TimeOf } from './order.ts';
 import {
   type AxisValues,
   expandAxes,
@@ -29,7 +30,7 @@ import {
   wantsAxis,
 } from './plan.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun } from './result.ts';
-import type { Round } from './rounds.ts';
+import { briefMsOf, type Round } from './rounds.ts';
 import { CaseRunner, type HandOver } from './run-cases.ts';
 import type { RunOptions } from './run-options.ts';
 import { RunRecord } from './run-record.ts';
@@ -41,7 +42,7 @@ export interface RunOutcome {
   readonly leftovers: readonly string[];
   readonly stoppedEarly?: string;
   readonly notRun?: NotRun;
-  /** Cases that ran with the first value of each axis only, because the run was stopped. */
+  /** Cases that ran with only some of their axis values, because the run was stopped. */
   readonly partly?: readonly string[];
   readonly leftOut?: LeftOut;
   readonly clients?: readonly ClientCell[] | undefined;
@@ -50,7 +51,6 @@ export interface RunOutcome {
 /** A group of a round. */
 interface PlannedGroup extends Group {
   readonly isBrief: boolean;
-  readonly expectedMs: number;
 }
 
 const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
@@ -62,8 +62,8 @@ export class Run {
   readonly #cases: CaseRunner;
   readonly #jobs: number;
   readonly #pool: ClusterPool;
-  /** Cases of which a later round runs the other axis values. */
-  readonly #partly = new Set<string>();
+  /** The selected values of each case that has begun. */
+  readonly #values = new Map<string, readonly AxisValues[]>();
   /** Cases with their axis values. A later round can begin on another cluster before they have a result. */
   readonly #taken = new Set<string>();
   /** Some subjects have several brokers even if one is asked for. */
@@ -94,42 +94,64 @@ export class Run {
     for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
     try {
       const rounds = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
-      await this.#runRounds(rounds.map((round) => this.#groupsOf(round)));
+      await this.#runGroups(rounds.flatMap((round) => this.#groupsOf(round)));
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       const { results, leftovers, stoppedEarly } = this.#record;
       const notRun = this.#record.close();
+      const partly = this.#options.plan ? this.#partly() : [];
       return {
         results,
         leftovers: [...leftovers].sort(),
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),
-        ...(this.#partly.size === 0 ? {} : { partly: [...this.#partly].sort() }),
+        ...(partly.length === 0 ? {} : { partly }),
       };
     } finally {
       await this.#pool.close();
     }
   }
 
+  #partly(): string[] {
+    const lacking = [...this.#values].filter(([id, values]) =>
+      values.some((axis) => !this.#record.has(id, axis)),
+    );
+    return lacking.map(([id]) => id).sort();
+  }
+
+  /** A whole simulated run keeps the order of the suite, so that new records change no events of a seed. */
   #groupsOf({ cases, isBrief }: Round): PlannedGroup[] {
-    const { subject, durations = recordedDurations } = this.#options;
-    return groupCases(cases, subject, this.#jobs > 1).map((group) => ({
-      ...group,
-      isBrief,
-      expectedMs: expectedMsOf(group, durations, this.#widthOf(group)),
-    }));
+    const { subject, plan, claims, durations = recordedDurations } = this.#options;
+    if (subject.clock === 'virtual' && !plan)
+      return groupCases(cases, subject).map((group) => ({ ...group, isBrief }));
+    const msOf: TimeOf = (each) =>
+      isBrief ? briefMsOf(each, durations, claims.release) : durations.of(each.id);
+    const others = cases.filter((each) => !isFirst(each));
+    // Where waits overlap, a cluster ends with its longest case.
+    const ordered = this.#jobs > 1 && !plan ? descending(others, msOf) : casesInOrder(others, msOf);
+    // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
+    const parts = grouped(ordered, ({ isDrawn }) =>
+      isDrawn && this.#pool.hasSeveralClusters ? 'drawn' : 'others',
+    );
+    const groups = [
+      ...groupCases(cases.filter(isFirst), subject),
+      ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
+    ];
+    return groupsInOrder(groups, msOf, this.#jobs).map((group) => ({ ...group, isBrief }));
   }
 
   #widthOf({ shared, secured }: Group): number {
     return shared && !secured ? this.#jobs : 1;
   }
 
-  async #runRounds(rounds: readonly (readonly PlannedGroup[])[]): Promise<void> {
+  async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
     const { first } = this.#pool;
-    const { probe, failFast } = this.#options;
-    // The probe needs an ordinary cluster.
-    const begin = rounds
-      .flat()
-      .slice(0, 1)
+    const { probe, failFast, firstWork } = this.#options;
+    const smallest = groups.toSorted(
+      (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
+    );
+    // The probe and the first work need an ordinary cluster.
+    const begin = smallest
+      .slice(0, firstWork ? 0 : 1)
       .find((group) => (probe?.isDone ?? true) || isOrdinary(group));
     // The subject is opened even if no case can run, because the report's header describes it.
     const roundTripMs = await first.start(
@@ -139,15 +161,17 @@ export class Run {
       begin?.secured,
     );
     this.#options.listener.opened(first.session, roundTripMs);
-    if (begin?.nodes === 1) this.#leastNodes = first.session.nodes.length;
-    const isReal = first.subject.clock === 'real';
-    const tasks = rounds
-      .flatMap((groups) => (isReal ? inRunningOrder(groups, this.#pool.hasSeveralClusters) : groups))
-      .map((group) => this.#taskOf(group, async (host) => await this.#runGroup(host, group)));
+    if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
+    const tasks = groups.map((group) => ({
+      ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
+      isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
+    }));
     if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
     const ofProbe = this.#tasksOfProbe();
     // A small fault must not end the run before the selected cases.
     const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
+    if (firstWork)
+      all.unshift({ nodes: this.#leastNodes, run: async (host) => await firstWork(host).then(() => true) });
     await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
   }
 
@@ -172,16 +196,30 @@ export class Run {
       if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
       return isDone;
     };
-    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), expectedMs: group.expectedMs, run };
+    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), run };
   }
 
-  /** A run with a plan keeps its order. */
   #handOverOf(group: PlannedGroup): HandOver | undefined {
-    if (!this.#pool.hasSeveralClusters || this.#options.plan) return undefined;
+    if (!this.#pool.hasSeveralClusters) return undefined;
     return (planned) => {
       if (planned.length > 0)
         this.#pool.runNext(this.#taskOf(group, async (host) => await this.#runPart(host, group, planned)));
     };
+  }
+
+  /** Cases that run one after the other are spread over further clusters when no other work is left. */
+  #share(group: PlannedGroup, queue: Planned[]): void {
+    if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
+    const work: Task['run'] = async (host) => {
+      const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
+      if (why !== undefined) return host.hasStarted;
+      const half = queue.splice(Math.floor(queue.length / 2));
+      if (queue.length > 0) this.#pool.runLast(task);
+      await this.#cases.runAll(host, half, 1, this.#handOverOf(group), (own) => this.#share(group, own));
+      return true;
+    };
+    const task: Task = { ...this.#taskOf(group, work), isDone: () => queue.length === 0 };
+    this.#pool.runLast(task);
   }
 
   /** Like `#runGroup`, for cases that another cluster has handed over. */
@@ -197,7 +235,7 @@ export class Run {
   /** Returns `false` if another host has to run the group. */
   async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
     const { cases, isBrief, config, nodes, controllers, secured } = group;
-    const open = cases.filter(({ id }) => isBrief || !this.#isWhole(id));
+    const open = cases.filter(({ id }) => !this.#isTaken(id));
     if (open.length === 0) return true;
     const gone = this.#record.goneReason;
     if (gone !== undefined) {
@@ -214,17 +252,21 @@ export class Run {
     const planned = open.flatMap((definition) => this.#expand(host, definition, isBrief));
     const handOver = this.#handOverOf(group);
     if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, handOver);
-    else await this.#cases.runAll(host, planned, this.#widthOf(group), handOver);
-    if (!isBrief && this.#record.mayGoOn()) for (const { id } of open) this.#partly.delete(id);
+    else
+      await this.#cases.runAll(host, planned, this.#widthOf(group), handOver, (queue) =>
+        this.#share(group, queue),
+      );
     return true;
   }
 
-  /** Whether an earlier round ran the case with all its values. */
-  #isWhole(id: string): boolean {
-    return !this.#partly.has(id) && this.#record.results.some(({ caseId }) => caseId === id);
+  /** Whether an earlier round has all values of the case. */
+  #isTaken(id: string): boolean {
+    return (
+      this.#values.get(id)?.every((axis) => this.#taken.has(caseName(id, axis))) ?? this.#record.has(id, {})
+    );
   }
 
-  /** The values that are still to run; in a brief round only the first. */
+  /** The values that are still to run; in a brief round only the best. */
   #expand(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
     const values = expandAxes(definition, host.session);
     if (!Array.isArray(values)) {
@@ -238,8 +280,8 @@ export class Run {
     );
     this.#options.listener.expanded?.(definition.id, wanted.length);
     const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
-    if (isBrief && wanted.slice(1).some(isOpen)) this.#partly.add(definition.id);
-    const open = (isBrief ? wanted.slice(0, 1) : wanted).filter(isOpen);
+    this.#values.set(definition.id, wanted);
+    const open = (isBrief ? bestValues(definition, wanted) : wanted).filter(isOpen);
     for (const axis of open) this.#taken.add(caseName(definition.id, axis));
     return open.map((axis) => ({ definition, axis }));
   }

@@ -9,10 +9,10 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
 import { OperationFailed } from '../driver/endings.ts';
 import type { Subject } from '../driver/operations.ts';
 import { preparation, promised } from '../driver/waits.ts';
+import { foundIn } from '../reports/found-text.ts';
 import { crashingSubject } from '../self/crashing.ts';
 import { startCluster } from './cluster-host.ts';
 import { execute } from './execute.ts';
-import { inRunningOrder } from './group-order.ts';
 import { recheck } from './history/recheck.ts';
 import { Run } from './run.ts';
 import type { RunOptions } from './run-options.ts';
@@ -257,10 +257,16 @@ test('more clusters than jobs run while the machine has room', async () => {
   expect(await verdictsOf(open(), cases, { hasRoom: () => true })).toEqual(['0 pass', '1 pass', '2 pass']);
 });
 
-test('a machine that was busy at the start gets more clusters when it has room', async () => {
-  const { cases, gate } = meeting(7, { destructive: true });
+test('the values of a destructive case are spread over clusters when nothing else is left', async () => {
+  const { cases, gate } = meeting(4, { destructive: true, axes: { value: [1, 2, 3, 4] } });
   const open = (): Subject => ({ ...noting([], gate), openAnother: async () => open() });
-  expect(await verdictsOf(open(), cases, { hasRoom: () => true, idleJobs: 8 })).toHaveLength(7);
+  expect(await verdictsOf(open(), [cases[0]], { hasRoom: () => true })).toEqual(Array(4).fill('0 pass'));
+});
+
+test('the cases begin beside the first work', async () => {
+  const { cases, gate } = meeting(1);
+  const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
+  expect(await verdictsOf(open(), cases, { firstWork: () => gate })).toEqual(['0 pass']);
 });
 
 test('on a busy machine the clusters have as many nodes as there are jobs', async () => {
@@ -334,22 +340,34 @@ test('after a crash the remaining cases do not wait for the search for its cause
 });
 
 test.each([
-  [false, 'quick slower plain other endless'],
-  [true, 'plain quick slower endless other'],
-])('quick cases about lost records come first (several clusters: %s)', (hasSeveral, order) => {
-  const loss = { destructive: true, nodes: 3, checks: ['GUA-012'] };
-  const groups = [
-    { id: 'plain', expectedMs: 9, cases: [{ checks: ['GUA-012'] }] },
-    { id: 'other', expectedMs: 1, cases: [{ ...loss, checks: ['META-001'] }] },
-    { id: 'endless', expectedMs: 1e6, cases: [loss] },
-    { id: 'slower', expectedMs: 3, cases: [loss] },
-    { id: 'quick', expectedMs: 2, cases: [loss] },
-  ];
-  expect(
-    inRunningOrder(groups, hasSeveral)
-      .map(({ id }) => id)
-      .join(' '),
-  ).toBe(order);
+  ['less after five failed cases', { failed: 5 }, 'fail'],
+  ['in full after four', { failed: 4 }, 'pass'],
+  ['in full after a fault', { failed: 5, hasFault: true }, 'pass'],
+  ['in full in verify, and with a baseline', { failed: 5, mayHurry: false }, 'pass'],
+  ['in full if the others have only missed deadlines', { failed: 5, areLate: true }, 'pass'],
+])('a case waits %s', async (_, { failed, hasFault, areLate, mayHurry = true }, verdict) => {
+  const inner = noting([]);
+  let nowMs = 0;
+  const call = async (operation, args) => {
+    if (operation !== 'time.advance') return await inner.call(operation, args);
+    nowMs += args.ms;
+    return { ok: { monotonicMs: nowMs } };
+  };
+  const fails = async ({ client }: CaseContext) =>
+    areLate ? await client.waitFor(promised('META-002', 'it'), async () => undefined) : 'wrong';
+  const slow = async ({ client, cluster }: CaseContext): Promise<string> => {
+    if (hasFault) await cluster.restart(1, 'kill');
+    const dueMs = nowMs + 60_000;
+    return (await client.eventually(async () => nowMs >= dueMs, Boolean)) ? 'right' : 'wrong';
+  };
+  const cases = [...Array(failed).fill(fails), slow].map((body, at) =>
+    make(`${at}`, body, { destructive: true }),
+  );
+  const results = [];
+  const listener = { judged: (result) => results.push(result) };
+  await verdictsOf({ ...inner, call }, cases, { jobs: 1, mayHurry, listener });
+  expect(results.at(-1).verdict).toBe(verdict);
+  if (verdict === 'fail') expect(foundIn(results.at(-1).checks[0])).toContain('ktck verify waits in full');
 });
 
 describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {

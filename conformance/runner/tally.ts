@@ -2,21 +2,22 @@
  * How far a run is: its results so far, those that are to come, and the cases that are running.
  *
  * Shape   a case is planned with an estimate of its results, until its axes are known. The rest of the time follows from the planned times
- *         of the cases that are done.
+ *         of the cases that are done. It is shown only while it agrees with an earlier estimate and nothing has failed, because
+ *         failures wait for deadlines.
  * Units   real milliseconds.
  */
 import { caseName } from './case-result.ts';
 import type { CaseResult } from './result.ts';
 
 /** An estimate from less than this share of the work is worth nothing. */
-const leastShare = 0.03;
+const leastShare = 0.25;
+/** By how much of the remaining time the estimated end may have moved in the last quarter of the run. */
+const mostDrift = 0.2;
 const shownCases = 3;
 
 interface Count {
   /** For all its results. */
   ms: number;
-  /** The time limit of one result. */
-  limitMs: number;
   planned: number;
   done: number;
 }
@@ -26,14 +27,14 @@ export class Tally {
   readonly #cases = new Map<string, Count>();
   /** In the order of their starts. */
   readonly #running = new Set<string>();
-  #limitMs = Number.POSITIVE_INFINITY;
+  #limitMs: number | undefined;
+  readonly #estimates: { readonly atMs: number; readonly endMs: number }[] = [];
 
   /** A case that cannot run has no results here. */
-  plan(caseId: string, results: number, ms?: number, limitMs?: number): void {
+  plan(caseId: string, results: number, ms?: number): void {
     const count = this.#countOf(caseId);
     count.planned = results;
     count.ms = ms ?? count.ms;
-    count.limitMs = limitMs ?? count.limitMs;
   }
 
   /** The run ends at this time at the latest. */
@@ -54,7 +55,7 @@ export class Tally {
     this.#countOf(caseId).done++;
   }
 
-  /** For example `120 of 800 done, 2 failed, 45 s, about 3 min left; running log/killed and 7 more`. */
+  /** For example `120 of 800 done, 0 failed, 45 s, about 3 min left; running log/killed and 7 more`. */
   line(elapsedMs: number): string {
     const counts = [...this.#cases.values()];
     const sum = (of: (count: Count) => number): number => counts.reduce((all, each) => all + of(each), 0);
@@ -62,21 +63,26 @@ export class Tally {
     const total = sum((count) => Math.max(count.done, count.planned));
     const doneMs = sum((count) => count.planned && count.ms * Math.min(1, count.done / count.planned));
     const share = doneMs / sum((count) => count.planned && count.ms);
-    const mostMs = sum((count) =>
-      count.planned > count.done ? (count.planned - count.done) * count.limitMs : 0,
-    );
-    const leftMs = Math.min(
-      (elapsedMs * (1 - share)) / share,
-      mostMs,
-      Math.max(0, this.#limitMs - elapsedMs),
-    );
     const parts = [
       sum((count) => count.planned) > 0 ? `${done} of ${total} done` : `${done} done`,
       `${this.failed} failed`,
       timeText(elapsedMs),
-      ...(share >= leastShare && done < total ? [`about ${timeText(leftMs)} left`] : []),
+      ...(done < total ? this.#timeLeft(elapsedMs, share) : []),
     ];
     return `${parts.join(', ')}${this.#runningText()}`;
+  }
+
+  #timeLeft(elapsedMs: number, share: number): string[] {
+    if (this.#limitMs !== undefined)
+      return [`at most ${timeText(Math.max(0, this.#limitMs - elapsedMs))} left`];
+    const endMs = elapsedMs / share;
+    const earlier = this.#estimates.findLast(({ atMs }) => atMs <= 0.75 * elapsedMs);
+    if (elapsedMs >= 1.05 * (this.#estimates.at(-1)?.atMs ?? 0))
+      this.#estimates.push({ atMs: elapsedMs, endMs });
+    const isSteady = earlier && Math.abs(endMs - earlier.endMs) <= mostDrift * (endMs - elapsedMs);
+    return isSteady && share >= leastShare && this.failed === 0
+      ? [`about ${timeText(endMs - elapsedMs)} left`]
+      : [];
   }
 
   /** Those that have been running longest. */
@@ -89,7 +95,6 @@ export class Tally {
   #countOf(caseId: string): Count {
     const count = this.#cases.get(caseId) ?? {
       ms: 0,
-      limitMs: Number.POSITIVE_INFINITY,
       planned: 0,
       done: 0,
     };

@@ -191,7 +191,8 @@ function stageOf(context: CaseContext, play: Play, { held, note, timedOut }: Obs
     if (!play.isCompared && !isOtherRefusal(violation)) throw violation;
   }, holds);
   const eventually: Stage['eventually'] = async (read, isDone) => {
-    const value = await client.within(timeoutsMs[play.isImpatient ? 'impatient' : 'patient'], read, isDone);
+    const timeoutMs = timeoutsMs[play.isImpatient ? 'impatient' : 'patient'];
+    const value = await client.within(timeoutMs, read, isDone, { isDue: true });
     if (!isDone(value)) timedOut();
     return value;
   };

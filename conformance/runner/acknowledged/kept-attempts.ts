@@ -37,6 +37,7 @@ export class KeptAttempts {
     if (attempt === undefined || (options.failFast && result.verdict !== 'pass'))
       return void record.keep(result);
     this.#waiting.push(attempt);
+    record.failures.note(result);
     if (hasFailed(result)) options.listener.failing?.(result);
   }
 

@@ -1,0 +1,112 @@
+/**
+ * Decides by the CPU and memory of the run's own processes whether more work may start.
+ *
+ * Shape   the own processes are this one and its descendants. Nodes in containers are none, so whatever load the machine has gained
+ *         since the start also counts as the run's.
+ * Units   loads are numbers of busy processors; times are real milliseconds.
+ * Source  proc(5): /proc/PID/stat has the parent in field 4, CPU times in ticks of 10 ms in 14 to 17, and resident pages in 24.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism, cpus, freemem } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { grouped } from '../../conformance/runner/grouped.ts';
+
+const sampleMs = 300;
+/** A load counts for about this long, because a cluster is idle while it waits for a failover. */
+const fadingMs = 2_000;
+/** The rest is for the moments in which several cases stop waiting. */
+const mostBusyShare = 0.85;
+const [tickMs, pageBytes] = [10, 4096];
+
+export interface Load {
+  readonly cores: number;
+  readonly own: number;
+  readonly others: number;
+  /** The share of the time in which the runner's thread works, or waits for a processor. */
+  readonly thread: number;
+}
+
+/** The share of its processors that the run uses. It may take those that others leave, and half of them in any case. */
+export const busyShareOf = ({ cores, own, others, thread }: Load): number =>
+  Math.max(thread, own / Math.max(cores / 2, cores - others));
+
+/** `freemem()` ignores the limit of a container. Node.js has `availableMemory()` since 20.13. */
+export const availableBytes = (): number => process.availableMemory?.() ?? freemem();
+
+/** Returns a function that says whether there is room for more work. */
+export async function watchRoom(): Promise<() => boolean> {
+  const first = sample();
+  await sleep(sampleMs);
+  let last = sample();
+  const { others: othersAtStart } = loadBetween(first, last, Infinity);
+  let [share, average] = [0, 0];
+  return () => {
+    if (performance.now() - last.atMs >= sampleMs) {
+      const now = sample();
+      share = busyShareOf(loadBetween(last, now, othersAtStart));
+      average = share + (average - share) * Math.exp((last.atMs - now.atMs) / fadingMs);
+      last = now;
+    }
+    return Math.max(share, average) < mostBusyShare && last.bytes < last.freeBytes;
+  };
+}
+
+interface Usage {
+  readonly cpuMs: number;
+  readonly bytes: number;
+}
+
+interface Sample extends Usage {
+  readonly atMs: number;
+  readonly machineMs: number;
+  readonly threadMs: number;
+  readonly freeBytes: number;
+}
+
+const sample = (): Sample => ({
+  ...ownUsage(),
+  atMs: performance.now(),
+  machineMs: cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0),
+  threadMs: performance.eventLoopUtilization().active,
+  freeBytes: availableBytes(),
+});
+
+function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
+  const rateOf = (time: keyof Sample): number => Math.max(0, to[time] - from[time]) / (to.atMs - from.atMs);
+  const all = Math.max(rateOf('machineMs'), rateOf('cpuMs'));
+  const others = Math.min(mostOthers, all - rateOf('cpuMs'));
+  return { cores: availableParallelism(), own: all - others, others, thread: rateOf('threadMs') };
+}
+
+/** Includes the CPU time of descendants that have ended. Without /proc only this process is known. */
+export function ownUsage(): Usage {
+  const all = orNone(() => readdirSync('/proc'))
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => orNone(() => [processOf(Number(pid))]));
+  const children = grouped(all, ({ parent }) => String(parent));
+  const own = all.filter(({ pid }) => pid === process.pid);
+  for (const { pid } of own) own.push(...(children.get(String(pid)) ?? []));
+  const total = (part: keyof Usage): number => own.reduce((sum, each) => sum + each[part], 0);
+  if (own.length > 0) return { cpuMs: total('cpuMs'), bytes: total('bytes') };
+  const { user, system } = process.cpuUsage();
+  return { cpuMs: (user + system) / 1000, bytes: process.memoryUsage.rss() };
+}
+
+function processOf(pid: number): Usage & { readonly pid: number; readonly parent: number } {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  // The name in field 2 may have blanks.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const field = (number: number): number => Number(fields[number - 3]);
+  const ticks = field(14) + field(15) + field(16) + field(17);
+  return { pid, parent: field(4), cpuMs: ticks * tickMs, bytes: field(24) * pageBytes };
+}
+
+/** A process may end while it is read. */
+function orNone<Item>(read: () => Item[]): Item[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * The order of a run: what finds most bugs in the least time comes first.
+ *
+ * Shape   pure functions. `finds.json` has, for each case or result, the number of known bugs and of mutants that it finds;
+ *         `npm run update` writes it. Cases that share a cluster are ranked together.
+ * Units   milliseconds.
+ */
+import type { CaseDefinition, CaseFacts } from '../case.ts';
+import finds from './finds.json' with { type: 'json' };
+import { grouped } from './grouped.ts';
+import { isOtherVersion } from './long-waits.ts';
+import { type AxisValues, type Group, parsePatterns, sizeOf, wantsAxis } from './plan.ts';
+
+/** A mutant was written for its case, so it says less about unknown bugs than a bug that was written without one. */
+const mutantsPerBug = 10;
+/** What a node adds to the time of a group, by its start and its stop. */
+const nodeMs = 1_000;
+
+const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
+
+/** A restart of all nodes and a failover. No result matters more, so they run first, and wait for no other case. */
+export const firstCases: readonly string[] = [
+  'guarantees/whole-restart',
+  'guarantees/killed-leader',
+  'guarantees/acknowledged-data',
+];
+
+export const isFirst = ({ id }: CaseFacts): boolean => firstCases.includes(id);
+
+export type TimeOf = (definition: CaseDefinition) => number;
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+function worthOf({ id }: CaseFacts): number {
+  const rows = findsByCase.get(id) ?? [];
+  return Math.max(1, sum(rows.map(([, { bugs, mutants }]) => mutantsPerBug * bugs + mutants)));
+}
+
+/** The results of the case that find known bugs, as patterns. */
+export const productiveResults = ({ id }: CaseFacts): string[] =>
+  (findsByCase.get(id) ?? []).map(([name]) => name).filter((name) => name !== id);
+
+/** The values that find known bugs, or else the first one in its newest version. */
+export function bestValues(definition: CaseDefinition, values: readonly AxisValues[]): AxisValues[] {
+  const patterns = parsePatterns(productiveResults(definition));
+  const productive = values.filter((axis) => wantsAxis(patterns, definition.id, axis));
+  if (productive.length > 0) return productive;
+  return values.filter((axis) => isOtherVersion(definition, values[0]!, axis)).slice(-1);
+}
+
+export function casesInOrder(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
+  return descending(cases, (each) => worthOf(each) / Math.max(1, msOf(each)));
+}
+
+/** `jobs` cases of a shared cluster run at a time. Cases that may damage their cluster come last. */
+export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
+  return descending(groups, (group) => {
+    const { cases, shared, sharesFaults } = group;
+    if (cases.some(isFirst)) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(cases[0]!.id);
+    if (cases.some(({ mayDamage }) => mayDamage)) return 0;
+    const times = cases.map(msOf);
+    const ms = Math.max(...times, sum(times) / (shared || sharesFaults ? jobs : 1));
+    return sum(cases.map(worthOf)) / (nodeMs * sizeOf(group) + ms);
+  });
+}
+
+export function descending<Item>(items: readonly Item[], rankOf: (item: Item) => number): Item[] {
+  const ranks = new Map(items.map((item) => [item, rankOf(item)]));
+  return items.toSorted((a, b) => ranks.get(b)! - ranks.get(a)!);
+}
