@@ -55,6 +55,9 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
   const { found = 0, lost = 0, unread = 0 } = readBack ?? {};
   if (lost + unread > 0 || cases.some(({ ending }) => ending?.cause === 'not-read'))
     return { state: 'unclear', text: `It is unknown whether all acknowledged data was kept.${counts}` };
+  // A case that has met a loss waits longest, so it is the likeliest to be unfinished.
+  if (found > 0 && (summary?.leftOut || summary?.notRun))
+    return { state: 'not tested', text: `No loss was seen so far, but the run is incomplete.${counts}` };
   if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
   const blocking = selected.flatMap((result) => failuresOf(result, () => []));

@@ -9,7 +9,7 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { isHarmless } from '../driver/consequences.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { grouped } from '../runner/grouped.ts';
-import type { CaseResult, ClientCell, Header } from '../runner/result.ts';
+import type { CaseResult, ClientCell, Header, Summary } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
@@ -64,7 +64,7 @@ export interface Findable {
     readonly subject: Pick<Header['subject'], 'identity'> & { readonly address?: string };
     readonly invocation?: Header['invocation'];
   };
-  readonly summary?: { readonly clients?: readonly ClientCell[] };
+  readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
 /** A cause blocks from this number of cases on. */

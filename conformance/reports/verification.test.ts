@@ -105,3 +105,7 @@ test.each([
   ['not tested', [result({ 'GUA-014': true }, { ending: crash })]],
   [undefined, [before]],
 ])('acknowledged records: %s', (state, cases) => expect(durabilityOf({ cases })?.state).toBe(state));
+
+test.each(['leftOut', 'notRun'])('a run with %s does not say that records survived', (part) => {
+  expect(durabilityOf({ cases: [readBack(3, 0)], summary: { [part]: {} } })?.state).toBe('not tested');
+});
