@@ -18,10 +18,12 @@ const nodeMs = 1_000;
 
 const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
-/** A restart of all nodes and a failover. No result matters more, so they run first, and wait for no other case. */
+/** A restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first, and wait for no other case. */
 export const firstCases: readonly string[] = [
   'guarantees/whole-restart',
   'guarantees/killed-leader',
+  'guarantees/empty-disk',
+  'guarantees/paused-leader',
   'guarantees/acknowledged-data',
 ];
 

@@ -1,10 +1,31 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
-import { createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
+import { askController, createTopic, durability } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { vanishedAmong } from '../../testkit/cluster/vanished-partitions.ts';
 import { workingCommits } from '../../testkit/groups/commits.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
+
+const graceMs = 5_000;
+
+/** A cluster may take long to load its topics. It has loaded them when it serves a newer one. */
+async function isLost(brokers: Brokers, partition: Partition, newer: Partition): Promise<boolean> {
+  const isUnknown = async (): Promise<boolean> => (await vanishedAmong(brokers, [partition])).length > 0;
+  const staysUnknown = async (): Promise<boolean> =>
+    await brokers.client.within(graceMs, isUnknown, (is) => !is);
+  const topics = [{ name: newer.topic, numPartitions: 1, replicationFactor: 3 }];
+  const state = await brokers.eventually(async () => {
+    if ((await partition.led()) !== undefined) return 'led';
+    if (!(await isUnknown())) return undefined;
+    if ((await newer.led()) !== undefined) return (await staysUnknown()) ? 'lost' : undefined;
+    await askController(brokers, 'CreateTopics', brokers.client.version('CreateTopics', 7), {
+      topics,
+      timeoutMs: 1_000,
+    });
+    return undefined;
+  });
+  return state === undefined ? await isUnknown() : state === 'lost';
+}
 
 export default defineCase({
   id: 'guarantees/whole-restart',
@@ -31,8 +52,7 @@ export default defineCase({
     await brokers.start(...cluster.controllers);
     await brokers.start(...cluster.nodes);
 
-    const isLed = (await brokers.eventually(async () => await partition.led())) !== undefined;
-    const isKnown = isLed || (await vanishedAmong(brokers, [partition])).length === 0;
+    const isKnown = !(await isLost(brokers, partition, new Partition(brokers, topicName('newer'))));
     const what = 'whether any broker knows the topic after the restart of all nodes';
     expect('GUA-010.1', isKnown, what, 'lost-records').equals(true).orStop();
     expect('GUA-014', await traffic.finalLog(), 'acknowledged records').containsRecords(traffic.acknowledged);
