@@ -6,14 +6,18 @@ import { defineConfig } from 'vitest/config';
 /** They replace a module of Node.js, which only Vite's module runner can do. */
 const withMocks = ['tests/vectors/compressed-forms.test.ts'];
 
-/** `npm run test:long`: seeded campaigns, the cases on other setups and with other clients, mutants, and the packed package. */
+/**
+ * `npm run test:long`: seeded campaigns, the cases on other setups and with other clients, mutants, the packed package, and the
+ * tests that start a command many times.
+ */
 const long = [
   'adapters/reference/{same-verdicts,short-soak}.test.ts',
-  'cli/daily-loop.test.ts',
+  'cli/{baseline,daily-loop,reference-cluster,shards}.test.ts',
   'cli/fuzz-and-compare.test.ts',
   'cli/io/{output,standard-streams}.test.ts',
   'cli/run/machine-trouble.test.ts',
   'conformance/inspect/bit-flips.test.ts',
+  'docs/guides/{run-in-ci,run-your-own-cases,test-kit,test-your-client}.test.ts',
   'reference/simulation/simulation.test.ts',
   'tests/bad-input/{directories,frames,inspections,requests,settings}.test.ts',
   'tests/crash/kill.test.ts',
@@ -25,6 +29,8 @@ const long = [
   'tests/replication/replication.test.ts',
   'tests/subjects/{equal-nodes,example-cluster,limited,many-faults}.test.ts',
   'tests/subjects/{clients,leftovers,library,mutants,seen-once,several-brokers}.test.ts',
+  'tests/subjects/{attach,bad-adapters,bad-subjects,first-entry,first-steps,launched}.test.ts',
+  'tools/flags.test.ts',
   'tools/mutants/score/known-bugs.test.ts',
 ];
 

@@ -20,7 +20,8 @@ const args = [vitest, 'run', ...reporters, ...(isChosen ? [] : ['--project=!long
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 
 const others = `
-Not run here: seeded campaigns, some mutants and the packed package (npm run test:long); kcat, the librdkafka mock,
+Long cases ran in short forms. Not run here: their full forms, seeded campaigns, some mutants, the longer tests
+of commands and the packed package (npm run test:long); kcat, the librdkafka mock,
 Apache Kafka and the fixture generators (npm run test:external); all mutants (npm run mutants); the benchmarks (npm run bench).
 `;
 if (!isChosen) process.stdout.write(others);
