@@ -43,6 +43,15 @@ const otherCode = refuses('TXN-003', 90, 'INVALID_PRODUCER_EPOCH');
 const sideField = differs('LOF-002', [0, 0n, -2n], [0, 0n, -1n], ['error', 'offset', 'detail']);
 const inLog = (req, log) => checked((check) => check(req, new Map(log), 'x').containsRecords([record(3)]));
 
+test('a crash after the loss of a node is not blamed on an invalid request of the same case', () => {
+  const triggers = [false, true].map(
+    (isAfterFault) =>
+      ended({ kind: 'gone', how: 'crash', message: 'x' }, { checks: ['TOP-006', 'GUA-080'], isAfterFault })
+        .ending?.trigger,
+  );
+  expect(triggers).toEqual(['invalid', 'node-loss']);
+});
+
 test('ranks ordinary traffic above faults, invalid input and harmless differences, however often they fail', () => {
   const all = [...Array(9).fill(otherCode), sideField, ...Array(5).fill(unchecked), duplicate, silentMember];
   expect(order(...all)).toEqual(['GRP-007', 'IDM-001', 'VAL-019', 'LOF-002', 'TXN-003']);

@@ -188,9 +188,11 @@ function endedEarly(
     }
     case 'gone': {
       const { how, cause = 'node-gone', message, exit } = ending;
-      // The least common request of the case is the most likely cause.
+      // The least common request of the case is the most likely cause, unless the case is about lost nodes and has lost one.
       const own = definition.checks.map((id) => triggerIn(definition, id, isAfterFault));
-      const trigger = triggers.findLast((each) => own.includes(each)) ?? 'fault';
+      const isOfLoss =
+        isAfterFault && definition.checks.some((id) => requirements[id].trigger === 'node-loss');
+      const trigger = isOfLoss ? 'node-loss' : (triggers.findLast((each) => own.includes(each)) ?? 'fault');
       return {
         verdict: how,
         attribution: 'subject',

@@ -14,6 +14,7 @@ const claims: Claims = { profiles: ['protocol', 'apache'], release: '4.3.1' };
 
 interface Circumstances extends Partial<CaseFacts> {
   readonly ending?: Ending;
+  readonly isAfterFault?: boolean;
   readonly reached?: readonly Awaited[];
   /** Of each check, and of the ending. */
   readonly exchange?: Exchange;
@@ -21,7 +22,7 @@ interface Circumstances extends Partial<CaseFacts> {
 
 export function checked(
   act: (expect: Expect) => unknown,
-  { ending, exchange, reached = [], ...facts }: Circumstances = {},
+  { ending, exchange, reached = [], isAfterFault = false, ...facts }: Circumstances = {},
 ): CaseResult {
   const observations: Observation[] = [];
   act(makeExpect(requirementIds, (observation) => observations.push(observation)));
@@ -29,7 +30,7 @@ export function checked(
   const definition: CaseFacts = { id: 'a/b', why: '', checks, run: async () => undefined, ...facts };
   const judged = judge(
     definition,
-    { observations, reached, counters: {}, ...(ending && { ending }) },
+    { observations, reached, isAfterFault, counters: {}, ...(ending && { ending }) },
     claims,
   );
   const judgement = exchange
