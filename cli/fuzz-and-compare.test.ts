@@ -38,6 +38,16 @@ test(
   },
 );
 
+test('fuzz shrinks a walk through majorities on new clusters, and run replays it', limits, () => {
+  const needsEveryBroker = 'builtin:mutant/GUA-061-a';
+  const found = ktck(`fuzz ${needsEveryBroker} --select properties/majorities-with-faults --seed 1`);
+  expect(found.status, found.output).toBe(1);
+  const paths = [...found.output.matchAll(/Saved (\S+\.json)/g)].map(([, path]) => path);
+  expect(stepsIn(paths.at(-1)).length, found.output).toBeLessThan(stepsIn(paths[0]).length);
+  const { output } = ktck(`run ${needsEveryBroker} --cases ${paths.at(-1)} --select own/*`);
+  expect(output).toMatch(/fail own\/majorities-\w+\n +GUA-061/);
+});
+
 test('compare names the field that differs, unless it is accepted', limits, () => {
   const cause = 'OffsetFetch.groups.topics.partitions.committedLeaderEpoch';
   writeFileSync(

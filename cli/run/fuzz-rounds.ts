@@ -16,6 +16,7 @@ import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { endingText } from './run-ending.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
+import { shrinkOnNewClusters } from './shrink-on-new-clusters.ts';
 
 export interface Fuzzing {
   readonly request: Omit<RunRequest, 'progress' | 'seed'>;
@@ -92,6 +93,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
     if (judged !== 0 && judged !== knownFailureGone) {
       screen.write(endingText({ ...outcome, summary: { ...outcome.summary, exitCode: judged } }, screen));
       if (judged === failed) screen.write(baselineAdvice(outcome.folder, request.known?.path));
+      await shrinkOnNewClusters({ ...request, seed, progress: new Progress(screen) }, outcome);
       return { exitCode: judged, wasCutOff };
     }
     if (results.every(isNotPlayed) && round === 1) {

@@ -45,6 +45,7 @@ export interface SubjectRun {
   readonly folder: string;
   /** The frames of the evidence, by their path in the folder. */
   readonly frames: ReadonlyMap<string, Uint8Array>;
+  readonly scenarios: ReportFolder['scenarios'];
   readonly exitCode: number;
 }
 
@@ -66,9 +67,9 @@ function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, clai
     exitCode: exitCodeOfEnd(judged.exitCode || (isEmpty ? undecided : 0), stoppedEarly),
   };
   const report = folder.finish(summary, stoppedEarly);
-  const { path, frames } = folder;
+  const { path, frames, scenarios } = folder;
   if (report) folder.html(renderHtml(report, frames));
-  return { report, summary, folder: path, frames, exitCode: summary.exitCode };
+  return { report, summary, folder: path, frames, scenarios, exitCode: summary.exitCode };
 }
 
 /** A run whose time was up before any case had a result, or whose disk became full, is undecided. */

@@ -21,6 +21,8 @@ export const evidencePath = (sha256: string): string => `evidence/${sha256.slice
 /** Writes the stream and keeps what the report needs. */
 export class ReportFolder {
   readonly path: string;
+  /** Those that this run has saved. */
+  readonly scenarios: { readonly model: string }[] = [];
   readonly #hash: Hash = createHash('sha256');
   readonly #cases: CaseResult[] = [];
   readonly #stored = new Map<string, Uint8Array>();
@@ -69,12 +71,9 @@ export class ReportFolder {
     return { path, sha256 };
   }
 
-  /** Writes a scenario under the name of its model and its digest; returns the path of the file. */
   scenario(scenario: { readonly model: string }): string {
-    const text = `${JSON.stringify(scenario, null, 2)}\n`;
-    const path = join(this.path, 'scenarios', `${scenario.model}-${digest(text).slice(0, 8)}.json`);
-    mkdirSync(dirname(path), { recursive: true });
-    return saveFile(path, text);
+    this.scenarios.push(scenario);
+    return saveScenario(this.path, scenario);
   }
 
   /** Ends the stream and folds it. A run that never opened has no header and leaves no report. */
@@ -115,4 +114,12 @@ export class ReportFolder {
     this.#events++;
     appendFileSync(this.#stream, line);
   }
+}
+
+/** Writes a scenario under the name of its model and its digest; returns the path of the file. */
+export function saveScenario(folder: string, scenario: { readonly model: string }): string {
+  const text = `${JSON.stringify(scenario, null, 2)}\n`;
+  const path = join(folder, 'scenarios', `${scenario.model}-${digest(text).slice(0, 8)}.json`);
+  mkdirSync(dirname(path), { recursive: true });
+  return saveFile(path, text);
 }

@@ -4,6 +4,7 @@
  * Shape   each step leaves only the controller, or two brokers. Two must change topics and know all acknowledged
  *         changes. A partition may wait for its last replica, so records and commits are checked at the end.
  */
+import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { Scene } from '../../situations/scene.ts';
 import { plainState } from '../../situations/states.ts';
 import { controllerAmong } from '../../situations/steps/faults.ts';
@@ -47,6 +48,16 @@ async function byRole(scene: Scene): Promise<number[]> {
   return [...new Set([controller, ...running, ...scene.away])];
 }
 
+/** Makes a node that does not start a failure of the scenario, so that its steps are saved. */
+function asFailure(error: unknown): never {
+  if (!(error instanceof OperationFailed) || error.error.code !== 'START_REFUSED') throw error;
+  throw new CaseEnded({
+    kind: 'gone',
+    how: 'crash',
+    message: `a node did not start again: ${error.error.message}`,
+  });
+}
+
 /** The loss comes first, so that the cluster is never whole in between. */
 async function leaveOnly(scene: Scene, nodes: readonly number[], wanted: 'kill' | 'pause'): Promise<void> {
   const { brokers, judge, workload } = scene;
@@ -55,7 +66,7 @@ async function leaveOnly(scene: Scene, nodes: readonly number[], wanted: 'kill' 
     judge.offers('pause') ? wanted : 'kill',
     ...brokers.running.filter((node) => !nodes.includes(node)),
   );
-  await scene.bringBack(...nodes);
+  await scene.bringBack(...nodes).catch(asFailure);
 }
 
 /** Its metadata log gets longer than those of the others. */
@@ -101,7 +112,9 @@ export const majorities: Model<State> = {
   since: '2.7',
   nodes: 3,
   hasFreeAnswers: true,
-  limits: { attempts: 24, newStarts: 1, lastStepMs: 70_000 },
+  // Once the metadata logs differ, nothing that follows on this cluster can be replayed.
+  limits: { attempts: 0, newStarts: 0, lastStepMs: 70_000 },
+  attemptsOnNewClusters: 16,
   steps: {},
   faults: {
     checks: [
@@ -121,7 +134,7 @@ export const majorities: Model<State> = {
 
   async end({ scene, topics, commits }) {
     const { workload, judge } = scene;
-    await scene.repair();
+    await scene.repair().catch(asFailure);
     await topics.verify();
     await scene.audit(workload.intact);
     if (commits)

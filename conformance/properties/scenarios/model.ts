@@ -66,6 +66,8 @@ export interface Model<State = unknown>
   };
   /** For a model with long steps: the attempts of shrinking, the new starts after a failure, and the real time after which a drawn scenario is cut short. */
   readonly limits?: { readonly attempts: number; readonly newStarts: number; readonly lastStepMs: number };
+  /** For a model whose failures outlast its topics: `ktck fuzz` shrinks them after the round, with a new cluster for each attempt. */
+  readonly attemptsOnNewClusters?: number;
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */
   end(state: State): Promise<void>;
