@@ -6,7 +6,8 @@ import { endedWith, openProducer, transactionApis } from '../../testkit/producer
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-const rounds = 4;
+/** A broker that handles both requests concurrently gets the order wrong only in some rounds. */
+const rounds = 12;
 
 /** What the producer sends behind its EndTxn, without waiting for the response. */
 function nextRequest(api: string, producer: TransactionalProducer, topic: string): Tree {
