@@ -30,7 +30,8 @@ and stale ids in tools/mutants/limited/expected-verdicts.json.
   --brokers 3    for cases that need only one broker; by default 3 for odd seeds and 1 for even ones
   --write        corrects the lists of single limitations; read the difference before you commit it
 
-A limit of versions without a row in that file is judged by the next stricter row.
+A limit of versions without a row in that file is judged by the next stricter row. If that lacks an id,
+--write gives the limit a copy of it, and a second --write removes its stale ids.
 The first run records what each case uses in .ktck/limited-uses.json.
 `;
 

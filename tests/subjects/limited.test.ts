@@ -27,6 +27,8 @@ test.each([
   ['hides:DeleteTopics,ignores:retention.ms', 'guarantees/every-broker', 'pass'],
   ['max:Metadata:7,hides:OffsetForLeaderEpoch', 'guarantees/leader-epochs', 'pass'],
   ['max:Produce:3,max:Fetch:4,hides:InitProducerId,hides:ListOffsets', 'properties/one-partition', 'pass'],
+  ['min:Fetch:18', 'log/restarted', 'pass'],
+  ['max:Metadata:0', 'produce/unknown-names', 'pass'],
   ['max:OffsetFetch:1', 'properties/committed-offsets', 'pass'],
   ['hides:CreatePartitions,hides:IncrementalAlterConfigs', 'properties/topics', 'pass'],
   ['hides:DeleteTopics,hides:DescribeConfigs', 'properties/topics-with-faults', 'pass'],

@@ -11,6 +11,7 @@ import { KafkaClient } from '../../driver/kafka-client.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
 import { SubjectUnavailable } from '../../driver/operations.ts';
 import { runningNodes, type Session } from '../../driver/session.ts';
+import { zeroTopicId } from '../../driver/topics.ts';
 import { Transcript } from '../../driver/transcript.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { offsetsOf, requireStableIn } from '../../testkit/groups/commits.ts';
@@ -33,6 +34,7 @@ export function withoutResult(error: unknown): undefined {
 export class Reader extends FailoverClient {
   declare readonly client: KafkaClient;
   readonly session: Session;
+  readonly #topicIds = new Map<string | null, string>();
 
   constructor(session: Session) {
     super(new KafkaClient(session, new Transcript()), {
@@ -49,9 +51,13 @@ export class Reader extends FailoverClient {
 
   /** Before version 4, asking for a topic by name may create it. */
   async describe(node: number, topics: readonly string[]): Promise<ResponseOf<'Metadata'> | undefined> {
-    return await this.#send(node, 'Metadata', 9, (version) =>
+    const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowest(api) >= 13);
+    const response = await this.#send(node, 'Metadata', needsIds ? 12 : 9, (version) =>
       version >= 4 ? byName(version, topics) : { topics: version === 0 ? [] : null },
     );
+    for (const { name, topicId, errorCode } of response?.topics ?? [])
+      if (topicId && errorCode === NONE) this.#topicIds.set(name, topicId);
+    return response;
   }
 
   async createTopic(node: number, name: string): Promise<void> {
@@ -62,8 +68,10 @@ export class Reader extends FailoverClient {
   /** Fetches from this offset to the end. Returns whether the node has answered as the leader. */
   async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
     for (let offset = from; ; ) {
-      const asked = { ...placeOf(scope), offset: BigInt(offset), isolationLevel, maxWaitMs: 100 };
-      const response = await this.#send(node, 'Fetch', 11, (version) => fetchBody(version, asked));
+      const asked = { ...this.#placeOf(scope), offset: BigInt(offset), isolationLevel, maxWaitMs: 100 };
+      const response = await this.#send(node, 'Fetch', Math.max(11, this.#lowest('Fetch')), (version) =>
+        fetchBody(version, asked),
+      );
       const row = response?.responses[0]?.partitions[0];
       if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) return false;
       const next = row.errorCode === NONE ? offsetAfter(row.records) : await this.#startOffset(node, scope);
@@ -78,8 +86,8 @@ export class Reader extends FailoverClient {
     const records = batch([
       { key: value, value, timestamp: BigInt(Math.floor((await this.client.now()).wallMs)) },
     ]);
-    const response = await this.#send(node, 'Produce', 9, (version) =>
-      produceBody(version, { ...placeOf(scope), records, timeoutMs }),
+    const response = await this.#send(node, 'Produce', Math.max(9, this.#lowest('Produce')), (version) =>
+      produceBody(version, { ...this.#placeOf(scope), records, timeoutMs }),
     );
     const row = response?.responses[0]?.partitionResponses[0];
     return row?.errorCode === NONE ? Number(row.baseOffset) : undefined;
@@ -114,6 +122,14 @@ export class Reader extends FailoverClient {
     return response?.topics[0]?.partitions[0]?.errorCode === NONE;
   }
 
+  #lowest(api: string): number {
+    return this.client.versions(api)?.min ?? 0;
+  }
+
+  #placeOf({ topic: { name }, index }: PartitionScope): { topic: string; id: string; partition: number } {
+    return { topic: name, id: this.#topicIds.get(name) ?? zeroTopicId, partition: index };
+  }
+
   async #coordinatorOf(groupId: string): Promise<number | undefined> {
     this.nextBroker();
     return await this.findCoordinator('group', groupId).catch(withoutResult);
@@ -121,7 +137,7 @@ export class Reader extends FailoverClient {
 
   async #startOffset(node: number, scope: PartitionScope): Promise<number> {
     const response = await this.#send(node, 'ListOffsets', 7, (version) =>
-      listOffsetsBody(version, { ...placeOf(scope), timestamp: -2n }),
+      listOffsetsBody(version, { ...this.#placeOf(scope), timestamp: -2n }),
     );
     return Number(response?.topics[0]?.partitions[0]?.offset ?? -1);
   }
@@ -142,12 +158,6 @@ export class Reader extends FailoverClient {
     }
   }
 }
-
-const placeOf = ({ topic, index }: PartitionScope): { topic: string; id: string; partition: number } => ({
-  topic: topic.name,
-  id: '',
-  partition: index,
-});
 
 function offsetAfter(records: Uint8Array | null | undefined): number {
   const last = batchesOf(records).at(-1);

@@ -46,7 +46,10 @@ export default defineCase({
       evidence('refused');
     }
     const metadata = client.version('Metadata', 8);
-    const everything = { topics: null, ...(metadata >= 4 && { allowAutoTopicCreation: false }) };
+    const everything = {
+      topics: metadata === 0 ? [] : null,
+      ...(metadata >= 4 && { allowAutoTopicCreation: false }),
+    };
     const all = await client.call('Metadata', metadata, everything);
     const names = all.topics.map(({ name }) => name);
     expect('PRD-025.2', names.includes(missing), 'the missing topic was created').equals(false);

@@ -46,7 +46,11 @@ export async function viewOf(brokers: Brokers, topic: string, node?: number): Pr
   const version = brokers.client.version('Metadata', 12);
   // Before v4, asking for a topic by name may create it.
   const isByName = version >= 4;
-  const request = ['Metadata', version, isByName ? byName(version, [topic]) : { topics: null }] as const;
+  const request = [
+    'Metadata',
+    version,
+    isByName ? byName(version, [topic]) : { topics: version === 0 ? [] : null },
+  ] as const;
   const answer = await (node === undefined ? brokers.askAny(...request) : brokers.ask(node, ...request));
   if (answer === undefined) return undefined;
   const found = isByName ? answer.topics[0] : topicNamed(answer, topic);

@@ -10,7 +10,7 @@ export async function vanishedAmong<Place extends { readonly topic: string; read
   const version = brokers.client.version('Metadata', 12);
   const names = [...new Set(places.map(({ topic }) => topic))];
   // Before v4, asking for a topic by name may create it.
-  const body = version >= 4 ? byName(version, names) : { topics: null };
+  const body = version >= 4 ? byName(version, names) : { topics: version === 0 ? [] : null };
   let vanished = brokers.running.length > 0 ? places : [];
   for (const node of brokers.running) {
     const response = vanished.length > 0 && (await brokers.ask(node, 'Metadata', version, body));
