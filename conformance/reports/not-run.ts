@@ -41,7 +41,7 @@ const shownRequirements = 10;
 export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | undefined {
   if (leftOut === undefined) return undefined;
   const { reason, cases, partly, requirements } = leftOut;
-  const some = partly.length === 0 ? [] : [`other axis values of ${counted(partly.length, 'case')}`];
+  const some = partly.length === 0 ? [] : [`parts of ${counted(partly.length, 'case')}`];
   const parts = [...(cases.length === 0 ? [] : [counted(cases.length, 'case')]), ...some];
   const names = requirements.slice(0, shownRequirements).join(', ');
   const more = requirements.length > shownRequirements ? ', …' : '';

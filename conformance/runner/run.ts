@@ -97,8 +97,9 @@ export class Run {
       await this.#runGroups(rounds.flatMap((round) => this.#groupsOf(round)));
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       const { results, leftovers, stoppedEarly } = this.#record;
-      const notRun = this.#record.close();
+      // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
       const partly = this.#options.plan ? this.#partly() : [];
+      const notRun = this.#record.close();
       return {
         results,
         leftovers: [...leftovers].sort(),

@@ -52,7 +52,9 @@ export class Tally {
 
   judged({ caseId, axes }: CaseResult): void {
     this.ended(caseName(caseId, axes));
-    this.#countOf(caseId).done++;
+    const count = this.#countOf(caseId);
+    // A case that was planned, and then found unable to run, is in neither number.
+    if (count.planned > 0 || count.ms === 0) count.done++;
   }
 
   /** For example `120 of 800 done, 0 failed, 45 s, about 3 min left; running log/killed and 7 more`. */

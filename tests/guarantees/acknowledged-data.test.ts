@@ -72,7 +72,7 @@ test.each(['clean', 'kill'])(
       if (performed === how) await subject.call('disk.remove', { node: 1, path });
     };
     expect(await run([writing('a/one'), writing('a/two')], { afterStop })).toMatchObject({
-      verdicts: ['pass', 'fail ACK-002'],
+      verdicts: ['fail ACK-002', 'pass'],
       found: expect.arrayContaining([
         expect.stringMatching(/^an acknowledged record is (missing|replaced) \(.*node 1/),
       ]),
@@ -81,6 +81,31 @@ test.each(['clean', 'kill'])(
     });
   },
 );
+
+test('a run that ends during the restarts reports the losses so far, and leaves the other cases open', async () => {
+  const inner = await openSimulated(allProfiles);
+  const limit = new AbortController();
+  const call = async (operation, args) => {
+    const answer = await inner.call(operation, args);
+    if (args.how === 'kill') limit.abort();
+    if (args.how !== 'clean') return answer;
+    const { entries } = (await inner.call('disk.list', { node: 1, path: '' })).ok;
+    await inner.call('disk.remove', {
+      node: 1,
+      path: entries.find(({ name }) => name.endsWith('-two-0')).name,
+    });
+    return answer;
+  };
+  const options = { signal: limit.signal, plan: (cases) => [{ cases, isBrief: false }] };
+  const { results, partly } = await simRun(
+    { ...inner, call },
+    [writing('a/one'), writing('a/two')],
+    {},
+    options,
+  );
+  expect(results.map(({ caseId, verdict }) => `${caseId} ${verdict}`)).toEqual(['a/two fail', 'a/one pass']);
+  expect(partly).toEqual(['a/one']);
+});
 
 test('a subject without restart and kill is not stopped', async () => {
   const capabilities = new Set(['wire', 'time', 'lifecycle']);

@@ -230,7 +230,7 @@ test('every format says what a run with a time limit left out, and none calls it
   const leftOut = { reason: '--budget 60s', cases: ['a/b'], partly: ['a/c'], requirements: ['PRD-001'] };
   const short: Report = { ...passed, summary: { ...passed.summary, leftOut } };
   const text =
-    'Left out to end in time (--budget 60s): 1 case and other axis values of 1 case; 1 requirement not checked: PRD-001.';
+    'Left out to end in time (--budget 60s): 1 case and parts of 1 case; 1 requirement not checked: PRD-001.';
   expect(formats.tap(short)).toContain(`ok 2 - the run ended in time # SKIP ${text}`);
   expect(formats.markdown(short)).toContain(`\n${text}\n`);
   const junit = XmlDocument.fromString(formats.junit(short));

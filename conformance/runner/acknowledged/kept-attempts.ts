@@ -6,6 +6,7 @@ import type { RunParts } from '../case-attempts.ts';
 import type { ClusterHost } from '../cluster-host.ts';
 import type { CaseResult } from '../result.ts';
 import { isOwnCase } from '../suite.ts';
+import type { CaseData } from './case-data.ts';
 import type { DataAttempt } from './data-attempt.ts';
 import { restartWith } from './restarts.ts';
 
@@ -28,6 +29,8 @@ export class KeptAttempts {
     if (!this.#host.keepsTopics) return;
     const topics = attempt.data.acknowledged.topics.map(({ name }) => name);
     this.#all.set(attempt, topics);
+    // Clusters that can run side by side have storage of their own, which goes with them.
+    if (this.#parts.options.subject.openAnother) return;
     for (const topic of topics) this.#parts.record.leftovers.add(topic);
   }
 
@@ -51,7 +54,19 @@ export class KeptAttempts {
         `Restarting the cluster with the data of ${present.length} ${present.length === 1 ? 'case' : 'cases'}.`,
       );
     const data = present.map((each) => each.data);
-    let refusal = present.length > 0 ? await restartWith(host, data, () => record.mayGoOn()) : undefined;
+    // The run may end before the other reads do.
+    const keepNow = async (lost: CaseData): Promise<void> => {
+      const [attempt] = this.#waiting.splice(
+        this.#waiting.findIndex((each) => each.data === lost),
+        1,
+      );
+      await attempt!.conclude();
+      record.keep(attempt!.judge());
+    };
+    let refusal =
+      present.length > 0 ? await restartWith(host, data, () => record.mayGoOn(), keepNow) : undefined;
+    // The record has their attempts. Without a result they count as left out.
+    if (options.signal?.aborted && options.plan) return;
     const isDown = refusal !== undefined;
     for (const attempt of this.#waiting) {
       await attempt.conclude();

@@ -50,11 +50,12 @@ function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean'
   ];
 }
 
-/** Returns why a node has not started again. */
+/** Returns why a node has not started again. `onLoss` gets data that has lost records, which is not read again. */
 export async function restartWith(
   host: ClusterHost,
   kept: readonly CaseData[],
   mayGoOn: () => boolean,
+  onLoss: (data: CaseData) => Promise<void>,
 ): Promise<string | undefined> {
   const permits = new Permits(host.subject.clock === 'real' ? readsAtOnce : 1);
   let open = kept;
@@ -71,12 +72,12 @@ export async function restartWith(
     if (refusal !== undefined) await forEach(async (data) => await data.giveUp());
     if (!isDone) return refusal;
     const value = how === stops.at(-1) ? undefined : 'before the kill';
-    await forEach(
-      async (data) =>
-        await (data.journal.nowMs() > data.deadlineMs + overtimeMs ? data.giveUp() : data.read(true, value)),
-    );
+    await forEach(async (data) => {
+      await (data.journal.nowMs() > data.deadlineMs + overtimeMs ? data.giveUp() : data.read(true, value));
+      if (data.readBack?.lost) await onLoss(data);
+    });
     // A further restart might repair what cannot be read now.
-    open = open.filter(({ undecided }) => undecided.length === 0);
+    open = open.filter(({ undecided, readBack }) => undecided.length === 0 && !readBack?.lost);
   }
   return undefined;
 }
