@@ -62,6 +62,7 @@ async function ofTopics(
   await trials.send('Produce', {
     node,
     ...versions,
+    isUnusual: true,
     body: (version) => produceBody(version, { ...place, records, timeoutMs }),
   });
   await trials.send('Fetch', {
@@ -171,7 +172,8 @@ export default defineCase({
     const trials = new VersionTrials(context, await client.call('ApiVersions', 0, {}));
     if (axis.apis === 'coordinators') {
       trials.require('FindCoordinator');
-      return await ofCoordinators(context, trials);
+      await ofCoordinators(context, trials);
+      return await trials.finish();
     }
     // A cluster that has just started may give its first topic no leader.
     const topic = (await newTopic(context, trials, 1)) ?? (await newTopic(context, trials, 2));
@@ -180,5 +182,6 @@ export default defineCase({
     });
     if (topic) await ofTopics(context, trials, topic);
     else leaveOut('the requests about a topic, because it was not created');
+    await trials.finish();
   },
 });

@@ -2,7 +2,7 @@
  * Sends one request in the advertised versions of its API, and checks that each gets a readable response, with or without an error.
  *
  * Shape   if the usual versions are answered at once, no other is sent. Otherwise all are sent together, each on its own connection,
- *         so that the answered ones show how slow the broker is.
+ *         so that the answered ones show how slow the broker is. The next API is tried while the others are still awaited.
  * Units   milliseconds; a round lasts one second.
  */
 import { apiName } from '../../../spec/protocol/api-keys.ts';
@@ -14,7 +14,7 @@ import type { RecentExchanges } from '../../driver/transcript.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-const [promptMs, roundMs] = [1_500, 1_000];
+const [promptMs, roundMs] = [500, 1_000];
 /** How long a response may take after that to another version, and while no version is answered. */
 const [furtherRounds, mostRounds] = [4, 30];
 
@@ -24,7 +24,7 @@ export interface Trial<Name extends Api> {
   /** A version that many cases use, besides the highest. */
   readonly usual?: number;
   readonly upTo?: number | undefined;
-  /** The request is about something unknown, so a fault in all versions says nothing about ordinary requests. */
+  /** The request is about something unknown or may wait for other nodes, so a fault in all versions says nothing about ordinary requests. */
   readonly isUnusual?: boolean;
 }
 
@@ -37,7 +37,22 @@ interface Attempt {
   after?: RecentExchanges;
 }
 
+/** The attempts of one request in all versions. */
+interface Pending {
+  readonly api: Api;
+  readonly attempts: readonly Attempt[];
+  readonly isUnusual: boolean;
+  rounds: number;
+  lastRound: number;
+}
+
+const isOpen = ({ reply }: Attempt): boolean => typeof reply !== 'string' && reply.kind === 'timeout';
+
+const responseIn = (attempts: readonly Attempt[]): Tree | undefined =>
+  attempts.findLast(({ body }) => body)?.body;
+
 export class VersionTrials {
+  readonly #pending = new Map<Api, Pending>();
   readonly #context: CaseContext;
   readonly #advertised: ResponseOf<'ApiVersions'>['apiKeys'];
   /** These are not sent again. */
@@ -53,8 +68,9 @@ export class VersionTrials {
     if (this.#versionsOf(api).length === 0) this.#context.client.version(api);
   }
 
-  /** Returns the response of the highest version that has one. */
+  /** Returns the response of the highest version that has one so far. `finish` waits for the others. */
   async send<Name extends Api>(api: Name, trial: Trial<Name>): Promise<ResponseOf<Name> | undefined> {
+    while (this.#pending.has(api)) await this.#round();
     const versions = this.#versionsOf(api, trial.upTo).filter(
       (version) => !this.#failed.get(api)?.includes(version),
     );
@@ -65,14 +81,24 @@ export class VersionTrials {
       if (!attempt.body) break;
     }
     await closeAll(attempts);
-    if (attempts.some(({ body }) => !body)) {
+    if (attempts.every(({ body }) => body)) this.#check(api, attempts);
+    else {
       attempts = await this.#sendAll(api, trial, versions);
-      await this.#receiveAll(attempts, trial.isUnusual ? furtherRounds : mostRounds);
-      await closeAll(attempts);
+      const { isUnusual = false } = trial;
+      this.#pending.set(api, {
+        api,
+        attempts,
+        isUnusual,
+        rounds: 0,
+        lastRound: isUnusual ? furtherRounds : mostRounds,
+      });
+      while (this.#pending.has(api) && !responseIn(attempts)) await this.#round();
     }
-    const response = attempts.findLast(({ body }) => body)?.body;
-    if (response || !trial.isUnusual) this.#check(api, attempts);
-    return response as ResponseOf<Name> | undefined;
+    return responseIn(attempts) as ResponseOf<Name> | undefined;
+  }
+
+  async finish(): Promise<void> {
+    while (this.#pending.size > 0) await this.#round();
   }
 
   #versionsOf(api: Api, upTo = Number.POSITIVE_INFINITY): number[] {
@@ -98,12 +124,19 @@ export class VersionTrials {
     return attempts;
   }
 
-  async #receiveAll(attempts: readonly Attempt[], rounds: number): Promise<void> {
-    for (let round = 1, lastRound = rounds; round <= lastRound; round++) {
-      const open = attempts.filter(({ reply }) => typeof reply !== 'string' && reply.kind === 'timeout');
-      for (const attempt of open) await this.#receive(attempt, Math.ceil(roundMs / open.length));
-      if (open.some(({ body }) => body))
-        lastRound = Math.min(round * (1 + furtherRounds), round + mostRounds);
+  async #round(): Promise<void> {
+    const all = [...this.#pending.values()];
+    const open = all.flatMap(({ attempts }) => attempts.filter(isOpen));
+    for (const attempt of open) await this.#receive(attempt, Math.ceil(roundMs / open.length));
+    for (const pending of all) {
+      const { api, attempts, isUnusual } = pending;
+      const round = ++pending.rounds;
+      if (attempts.some((attempt) => attempt.body && open.includes(attempt)))
+        pending.lastRound = round + Math.min(Math.max(2 * round, furtherRounds), mostRounds);
+      if (round < pending.lastRound && attempts.some(isOpen)) continue;
+      this.#pending.delete(api);
+      await closeAll(attempts);
+      if (responseIn(attempts) || !isUnusual) this.#check(api, attempts);
     }
   }
 
