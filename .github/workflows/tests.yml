@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [check, test]
+        script: [check, test, mutants -- --bugs known --own]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6

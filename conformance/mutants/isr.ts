@@ -177,4 +177,20 @@ export const isrMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'isr/refused-change',
   },
+  {
+    id: 'ISR-027-a',
+    requirement: 'ISR-027',
+    file: partition,
+    from: 'this.#leadership.advanceHighWatermark(this.log, now);',
+    to: 'if (!sameEpoch) this.#leadership.advanceHighWatermark(this.log, now);',
+    killedBy: 'isr/last-replica',
+  },
+  {
+    id: 'ISR-028-a',
+    requirement: 'ISR-028',
+    file: 'reference/storage/directories/load-directory.ts',
+    from: 'highWatermarks.get(key)',
+    to: 'undefined',
+    killedBy: 'isr/last-replica',
+  },
 ];

@@ -295,4 +295,12 @@ export const replicationMutants: readonly Mutant[] = [
     to: 'if (state.transactions.lastStableOffset(2 ** 40, logStartOffset) === 2 ** 40) state.transactions = loaded.transactions;',
     killedBy: 'replication/alternating-leaders',
   },
+  {
+    id: 'REP-027-b',
+    requirement: 'REP-027',
+    file: 'reference/storage/log/truncate.ts',
+    from: 'recovered: new Set(changed),',
+    to: 'recovered: new Set(),',
+    killedBy: 'replication/truncated-abort',
+  },
 ];

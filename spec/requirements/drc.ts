@@ -29,7 +29,8 @@ export const drc = area('DRC', {
   'DRC-002': must({
     title: 'The log start offset set by DeleteRecords survives a restart',
     text: `A log start offset set by DeleteRecords MUST be kept across a clean restart, and across a kill once
-      log.flush.start.offset.checkpoint.interval.ms has passed.`,
+      log.flush.start.offset.checkpoint.interval.ms has passed.
+      If a power loss takes the records up to it, the next record still gets no offset below the log start offset.`,
     why: 'Applications treat deleted records as gone permanently.',
     profile: 'protocol',
     harm: 'data',

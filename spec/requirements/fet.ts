@@ -338,7 +338,8 @@ export const fet = area('FET', {
   'FET-033': must({
     title: 'Followers serve consumers from version 11 on',
     text: `A replica that is not the leader MUST answer a Fetch of a consumer from version 11 on with the records below the high
-      watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions.`,
+      watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions. It checks
+      current_leader_epoch as a leader does (FET-010).`,
     why: 'Consumers can read from a nearby replica. Older ones do not know that a follower may be behind.',
     profile: 'isr',
     harm: 'client',

@@ -239,4 +239,28 @@ export const isr = area('ISR', {
     seenBy: ['wire', 'lifecycle'],
     source: ['KIP-841', `${partition}#handleAlterPartitionError`],
   }),
+  'ISR-027': must({
+    title: 'A smaller ISR completes a waiting Produce',
+    text: `If a Produce with acks=−1 waits only for a follower that then leaves the ISR, and min.insync.replicas
+      replicas remain, it MUST succeed without a further write and without waiting for its timeout.`,
+    why: 'The producer would send the records again, and consumers would not see them until then.',
+    profile: 'isr',
+    harm: 'client',
+    trigger: 'node-loss',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KAFKA-13091', `${partition}#maybeIncrementLeaderHW`],
+  }),
+  'ISR-028': must({
+    title: 'A leader keeps its high watermark across a clean restart',
+    text: `A replica that leads before and after a clean restart of its broker MUST return the records that were
+      committed before, even while the ISR has fewer replicas than min.insync.replicas.`,
+    why: 'The high watermark cannot advance then (ISR-005), so consumers would get nothing until a follower returns.',
+    profile: 'isr',
+    harm: 'client',
+    trigger: 'node-loss',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${partition}#createLog`],
+  }),
 });

@@ -206,7 +206,7 @@ export const lof = area('LOF', {
     title: 'A new leader returns no latest offset before it knows the high watermark',
     text: `While the high watermark of a leader is below the start offset of its leader epoch, ListOffsets of a client for
       timestamp −1, or for a time without a readable record, MUST get OFFSET_NOT_AVAILABLE (78) from version 5 on, and
-      LEADER_NOT_AVAILABLE (5) before.`,
+      LEADER_NOT_AVAILABLE (5) before. A change of the ISR within a leader epoch does not move its start offset.`,
     why: 'The offset would be lower than the one that the former leader returned.',
     profile: 'isr',
     harm: 'data',

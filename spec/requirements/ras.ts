@@ -156,7 +156,8 @@ export const ras = area('RAS', {
   'RAS-011': must({
     title: 'A reassignment does not wait for a replica that stays and is down',
     text: `An Apache controller MUST end a reassignment that adds at least as many replicas as it removes when the added
-      replicas are in the ISR, even if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.`,
+      replicas are in the ISR, even if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.
+      A reassignment to fewer replicas waits for it too, and so does one that adds the replica that is down.`,
     why: 'Completing it does not shrink the ISR, and a broker that is down would block every move of its partitions.',
     profile: 'apache',
     harm: 'other',

@@ -76,6 +76,7 @@ export async function losePower(scene: Scene, returns: 'at once' | 'after the fa
   await loseWithRequests(scene, 'power', scene.victim);
   if (returns !== 'at once' || scene.judge.cluster.zookeeper !== undefined) await hold(scene);
   giveUpUnreplicated(scene);
+  if (returns !== 'at once' && scene.judge.offers('pause')) await returnAsLastReplica(scene);
 }
 
 /** Nothing is asked any more about what has its only replica on the broker. */

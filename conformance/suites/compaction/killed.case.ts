@@ -32,18 +32,20 @@ export default defineCase({
       expect('CMP-010', lost, `lost offsets ${when} that cleaning had to keep`, 'lost-records').equals([]);
       return offsets;
     };
-    for (let kill = 1; kill <= kills; kill++) {
+    // A clean stop interrupts the last cleaning, which must not count as done either.
+    for (let kill = 1; kill <= kills + 1; kill++) {
+      const how = kill <= kills ? 'kill' : 'clean';
       for (let at = 0; at < 7; at++) {
-        const lasting = rowsOf(30, 30, kill, `${kill}.${at}-`);
+        const lasting = rowsOf(30, 29, kill, `${kill}.${at}-`);
         await table.send([...lasting, ...rowsOf(30, 3 + at, `${kill}.${at}`)].map(grown));
       }
       await table.close();
       // The cleaner first reads the keys, and writes only then. A longer log takes it longer.
-      await client.sleep(1_000 * kill + 500 + random(1_000));
-      await cluster.restart(await client.leaderOf(table.topic), 'kill');
+      await client.sleep(how === 'kill' ? 1_000 * kill + 500 + random(1_000) : 1_000);
+      await cluster.restart(await client.leaderOf(table.topic), how);
       await untilServed(client, table.topic);
-      expectKept(await table.read(), `after kill ${kill}`);
-      evidence('kills');
+      expectKept(await table.read(), how === 'kill' ? `after kill ${kill}` : 'after a clean stop');
+      if (how === 'kill') evidence('kills');
     }
     const end = (await client.listOffset(table.topic, 0, special.latest)).offset;
     expect('CMP-010', end, 'log end offset').equals(BigInt(table.sent.length));

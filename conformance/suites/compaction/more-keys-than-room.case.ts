@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, Table } from '../../testkit/records/compacted-topic.ts';
 
 /** The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it. */
 const memoryBytes = 1_100_000;
@@ -12,13 +12,13 @@ const perBatch = 2_000;
 export default defineCase({
   id: 'compaction/more-keys-than-room',
   why: `A round whose offset map is full covers only some keys and has to keep the records of all others.`,
-  checks: ['CMP-013', 'CMP-001', 'CMP-002'],
+  checks: ['CMP-013', 'CMP-001', 'CMP-002', 'CMP-019'],
   waitsFor: ['compaction'],
   config: { 'log.cleaner.dedupe.buffer.size': String(memoryBytes) },
   minEvidence: { keys },
 
   async run(context) {
-    const { client, evidence, topicName } = context;
+    const { client, expect, evidence, topicName } = context;
     const table = await Table.create(context, topicName(), {}, 524_288);
     const timestamp = await wallClock(client);
     for (const [value, step] of [
@@ -32,7 +32,13 @@ export default defineCase({
       }
     }
     await table.close();
-    const batches = await table.cleaned('CMP-013', 'remaining offsets of two values');
+    const wanted = table.survivingOffsets;
+    const batches = await table.readUntil((found) => found.length <= wanted.length);
+    for (const id of ['CMP-013', 'CMP-019'] as const)
+      expect(id, recordOffsets(batches), 'remaining offsets of two values', {
+        compares: 'cleaned-log',
+        key: 'remaining',
+      }).equals(wanted);
     table.expectWhole(batches, 'after several rounds');
     evidence('keys', table.rows.size - 1);
   },

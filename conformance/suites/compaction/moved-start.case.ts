@@ -34,6 +34,9 @@ export default defineCase({
     await table.send([['k4', 'third']]);
     const { errorCode } = await deleteRecords(client, table.topic, start);
     if (errorCode !== NONE) untestable(`DeleteRecords returned ${errorText(errorCode)}`);
+    // The cleaner sees the log while its start is in the active segment.
+    const other = await Table.create(context, topicName('other'));
+    await other.cleanRound('CMP-019', rowsOf(20, 4, 'other'), 'remaining offsets of another topic');
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);

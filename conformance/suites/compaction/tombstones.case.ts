@@ -31,7 +31,9 @@ export default defineCase({
     const deleted = Array.from({ length: 6 }, (_, at): Row => [`gone${at}`, null]);
     await table.send(deleted.map(([key]) => [key, 'here']));
     await table.send([...deleted.slice(0, 3), ['kept', 'yes'], ['empty', ''], ['replaced', 'first']]);
-    await table.send(deleted.slice(3));
+    // The time counts from the cleaning, however old a tombstone is.
+    const timestamp = (await wallClock(client)) - BigInt(2 * retentionMs);
+    await table.sendRecords(deleted.slice(3).map(([key, value]) => ({ key, value, timestamp })));
     const began = await wallClock(client);
     await table.close();
     let batches = await table.cleaned('CMP-004', 'remaining offsets, including tombstones');
@@ -51,7 +53,7 @@ export default defineCase({
     const known = [...first.values()].filter((one) => one !== undefined);
     const bounds = [began, seen].map((time) => time + BigInt(retentionMs));
     const times = (known.length > 0 ? known : bounds).sort((a, b) => Number(a - b));
-    const [earliest, last] = [times[0]!, times.at(-1)!];
+    const [earliest, last] = [bounds[0]!, times.at(-1)!];
     for (let round = 0; round < 2; round++) {
       // A batch that has a delete horizon loses a record.
       await table.send([...rowsOf(20, 2, round), ['replaced', 'again']]);

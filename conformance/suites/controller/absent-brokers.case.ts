@@ -1,8 +1,10 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
+import { rolesOf } from '../../testkit/cluster/held-followers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -101,5 +103,26 @@ export default defineCase({
     expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker is active').isError(
       'INVALID_REPLICATION_FACTOR',
     );
+  },
+
+  fallback: {
+    checks: ['TOP-050'],
+    nodes: 3,
+    needs: ['crash'],
+    destructive: true,
+
+    async run(context) {
+      const { client, cluster, expect, topicName } = context;
+      const [, , killed] = await rolesOf(context);
+      await cluster.stop(killed, 'kill');
+      await client.waitFor(
+        promised('REG-005', 'Metadata without the killed broker'),
+        async () => await listedBrokers(client),
+        (ids) => !ids.includes(killed),
+      );
+      const topics = [aTopic(topicName(), { replicationFactor: cluster.nodes.length })];
+      const response = await client.call('CreateTopics', { topics, timeoutMs: 30_000 });
+      expect('TOP-050', firstErrorIn(response), 'error code if the fenced broker is needed').isError('NONE');
+    },
   },
 });

@@ -18,7 +18,7 @@ const idlePartitions = 3;
 export default defineCase({
   id: 'election/killed-leader',
   why: 'An acknowledged record must survive the loss of the broker that acknowledged it.',
-  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064', 'REG-043'],
+  checks: ['ELE-001', 'ELE-003', 'ELE-005', 'REG-005', 'ISR-008', 'GUA-064', 'REG-043', 'META-013'],
   nodes: 3,
   apis: { Metadata: 1 },
   needs: ['crash'],
@@ -66,6 +66,13 @@ export default defineCase({
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
       const listed = await eventualBrokers(client, (ids) => !mustUnlist || ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
+      const { controllerId, brokers } = await client.call('Metadata', client.version('Metadata', 12), {
+        topics: [],
+      });
+      expect('META-013', controllerId, 'controller id after a kill').oneOf([
+        ...brokers.map(({ nodeId }) => nodeId),
+        -1,
+      ]);
       const { offline } = await eventualPartition(
         client,
         topic,

@@ -51,7 +51,7 @@ async function expectBack(
 export default defineCase({
   id: 'guarantees/every-broker',
   why: 'Clients cannot know which broker controls the cluster, so each of three is killed in turn and returns.',
-  checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014', 'GUA-061', 'GUA-062'],
+  checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014', 'GUA-061', 'GUA-062', 'TOP-045'],
   nodes: 3,
   needs: ['crash'],
   apis: partitionApis,
@@ -104,5 +104,6 @@ export default defineCase({
     }
     const log = await traffic.finalLog();
     expect('GUA-014', log, 'acknowledged records').containsRecords(traffic.acknowledged);
+    if (context.canCheck({ DeleteTopics: 0 }, 'TOP-045')) await changes.expectNamesFree();
   },
 });

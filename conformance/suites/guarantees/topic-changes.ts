@@ -7,6 +7,7 @@ import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import {
   createDurableTopic,
   deleteTopic,
+  errorOfCreation,
   settingOf,
   tryCreateTopic,
   type View,
@@ -76,6 +77,25 @@ export class TopicChanges {
     });
     await this.#note(name, view);
     return this.#retried.has(name) ? undefined : name;
+  }
+
+  /** Validates a creation of each deleted topic. In ZooKeeper mode a deletion ends only when the lost broker has returned. */
+  async expectNamesFree(): Promise<void> {
+    const { client, expect } = this.#context;
+    for (const [name] of [...this.#topics].filter(([, wanted]) => wanted === unknownTopic)) {
+      const errorCode = await client.eventually(
+        async () => await errorOfCreation(this.#brokers, { name, partitions: 1, replicationFactor: 1 }, true),
+        (code) => code !== errorCodes.TOPIC_ALREADY_EXISTS,
+      );
+      expect(
+        'TOP-045',
+        errorCode,
+        'error code of CreateTopics for a name that was deleted while a broker was lost',
+        { trigger: 'node-loss' },
+      )
+        .isError('NONE')
+        .orStop();
+    }
   }
 
   async expectAtEveryBroker(requirement: RequirementId): Promise<void> {

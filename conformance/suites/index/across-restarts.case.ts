@@ -96,7 +96,7 @@ export default defineCase({
     );
     await createInSeveralSegments(context, topic, 1_024, {
       partitions: all.length,
-      configs: { 'index.interval.bytes': '200', 'flush.messages': '1' },
+      configs: { 'index.interval.bytes': '400', 'flush.messages': '1' },
     });
     const first = (await wallClock(client)) - 60_000n;
     const write = async (round: number): Promise<void> => {

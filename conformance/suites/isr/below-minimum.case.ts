@@ -6,15 +6,16 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { holdBack, rolesOf } from '../../testkit/cluster/held-followers.ts';
-import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'isr/below-minimum',
   why: 'A write that requires several replicas must not succeed with fewer.',
-  checks: ['ISR-020', 'ISR-021', 'ISR-005', 'PRD-031'],
+  checks: ['ISR-020', 'ISR-021', 'ISR-005', 'PRD-031', 'LOF-016'],
   nodes: 3,
   needs: ['crash'],
   optionalConfig: { 'replica.lag.time.max.ms': '8000' },
@@ -27,7 +28,7 @@ export default defineCase({
     const [leader, other, slow] = replicas;
     const topic = topicName();
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '3' } });
-    await untilInSync(client, topic, replicas);
+    const { leaderEpoch } = await untilInSync(client, topic, replicas);
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     const send = async (value: string, acks: number, timeoutMs: number) =>
@@ -65,6 +66,11 @@ export default defineCase({
     ).isError('NONE');
     expect('ISR-021.1', accepted.baseOffset, 'base offset after the refused record').equals(endOffset);
     expect('ISR-005', await highWatermark(), 'high watermark below min.insync.replicas').equals(2n);
+    const latest = await client.listOffset(topic, 0, special.latest);
+    const isSameEpoch = leaderEpoch >= 0 && (await partitionState(client, topic)).leaderEpoch === leaderEpoch;
+    expect('LOF-016', latest.errorCode, 'error code of ListOffsets after the ISR has shrunk').isOneOfErrors(
+      isSameEpoch ? ['NONE'] : ['NONE', 'OFFSET_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE'],
+    );
     evidence('unreplicated');
 
     await hold.release();

@@ -39,6 +39,9 @@ export default defineCase({
       );
     expect('ISR-004', held, 'high watermark before the controller responds').equals(1n);
 
+    // The request of the leader is lost with its connection, and has to be sent again.
+    if (context.offers('crash'))
+      await Promise.all(cluster.controllers.map((node) => cluster.restart(node, 'kill')));
     for (const controller of cluster.controllers) await cluster.mend(leader, controller);
     const { isr } = await eventualIsr(client, topic, [leader, follower]);
     const after = await client.eventually(read, ({ highWatermark }) => highWatermark === 2n);

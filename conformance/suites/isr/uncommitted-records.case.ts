@@ -1,7 +1,12 @@
 import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { readFetch, readProduce } from '../../driver/data-requests.ts';
-import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import {
+  type Roles,
+  rolesOf,
+  whilePaused,
+  withPausedFollower,
+} from '../../testkit/cluster/held-followers.ts';
 import { deleteAtLeader, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -15,16 +20,53 @@ import {
   sendFetch,
   sendProduce,
 } from '../../testkit/records/waiting-fetch.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 
 const timeoutMs = 200;
 /** Two records are committed, and three more are not. */
 const [highWatermark, logEndOffset] = [2n, 5n];
 
-/** The error codes of one Produce with a batch for each topic, in the order of the topics. */
-async function produceToAll({ client }: CaseContext, names: readonly string[]): Promise<unknown[]> {
+async function bodyForAll(
+  { client }: CaseContext,
+  names: readonly string[],
+  waitMs: number,
+): Promise<RequestOf<'Produce'>> {
   const partitionData = [{ index: 0, records: await aBatch(client) }];
   const topicData = names.map((name) => ({ name, partitionData }));
-  const body = { transactionalId: null, acks: -1, timeoutMs, topicData };
+  return { transactionalId: null, acks: -1, timeoutMs: waitMs, topicData };
+}
+
+/** The high watermark after a Fetch in the name of the follower, if the leader refuses its leader epoch. */
+async function afterRefusedFetch(
+  { client, enforces }: CaseContext,
+  topic: string,
+  [leader, , replicaId]: Roles,
+): Promise<bigint | undefined> {
+  const version = client.version('Fetch', 12);
+  if (version < 9 || !enforces('ISR-004')) return undefined;
+  const asked = {
+    topic,
+    id: '',
+    partition: 0,
+    offset: logEndOffset,
+    maxWaitMs: 0,
+    currentLeaderEpoch: 1_000,
+  };
+  const connection = await client.connect(leader);
+  const reply = await connection.tryRequest(
+    'Fetch',
+    version,
+    { ...fetchBody(version, asked), replicaId },
+    { timeoutMs },
+  );
+  if (reply.kind !== 'answer' || readFetch(reply.body).errorCode === NONE) return undefined;
+  return (await client.fetch(topic, 0, highWatermark, { maxWaitMs: 0 })).highWatermark;
+}
+
+/** The error codes of one Produce with a batch for each topic, in the order of the topics. */
+async function produceToAll(context: CaseContext, names: readonly string[]): Promise<unknown[]> {
+  const { client } = context;
+  const body = await bodyForAll(context, names, timeoutMs);
   const { responses } = await client.call('Produce', client.version('Produce', 12), body);
   return names.map((name) => responses.find((one) => one.name === name)?.partitionResponses[0]?.errorCode);
 }
@@ -76,6 +118,7 @@ export default defineCase({
   id: 'isr/uncommitted-records',
   why: 'Records that an in-sync replica lacks can still be lost, so they must not be acknowledged, read or deleted.',
   checks: [
+    'ISR-004',
     'ISR-020',
     'ISR-025',
     'FET-001',
@@ -104,6 +147,7 @@ export default defineCase({
     await producer.write(Number(highWatermark), 'a');
     for (const name of [topic, second]) await untilInSync(client, name, replicas);
     const [consuming, producing] = [await client.connect(leader), await client.connect(leader)];
+    const producingToTwo = await client.connect(leader);
     const newest = (await wallClock(client)) + 1_000n;
     const retried = producer.nextBatch(records(Number(logEndOffset - highWatermark), newest, 'b'));
 
@@ -112,6 +156,11 @@ export default defineCase({
       const send = async () => (await client.produce(topic, 0, retried, { timeoutMs })).errorCode;
       const attempts = canRetry ? [await send(), await send()] : [await send()];
       if (canRetry) await sendProduce(client, producing, { topic, records: retried, timeoutMs: longWaitMs });
+      await producingToTwo.send(
+        'Produce',
+        client.version('Produce', 12),
+        await bodyForAll(context, [alone, second], longWaitMs),
+      );
       return {
         attempts,
         mixed: [await produceToAll(context, [alone, second]), await produceToAll(context, [second, alone])],
@@ -119,6 +168,7 @@ export default defineCase({
         above: canDelete ? await deleteAtLeader(client, topic, highWatermark + 1n, timeoutMs) : undefined,
         all: canDelete ? await deleteAtLeader(client, topic, -1n, timeoutMs) : undefined,
         start: (await client.listOffset(topic, 0, special.earliest)).offset,
+        afterRefusal: await afterRefusedFetch(context, topic, replicas),
       };
     });
 
@@ -141,6 +191,8 @@ export default defineCase({
       api: 'DeleteRecords',
     }).isError('REQUEST_TIMED_OUT');
     expect('DRC-004.1', seen.start, 'log start offset after it').atMost(highWatermark);
+    const held = seen.afterRefusal ?? seen.reads.all.highWatermark;
+    expect('ISR-004', held, 'high watermark while no Fetch of a follower is accepted').atMost(highWatermark);
 
     if (canRetry) {
       const answer = await producing.receive(patienceMs);
@@ -157,5 +209,10 @@ export default defineCase({
       'b1',
       'b2',
     ]);
+    expect(
+      'PURG-004',
+      await producingToTwo.receive(patienceMs),
+      'reply to a Produce that waits for its second partition',
+    ).isAnswer();
   },
 });

@@ -1,10 +1,23 @@
 import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
 import { readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { abortedIn, views } from './views.ts';
+
+async function described(
+  client: Client,
+  topic: string,
+  { id }: TxnWriter,
+): Promise<{ producerEpoch: number; coordinatorEpoch: number } | undefined> {
+  if (!client.versions('DescribeProducers')) return undefined;
+  const connection = await client.connect(await client.leaderOf(topic));
+  const asked = { topics: [{ name: topic, partitionIndexes: [0] }] };
+  const { topics } = await connection.call('DescribeProducers', 0, asked);
+  return topics[0]?.partitions[0]?.activeProducers.find(({ producerId }) => producerId === id);
+}
 
 export default defineCase({
   id: 'markers/restarts',
@@ -44,6 +57,7 @@ export default defineCase({
       .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
       .equals(first).passed;
 
+    const aborter = await described(client, topic, b);
     const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
     await untilServed(client, topic);
@@ -59,17 +73,14 @@ export default defineCase({
     expect('MARK-018', after, 'batches for a read_committed consumer', 'records').equals(seen);
     evidence('reads', after.length);
 
-    if (client.versions('DescribeProducers')) {
-      const connection = await client.connect(await client.leaderOf(topic));
-      const asked = { topics: [{ name: topic, partitionIndexes: [0] }] };
-      const { topics } = await connection.call('DescribeProducers', 0, asked);
-      const known = topics[0]?.partitions[0]?.activeProducers.find(
-        ({ producerId }) => producerId === open.id,
+    // MARK-021 demands that the producers are listed.
+    const [known, aborterAfter] = [await described(client, topic, open), await described(client, topic, b)];
+    if (known)
+      expect('MARK-019.2', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
+    if (aborter && aborterAfter)
+      expect('MARK-019.2', aborterAfter.coordinatorEpoch, 'coordinator epoch after the restart').atLeast(
+        aborter.coordinatorEpoch,
       );
-      // MARK-021 demands that the producer is listed.
-      if (known)
-        expect('MARK-019.2', known.producerEpoch, 'producer epoch after the restart').equals(open.epoch);
-    }
 
     open.followCoordinator();
     const end = (await open.end(false)).baseOffset + 1n;

@@ -1,22 +1,26 @@
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
-import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { rolesOf } from '../../testkit/cluster/held-followers.ts';
+import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'membership/unregistration',
   why: 'A permanently removed broker would stay registered and block feature upgrades.',
-  checks: ['REG-040', 'REG-041'],
+  checks: ['REG-040', 'REG-041', 'ELE-033'],
   nodes: 3,
   needs: ['lifecycle'],
   destructive: true,
   apis: { UnregisterBroker: 0, DescribeCluster: 2 },
 
-  async run({ client, cluster, expect, topicName }) {
+  async run(context) {
+    const { client, cluster, expect, topicName, enforces, offers } = context;
     const topic = topicName();
-    const [stays, brokerId] = [cluster.nodes[0]!, cluster.nodes.at(-1)!];
-    await client.createTopic(topic, { replicas: [stays, brokerId] });
+    const [stays, , brokerId] = await rolesOf(context);
+    await client.createTopic(topic, { replicas: [brokerId, stays] });
     await untilInSync(client, topic, [stays, brokerId]);
-    await cluster.stop(brokerId, 'clean');
+    // A killed broker still leads when it is unregistered.
+    const isKilled = enforces('ELE-033') && offers('crash');
+    await cluster.stop(brokerId, isKilled ? 'kill' : 'clean');
     const unregister = async () => (await client.call('UnregisterBroker', 0, { brokerId })).errorCode;
     const eventualState = async (wanted: string) =>
       await client.eventually(
@@ -30,7 +34,15 @@ export default defineCase({
     expect('REG-040.1', await eventualState('not listed'), 'the unregistered broker')
       .equals('not listed')
       .orStop();
-    expect('REG-040.2', (await partitionState(client, topic)).replicas, 'replicas').equals([stays, brokerId]);
+    expect('REG-040.2', (await partitionState(client, topic)).replicas, 'replicas').equals([brokerId, stays]);
+    const { leader } = await eventualPartition(
+      client,
+      topic,
+      (state) => !enforces('ELE-033') || state.leader === stays,
+    );
+    expect('ELE-033', leader, 'leader after the former one was unregistered', {
+      consequence: 'stall',
+    }).equals(stays);
     expect('REG-041', await unregister(), 'error code of the second request').isError(
       'BROKER_ID_NOT_REGISTERED',
     );

@@ -1,4 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { reorder } from '../../testkit/admin/elections.ts';
+import { electingApis, moveLeader } from '../../testkit/admin/move-leader.ts';
+import { controllerOf } from '../../testkit/cluster/controllers.ts';
 import { followerFetchMs, requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import {
   hasIsr,
@@ -9,7 +12,7 @@ import {
   untilLeader,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
-import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
@@ -67,12 +70,22 @@ export default defineCase({
   fallback: {
     nodes: 3,
     needs: ['crash', 'pause'],
+    axes: { elections: [1, 2] },
     destructive: true,
 
     async run(context) {
-      const { client, cluster, expect, untestable } = context;
-      const [first, next, last] = cluster.nodes as [number, number, number];
-      const { topic } = await replicatedTopic(context, { count: 1 });
+      const { client, cluster, expect, axis, topicName, untestable } = context;
+      const followsFirst = axis.elections === 2;
+      if (followsFirst) for (const api of Object.keys(electingApis)) client.version(api);
+      // A paused controller would delay the first of two elections.
+      const controller = followsFirst ? await controllerOf(client) : undefined;
+      const replicas = cluster.nodes.toSorted((a, b) => Number(b === controller) - Number(a === controller));
+      const [first, next, last] = replicas as [number, number, number];
+      const topic = topicName();
+      await client.createTopic(topic, { replicas });
+      await untilInSync(client, topic, replicas);
+      await client.store(topic, 0, await aBatch(client, 'a'));
+      if (followsFirst) await reorder(client, topic, [next, ...replicas.filter((id) => id !== next)]);
       const connection = await client.connect(first);
       await cluster.pause(last);
       await storeAtLeader(client, topic, 1, 'b');
@@ -85,9 +98,17 @@ export default defineCase({
       const committed = valuesOf(await readUpTo(client, topic, 2n, { connection }));
       if (committed.length < 2 || !hasIsr(cluster.nodes)(await partitionState(client, topic)))
         untestable('the record was not committed while all replicas were in the ISR');
-      await cluster.stop(first, 'kill');
+      // With two elections it first follows a leader from which it gets nothing.
+      if (followsFirst) await moveLeader(context, topic, last);
+      const killed = followsFirst ? last : first;
+      await cluster.stop(killed, 'kill');
       await cluster.resume(next);
-      await untilLeader(context, topic, [next, last], 'ELE-001');
+      await untilLeader(
+        context,
+        topic,
+        replicas.filter((id) => id !== killed),
+        'ELE-001',
+      );
       const { baseOffset } = await client.store(topic, 0, await aBatch(client, 'c'));
       const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
       expect('REP-001', read, 'records at the new leader', 'log').equals([...committed, 'c']);

@@ -1,7 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, contents } from '../../testkit/records/batches.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
   batchBytesOf,
@@ -10,6 +11,18 @@ import {
   earliest,
   produceAged,
 } from '../../testkit/records/retention.ts';
+
+/** A topic whose segment has an expired batch and a young one. Retention begins when both are written. */
+async function withOldFirstBatch(context: CaseContext): Promise<string | undefined> {
+  const { client, topicName } = context;
+  if (!context.canCheck({ IncrementalAlterConfigs: 0 })) return undefined;
+  const topic = topicName('two-batches');
+  await createSegmented(context, topic, { 'retention.ms': '-1', 'retention.bytes': '-1' });
+  const now = await wallClock(client);
+  for (const age of [2n * dayMs, 0n]) await client.store(topic, 0, batch(records(1, now - age)));
+  const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['retention.ms', SET, String(dayMs)]]]]);
+  return errorCode === NONE ? topic : undefined;
+}
 
 export default defineCase({
   id: 'retention/by-age',
@@ -30,6 +43,7 @@ export default defineCase({
     await client.store(topic, 0, batch(mixed));
     await produceAged(context, topic, [dayMs / 2n, 0n]);
     const before = contents(await client.fetchAll(topic, 0, 2n));
+    const twoBatches = await withOldFirstBatch(context);
     await afterRetention(context);
 
     expect('RET-001.1', await earliest(context, topic), 'earliest offset', 'log-start').equals(2n);
@@ -44,6 +58,13 @@ export default defineCase({
     ]);
     const after = contents(await client.fetchAll(topic, 0, 2n));
     expect('RET-001.2', after, 'records from the start on').equals(before);
+    if (twoBatches !== undefined)
+      expect(
+        'RET-001.1',
+        await earliest(context, twoBatches),
+        'earliest offset with a young batch after an old one',
+        'log-start',
+      ).atMost(1n);
     evidence('kept', after.length);
   },
 });

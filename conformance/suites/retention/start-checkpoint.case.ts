@@ -1,10 +1,16 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import type { PowerLoss } from '../../driver/operations.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { checkpointOffset, logStarts } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { earliest } from '../../testkit/records/retention.ts';
+
+const config = { 'log.flush.start.offset.checkpoint.interval.ms': '300' };
+/** Several intervals. No response shows that a checkpoint was written. */
+const checkpointMs = 2_000;
 
 /** Waits until the checkpoint has this log start offset, at most a minute, since other brokers may store it elsewhere. */
 async function untilWritten({ client, cluster }: CaseContext, topic: string, start: bigint): Promise<void> {
@@ -23,7 +29,7 @@ export default defineCase({
   checks: ['DRC-002'],
   needs: ['disk', 'lifecycle', 'crash'],
   apis: { DeleteRecords: 0 },
-  config: { 'log.flush.start.offset.checkpoint.interval.ms': '300' },
+  config,
   destructive: true,
 
   async run(context) {
@@ -47,5 +53,51 @@ export default defineCase({
       'remaining offsets',
       'log',
     ).equals([4n, 5n]);
+  },
+
+  fallback: {
+    checks: ['DRC-002', 'RCV-001'],
+    needs: ['crash'],
+    apis: { DeleteRecords: 0, DeleteTopics: 0 },
+    config: { ...config, 'log.initial.task.delay.ms': '200' },
+    destructive: true,
+
+    async run(context) {
+      const { client, cluster, expect, offers, topicName } = context;
+      const [reused, cut] = [topicName('reused'), topicName('cut')];
+      const node = cluster.nodes[0]!;
+      // Several blocks, so that a power loss takes the batch.
+      const bytes = batch(records(6, await wallClock(client), 'x'.repeat(4_000)));
+      const createWithStart = async (topic: string): Promise<void> => {
+        await client.createTopic(topic, { replicas: [node] });
+        await client.store(topic, 0, bytes);
+        await deleteRecords(client, topic, 4n);
+        await client.sleep(checkpointMs);
+      };
+      const startAfterKill = async (topic: string, powerLoss?: PowerLoss): Promise<bigint> => {
+        await cluster.stop(node, 'kill', powerLoss);
+        await cluster.start(node);
+        await untilServed(client, topic);
+        return await earliest(context, topic);
+      };
+
+      await createWithStart(reused);
+      await client.deleteTopic(reused);
+      await waitForDeletion(client, reused);
+      await client.createTopic(reused, { replicas: [node] });
+      await client.store(reused, 0, bytes);
+      await client.sleep(checkpointMs);
+      expect(
+        'RCV-001',
+        await startAfterKill(reused),
+        'log start offset of a new topic with the name of a deleted one',
+        'log-start',
+      ).equals(0n);
+
+      await createWithStart(cut);
+      const start = await startAfterKill(cut, offers('powerLoss') ? 'cut' : undefined);
+      const { baseOffset } = await client.store(cut, 0, bytes);
+      expect('DRC-002', baseOffset, 'offset of the next record').atLeast(start);
+    },
   },
 });

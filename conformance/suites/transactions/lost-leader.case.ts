@@ -46,11 +46,13 @@ export default defineCase({
       promised('GUA-003', 'the leader after its return'),
     );
 
-    await client.waitFor(
-      promised('TXN-020', 'the completion of the transaction'),
-      async () => await producer.tryEnd(true),
-      ({ errorCode }) => !transactionErrors.has(errorCode),
-    );
+    const untilCompleted = async (): Promise<unknown> =>
+      await client.waitFor(
+        promised('TXN-020', 'the completion of the transaction'),
+        async () => await producer.tryEnd(true),
+        ({ errorCode }) => !transactionErrors.has(errorCode),
+      );
+    await untilCompleted();
     // A missing marker shows without a wait: the next abort then applies to the first record too.
     await producer.add(topic);
     await producer.write(topic, 'b');
@@ -66,5 +68,14 @@ export default defineCase({
       compares: 'log',
       key: 'committed-without-leader',
     }).equals(['a0', 'c0']);
+
+    // A coordinator without followers sends the marker at once, while a killed broker is still the leader.
+    if (!context.offers('crash') || !('transaction.state.log.replication.factor' in context.config)) return;
+    await producer.add(topic);
+    await producer.write(topic, 'd');
+    await cluster.stop(leader, 'kill');
+    await producer.end(true);
+    await cluster.start(leader);
+    await untilCompleted();
   },
 });

@@ -173,7 +173,11 @@ export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<vo
     throw new CaseEnded({ kind: 'inconclusive', cause: 'no-topic', reason: notCreated(errorCode) });
 }
 
-async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {
+export async function errorOfCreation(
+  brokers: Brokers,
+  topic: NewTopic,
+  validateOnly: boolean,
+): Promise<number> {
   const { name, partitions: numPartitions, replicationFactor } = topic;
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];

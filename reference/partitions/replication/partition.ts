@@ -119,7 +119,7 @@ export class Partition {
       const { logEndOffset } = this.log;
       this.#leadership = new PartitionLeader(this.#context, image, logEndOffset, now.monotonicMs);
     }
-    this.#leadership.advanceHighWatermark(this.log, now);
+    this.#leadership.advanceHighWatermark(this.log, now); // ISR-027
     return undefined;
   }
 

@@ -4,32 +4,48 @@ import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { selectCases } from '../../../conformance/runner/plan.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
-import { type Bug, clusterOf, faultsOfBugs, readBugs } from './bug-lists.ts';
+import { type Bug, type Cluster, clusterOf, clusters, faultsOfBugs, readBugs } from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal } from './journal.ts';
 
 const casesOf = ({ foundBy = {} }: Bug): string[] => Object.values(foundBy).filter((each) => each !== null);
 const recorded = readBugs('known').filter((bug) => casesOf(bug).length > 0);
 const commit = currentCommit();
-const sample = recorded
-  .toSorted((a, b) => (digest(commit + a.id) < digest(commit + b.id) ? -1 : 1))
-  .slice(0, 3);
+const shuffled = recorded.toSorted((a, b) => (digest(commit + a.id) < digest(commit + b.id) ? -1 : 1));
+const isLong = (bug: Bug): boolean => casesOf(bug).some((id) => /^(situations|properties)\//.test(id));
+const sample = [
+  ...shuffled.filter((bug) => !isLong(bug)).slice(0, 20),
+  ...shuffled.filter(isLong).slice(0, 2),
+];
 
-async function isFound(bug: Bug): Promise<boolean> {
-  const cluster = clusterOf(bug)!;
-  const finds: Bug[] = [];
+/** The ids of the bugs that their recorded cases do not find. */
+async function missedOn(cluster: Cluster, bugs: readonly Bug[]): Promise<string[]> {
+  const missed = new Set(bugs.map(({ id }) => id));
   const journal = openJournal('sample-of-bugs', false);
-  const trials = new BugTrials({ cluster, bugs: [bug], journal, jobs: 1, found: (one) => finds.push(one) });
-  await trials.tryCase(bug, bug.foundBy![cluster]!).finally(() => trials.stop());
-  return finds.length > 0;
+  const trials = new BugTrials({ cluster, bugs, journal, jobs: 1, found: ({ id }) => missed.delete(id) });
+  try {
+    for (const bug of bugs) await trials.tryCase(bug, bug.foundBy![cluster]!);
+    return [...missed];
+  } finally {
+    trials.stop();
+  }
 }
 
-test.for(sample)('$id is still found', { timeout: 600_000 }, async (bug) => {
-  expect(await isFound(bug), `npm run mutants -- --bugs known --own --only ${bug.id}`).toBe(true);
+test.for(clusters)('a sample is still found: %s', { timeout: 900_000 }, async (cluster) => {
+  const bugs = sample.filter((bug) => clusterOf(bug) === cluster);
+  expect(await missedOn(cluster, bugs), 'npm run mutants -- --bugs known --own --only ID').toEqual([]);
+});
+
+test('each bug has either a case or one reason why it has none', () => {
+  const wrong = readBugs('known').filter(
+    (bug) => [clusterOf(bug), bug.invisible, bug.gap].filter(Boolean).length !== 1,
+  );
+  expect(wrong.map(({ id }) => id)).toEqual([]);
 });
 
 test('a change without an effect is not found', async () => {
-  expect(await isFound({ ...recorded[0]!, to: recorded[0]!.from })).toBe(false);
+  const bug = { ...recorded[0]!, to: recorded[0]!.from };
+  expect(await missedOn(clusterOf(bug)!, [bug])).toEqual([bug.id]);
 });
 
 test('a change that no longer fits the reference is reported', () => {
