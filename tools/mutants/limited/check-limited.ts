@@ -147,12 +147,24 @@ const stale = (list: List, id: string): Problem => ({
   correction: { list, id, isStale: true },
 });
 
+/** A case may also violate a requirement in its preparation, without ever passing it. */
+async function isViolatedAnywhere(trial: Trial, id: string): Promise<boolean> {
+  const { broker, all, results, whole } = trial;
+  if (await shows(trial, id, isViolated)) return true;
+  for (const each of all.filter((other) => !whole.has(other) && isTouched(broker, other))) {
+    results.push(...(await runLimited(broker, briefly(each.definition, broker.names))));
+    if (!each.definition.axes) whole.add(each);
+    if (isViolated(id, results)) return true;
+  }
+  return false;
+}
+
 async function staleIds(trial: Trial): Promise<Problem[]> {
   const problems: Problem[] = [];
   for (const id of trial.listed('silent'))
     if (await keepsVerdict(trial, id)) problems.push(stale('silent', id));
   for (const id of trial.listed('violated'))
-    if (casesOf(trial, id).length > 0 && !(await shows(trial, id, isViolated)))
+    if (casesOf(trial, id).length > 0 && !(await isViolatedAnywhere(trial, id)))
       problems.push(stale('violated', id));
   return problems;
 }
