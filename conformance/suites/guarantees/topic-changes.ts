@@ -84,8 +84,8 @@ export class TopicChanges {
     const { client, expect } = this.#context;
     for (const [name] of [...this.#topics].filter(([, wanted]) => wanted === unknownTopic)) {
       const errorCode = await client.eventually(
-        async () => await errorOfCreation(this.#brokers, { name, partitions: 1, replicationFactor: 1 }, true),
-        (code) => code !== errorCodes.TOPIC_ALREADY_EXISTS,
+        async () => await errorOfCreation(this.#brokers, { name, partitions: 1, replicationFactor: 3 }, true),
+        (code) => code === errorCodes.NONE,
       );
       expect(
         'TOP-045',
