@@ -27,7 +27,7 @@ for (const { file } of replacements)
 changes.set('reference/core/base/assert.ts', (text) => text.replace('if (!condition)', 'if (false)'));
 // A failed model would be played again many times, to shorten it.
 changes.set('conformance/properties/scenarios/model-case.ts', (text) =>
-  text.replace(/(const mostAttempts =) \d+/, '$1 0'),
+  text.replace('model.limits?.attempts ?? mostAttempts', '0'),
 );
 changeWhenLoaded(changes);
 
