@@ -182,4 +182,22 @@ export const metadataSnapshotMutants: readonly Mutant[] = [
     to: 'level > current && upgradeType === 3',
     killedBy: 'metadata-snapshots/features',
   },
+  {
+    // A running broker that catches up through a metadata snapshot keeps the topics deleted meanwhile, and serves their records.
+    id: 'TOP-010-f',
+    requirement: 'TOP-010',
+    file: 'reference/cluster/metadata/changes-between.ts',
+    from: 'if (!after.topicsById.has(topic.id))',
+    to: 'if (!after.topicsById.has(topic.id) && false)',
+    killedBy: 'metadata-snapshots/absent-broker',
+  },
+  {
+    // After a start from a metadata snapshot a dead broker is listed as alive and may be elected.
+    id: 'REG-043-b',
+    requirement: 'REG-043',
+    file: 'reference/cluster/metadata/image-records.ts',
+    from: 'fenced: broker.fenced,',
+    to: 'fenced: false,',
+    killedBy: 'metadata-snapshots/absent-broker',
+  },
 ];

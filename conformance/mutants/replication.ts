@@ -303,4 +303,22 @@ export const replicationMutants: readonly Mutant[] = [
     to: 'recovered: new Set(),',
     killedBy: 'replication/truncated-abort',
   },
+  {
+    // A follower that learns of a change before its leader takes the error as final and stops fetching that partition.
+    id: 'GUA-013-b',
+    requirement: 'GUA-013',
+    file: 'reference/partitions/followers/followed-partition.ts',
+    from: "return this.#log.offline ? 'stopped' : 'retry';",
+    to: "return this.#log.offline || (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH) ? 'stopped' : 'retry';",
+    killedBy: 'replication/late-leader',
+  },
+  {
+    // A producer snapshot above a truncation stays; once the log has grown past it, it is loaded and describes batches that are gone.
+    id: 'REP-027-c',
+    requirement: 'REP-027',
+    file: 'reference/storage/log/load-producers.ts',
+    from: 'const isStray = at > end || (!inForce.has(at) && at !== newest);',
+    to: 'const isStray = at <= end && !inForce.has(at) && at !== newest;',
+    killedBy: 'replication/kill-after-truncation',
+  },
 ];

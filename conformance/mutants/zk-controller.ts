@@ -324,6 +324,15 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'else',
     killedBy: 'controller-election/changes-between-controllers',
   },
+  {
+    // A broker that registers again between two looks of the controller gets no LeaderAndIsr for its new epoch.
+    id: 'GUA-003-b',
+    requirement: 'GUA-003',
+    file: 'reference/cluster/zk-controller/brokers.ts',
+    from: 'if (bounced.length > 0) {',
+    to: 'if (bounced.length < 0) {',
+    killedBy: 'zookeeper-membership/unnoticed-restart',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

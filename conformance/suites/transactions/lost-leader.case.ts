@@ -1,6 +1,8 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { transactionErrors } from '../../driver/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
+import { electingApis } from '../../testkit/admin/move-leader.ts';
+import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
   findCoordinator,
@@ -9,6 +11,28 @@ import {
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
+
+const stateTopic = '__transaction_state';
+const timeoutMs = 10_000;
+
+/** Returns whether the running broker has become the coordinator of this id. No subject has to allow that. */
+async function tryMoveCoordinator({ client }: CaseContext, id: string, node: number): Promise<boolean> {
+  if (!Object.keys(electingApis).every((api) => client.versions(api))) return false;
+  const partitions = await partitionsOf(client, stateTopic);
+  const found = partitions.find((one) => one.partitionIndex === partitionOfKey(id, partitions.length));
+  if (found === undefined) return false;
+  const { partitionIndex, replicaNodes } = found;
+  const replicas = [...new Set([node, ...replicaNodes])].slice(0, replicaNodes.length);
+  const topics = [{ name: stateTopic, partitions: [{ partitionIndex, replicas }] }];
+  const { responses } = await client.call('AlterPartitionReassignments', 0, { timeoutMs, topics });
+  if (responses[0]?.partitions[0]?.errorCode !== 0) return false;
+  const elect = async (): Promise<boolean> => {
+    const topicPartitions = [{ topic: stateTopic, partitions: [partitionIndex] }];
+    await client.call('ElectLeaders', client.version('ElectLeaders', 2), { topicPartitions, timeoutMs });
+    return (await findCoordinator(client, id)) === node;
+  };
+  return await client.within(timeoutMs, elect, Boolean);
+}
 
 export default defineCase({
   id: 'transactions/lost-leader',
@@ -38,6 +62,13 @@ export default defineCase({
       promised('ELE-002', 'a partition without a leader'),
     );
     await producer.end(true);
+    // A coordinator that gets the id back must send the pending marker again.
+    const third = cluster.nodes.find((node) => node !== coordinator && node !== leader)!;
+    const hasReturned =
+      (await tryMoveCoordinator(context, producer.transactionalId, third)) &&
+      (await tryMoveCoordinator(context, producer.transactionalId, coordinator));
+    if (!hasReturned) context.leaveOut('a move of the coordinator while the marker is pending');
+    producer.followCoordinator();
     await cluster.start(leader);
     await untilPartition(
       client,
