@@ -141,8 +141,9 @@ async function runOnBroker(
   const { tally } = request.progress;
   for (const each of cases) {
     const results = valuesOf(each, claims.release);
-    // Waits take no time on a virtual clock.
-    const ms = subject.clock === 'virtual' ? results : plannedMs(each, durations);
+    // Waits take no time on a virtual clock, and those on a shared cluster overlap.
+    const share = each.destructive && !each.sharesFaults ? 1 : 0.5;
+    const ms = subject.clock === 'virtual' ? results : share * plannedMs(each, durations);
     tally.plan(each.id, results, ms);
   }
   if (budget) tally.limit(budget);
