@@ -1,3 +1,4 @@
+import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -55,7 +56,8 @@ export default defineCase({
     });
 
     if (!(await tryCuts(context, old, [next]))) untestable('no link carries only replication');
-    await client.produce(topic, 0, retried, { timeoutMs: 200 });
+    const { errorCode } = await client.produce(topic, 0, retried, { timeoutMs: 200 });
+    if (errorCode !== REQUEST_TIMED_OUT) untestable('the batch has not waited for the follower');
     await cluster.stop(old, 'clean'); // It saves the state of its producers.
     await untilLeader(context, topic, [next], 'REG-006');
     const baseOffset = await write('b', 'replaced', 10_000);
