@@ -18,7 +18,7 @@ const nodeMs = 1_000;
 
 const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
-/** A restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first, and wait for no other case. */
+/** A restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first. */
 export const firstCases: readonly string[] = [
   'guarantees/whole-restart',
   'guarantees/killed-leader',
@@ -58,7 +58,8 @@ export function casesInOrder(cases: readonly CaseDefinition[], msOf: TimeOf): Ca
 export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
   return descending(groups, (group) => {
     const { cases, shared, sharesFaults } = group;
-    if (cases.some(isFirst)) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(cases[0]!.id);
+    const first = cases.find(isFirst);
+    if (first) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(first.id);
     if (cases.some(({ mayDamage }) => mayDamage)) return 0;
     const times = cases.map(msOf);
     const ms = Math.max(...times, sum(times) / (shared || sharesFaults ? jobs : 1));

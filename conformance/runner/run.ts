@@ -126,7 +126,9 @@ export class Run {
       return groupCases(cases, subject).map((group) => ({ ...group, isBrief }));
     const msOf: TimeOf = (each) =>
       isBrief ? briefMsOf(each, durations, claims.release) : durations.of(each.id);
-    const others = cases.filter((each) => !isFirst(each));
+    // On its only cluster, a run without a time limit is quicker if the first cases share their faults too.
+    const apart = plan || this.#pool.hasSeveralClusters ? cases.filter(isFirst) : [];
+    const others = cases.filter((each) => !apart.includes(each));
     // Where waits overlap, a cluster ends with its longest case.
     const ordered = this.#jobs > 1 && !plan ? descending(others, msOf) : casesInOrder(others, msOf);
     // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
@@ -134,7 +136,7 @@ export class Run {
       isDrawn && this.#pool.hasSeveralClusters ? 'drawn' : 'others',
     );
     const groups = [
-      ...groupCases(cases.filter(isFirst), subject),
+      ...groupCases(apart, subject),
       ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
     ];
     return groupsInOrder(groups, msOf, this.#jobs).map((group) => ({ ...group, isBrief }));
