@@ -3,7 +3,7 @@ import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';
-import { tryCuts } from '../../testkit/cluster/held-followers.ts';
+import { cutAndProve } from '../../testkit/cluster/held-followers.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -55,7 +55,7 @@ export default defineCase({
       baseSequence: 0,
     });
 
-    if (!(await tryCuts(context, old, [next]))) untestable('no link carries only replication');
+    await cutAndProve(context, old, [next]);
     const { errorCode } = await client.produce(topic, 0, retried, { timeoutMs: 200 });
     if (errorCode !== REQUEST_TIMED_OUT) untestable('the batch has not waited for the follower');
     await cluster.stop(old, 'clean'); // It saves the state of its producers.

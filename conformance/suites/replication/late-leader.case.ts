@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { requireEffectiveCuts } from '../../testkit/cluster/held-followers.ts';
 import { untilInSync, untilLeader, untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
@@ -25,6 +26,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
+    await requireEffectiveCuts(context);
     const [follower, next, old] = cluster.nodes as [number, number, number];
     const [topic, replicas] = [topicName(), [old, next, follower]];
     await client.createTopic(topic, { replicas, configs: { 'min.insync.replicas': '2' } });

@@ -56,7 +56,6 @@ export default defineCase({
   },
 
   fallback: {
-    checks: ['DRC-002', 'RCV-001'],
     needs: ['crash'],
     apis: { DeleteRecords: 0, DeleteTopics: 0 },
     config: { ...config, 'log.initial.task.delay.ms': '200' },
@@ -87,12 +86,14 @@ export default defineCase({
       await client.createTopic(reused, { replicas: [node] });
       await client.store(reused, 0, bytes);
       await client.sleep(checkpointMs);
-      expect(
-        'RCV-001',
-        await startAfterKill(reused),
-        'log start offset of a new topic with the name of a deleted one',
-        'log-start',
-      ).equals(0n);
+      expect
+        .undeclared(
+          'RCV-001',
+          await startAfterKill(reused),
+          'log start offset of a new topic with the name of a deleted one',
+          'log-start',
+        )
+        .equals(0n);
 
       await createWithStart(cut);
       const start = await startAfterKill(cut, offers('powerLoss') ? 'cut' : undefined);

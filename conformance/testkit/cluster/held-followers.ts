@@ -139,7 +139,8 @@ export async function requireEffectiveCuts(context: CaseContext): Promise<void> 
   await context.cluster.mend(leader, follower);
 }
 
-async function cutAndProve(
+/** Ends the case as untestable if the cuts have no effect. */
+export async function cutAndProve(
   { client, cluster, topicName }: CaseContext,
   leader: number,
   followers: readonly number[],
