@@ -52,9 +52,13 @@ export async function tryMutant(
     const failed = results.filter(isFailure);
     const killers = [...new Set(failed.map((result) => result.caseId))];
     const own = failed.filter((result) => result.caseId === mutant.killedBy);
+    const killed = own.some((result) => isKill(result, mutant.requirement));
+    // An earlier axis value has failed under another requirement.
+    if (!killed && own.length > 0 && options.untilKilled)
+      return await tryMutant(mutant, cases, { ...options, untilKilled: false });
     return {
       killers,
-      killed: own.some((result) => isKill(result, mutant.requirement)),
+      killed,
       disturbed: killers.filter((id) => id !== mutant.killedBy).length,
       kitFaults: results
         .filter((r) => r.verdict === 'kit-fault')
