@@ -130,7 +130,9 @@ async function ofUnknownMember(
     protocolType: 'ktck',
     protocols,
   };
-  await trials.send('JoinGroup', { ...unusual, body: () => join });
+  // A broker that admits the member answers only the last of its requests to one group.
+  let count = 0;
+  await trials.send('JoinGroup', { ...unusual, body: () => ({ ...join, groupId: `${groupId}-${count++}` }) });
   await trials.send('SyncGroup', { ...unusual, body: () => member });
   await trials.send('Heartbeat', { ...unusual, body: () => member });
   await trials.send('LeaveGroup', {
