@@ -7,7 +7,7 @@
  * Source  proc(5): /proc/PID/stat has the parent in field 4, CPU times in ticks of 10 ms in 14 to 17, and resident pages in 24.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { availableParallelism, cpus, freemem } from 'node:os';
+import { availableParallelism, cpus, freemem, loadavg } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { grouped } from '../../conformance/runner/grouped.ts';
@@ -25,11 +25,16 @@ export interface Load {
   readonly others: number;
   /** The share of the time in which the runner's thread works, or waits for a processor. */
   readonly thread: number;
+  /** The threads of the machine that run or wait to run, for each processor. */
+  readonly runnable: number;
 }
 
-/** The share of its processors that the run uses. It may take those that others leave, and half of them in any case. */
-export const busyShareOf = ({ cores, own, others, thread }: Load): number =>
-  Math.max(thread, own / Math.max(cores / 2, cores - others));
+/**
+ * The share of its processors that the run uses. It may take those that others leave, or half of them. On an overloaded machine nodes
+ * get little CPU time however much they need, so there the run may take as much as one thread on each processor gets.
+ */
+export const busyShareOf = ({ cores, own, others, thread, runnable }: Load): number =>
+  Math.max(thread, own / Math.max(cores / Math.max(2, runnable), cores - others));
 
 /** `freemem()` ignores the limit of a container. Node.js has `availableMemory()` since 20.13. */
 export const availableBytes = (): number => process.availableMemory?.() ?? freemem();
@@ -76,7 +81,10 @@ function loadBetween(from: Sample, to: Sample, mostOthers: number): Load {
   const rateOf = (time: keyof Sample): number => Math.max(0, to[time] - from[time]) / (to.atMs - from.atMs);
   const all = Math.max(rateOf('machineMs'), rateOf('cpuMs'));
   const others = Math.min(mostOthers, all - rateOf('cpuMs'));
-  return { cores: availableParallelism(), own: all - others, others, thread: rateOf('threadMs') };
+  const cores = availableParallelism();
+  // The load average is that of the host, also in a container.
+  const runnable = loadavg()[0]! / Math.max(cores, cpus().length);
+  return { cores, own: all - others, others, thread: rateOf('threadMs'), runnable };
 }
 
 /** Includes the CPU time of descendants that have ended. Without /proc only this process is known. */
