@@ -34,6 +34,9 @@ const long = [
   'tools/mutants/score/known-bugs.test.ts',
 ];
 
+/** It takes longest. Projects start in the order of their names, so it has one of its own. */
+const allCases = ['tests/subjects/reference.test.ts'];
+
 /** Their tests run whole clusters, campaigns or exhaustive searches. */
 const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns,model,self}/**'];
 
@@ -61,12 +64,13 @@ export default defineConfig({
     unstubEnvs: true,
     restoreMocks: true,
     projects: [
+      { extends: true, test: { name: 'cases', include: allCases, ...native } },
       {
         extends: true,
         test: {
           name: 'native',
           include: ['{spec,reference,conformance,adapters,cli,tools,bench,docs,tests}/**/*.test.ts'],
-          exclude: [...withMocks, ...long, ...unit, '**/node_modules/**'],
+          exclude: [...allCases, ...withMocks, ...long, ...unit, '**/node_modules/**'],
           ...native,
         },
       },

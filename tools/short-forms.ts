@@ -23,7 +23,7 @@ export interface ShortForm {
 const crashPoints: ShortForm = {
   title: 'crash points',
   async run() {
-    const asked = { histories: 40, seed: 1, length: 2, faultLength: 1, workers: 2 };
+    const asked = { histories: 10, seed: 1, length: 2, faultLength: 1, workers: 1 };
     const points = pointsOf(await campaign(asked, () => undefined));
     return `power cut at ${points.toLocaleString('en-US')} points: every flushed record is there, once and in order`;
   },

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { runSubject } from '../cli/run/run-subject.ts';
 import { Progress } from '../conformance/reports/terminal.ts';
-import type { Durations } from '../conformance/runner/durations.ts';
+import { type Durations, recordedDurations } from '../conformance/runner/durations.ts';
 import type { CaseResult } from '../conformance/runner/result.ts';
 import type { Shard } from '../conformance/runner/shards.ts';
 import { Tally } from '../conformance/runner/tally.ts';
@@ -15,6 +15,7 @@ export interface ShardOrder {
 export type ShardNews =
   | { readonly planned: Parameters<Tally['plan']> }
   | { readonly started: string }
+  | { readonly ended: string }
   | { readonly judged: CaseResult }
   | { readonly note: string };
 
@@ -22,6 +23,7 @@ const tell = (news: ShardNews): void => parentPort!.postMessage(news);
 
 class ForwardedTally extends Tally {
   override plan = (...planned: Parameters<Tally['plan']>): void => tell({ planned });
+  override ended = (ended: string): void => tell({ ended });
 }
 
 class ForwardedProgress extends Progress {
@@ -40,6 +42,9 @@ const durations: Durations = {
   },
 };
 
+/** A case that takes so long on real processes runs with the first value of each axis. */
+const longMs = 10_000;
+
 const interruption = new AbortController();
 parentPort!.once('message', () => interruption.abort()).unref();
 await runSubject({
@@ -48,8 +53,7 @@ await runSubject({
   selection: { select: [], skip: [], reqs: [], levels: [] },
   durations,
   progress: new ForwardedProgress({ write: () => undefined, isTTY: false, colour: false, columns: 0 }),
-  // All situations would take longer than the other cases together. `npm run test:long` has them.
-  briefly: (caseId) => caseId.startsWith('situations/'),
+  briefly: (caseId) => recordedDurations.of(caseId) >= longMs,
   hasShortForms: true,
   signal: interruption.signal,
   argv: ['run', 'builtin:reference'],

@@ -42,11 +42,13 @@ async function runShard(order: ShardOrder): Promise<void> {
   const worker = new Worker(new URL('start-shard.ts', import.meta.url), {
     workerData: order,
     env: withCompileCache(),
+    resourceLimits: { maxYoungGenerationSizeMb: 192 },
   });
   interruption.signal.addEventListener('abort', () => worker.postMessage('interrupted'));
   worker.on('message', (news: ShardNews) => {
     if ('planned' in news) progress.tally.plan(...news.planned);
     else if ('started' in news) progress.started(news.started);
+    else if ('ended' in news) progress.tally.ended(news.ended);
     else if ('judged' in news) progress.judged(news.judged);
     else progress.note(news.note);
   });

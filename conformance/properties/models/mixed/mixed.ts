@@ -77,6 +77,7 @@ export const mixedOnOneBroker: Model<Workload> = {
     ),
     steps: brokerFaults,
     needsFlush: true,
+    inShortForm: 2,
     optionalConfig: frequentWork,
   },
   async begin(stage) {
