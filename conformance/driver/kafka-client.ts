@@ -10,6 +10,7 @@ import { NONE, OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-c
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
+import { CaseTopics, intervalMs, leaderTimeoutMs, whenLed } from './case-topics.ts';
 import type {
   Answered,
   Client,
@@ -33,24 +34,20 @@ import {
   readListOffset,
   readProduce,
 } from './data-requests.ts';
-import { deleteTopics } from './delete-topics.ts';
 import type { KeyType } from './destinations.ts';
-import { CaseEnded, unexpected, untestable } from './endings.ts';
-import { requireEmpty } from './existing-topic.ts';
-import { describeTopics, isFailoverOverdue } from './leaders.ts';
+import { CaseEnded, unexpected } from './endings.ts';
+import { isFailoverOverdue } from './leaders.ts';
 import { CaseListener } from './listener.ts';
 import type { Hurry, ListenerChoice } from './operations.ts';
-import type { WaitClock } from './pauses.ts';
+import { clockOf } from './pauses.ts';
 import { perform } from './perform.ts';
-import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
 import { Preconditions } from './preconditions.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import type { Restrictions } from './restrictions.ts';
-import { leaderErrors, type RetriableErrors, startingCoordinatorErrors } from './retriable-errors.ts';
+import { leaderErrors, startingCoordinatorErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
 import { goneEnding, probe, probeAll, runningNodes, type Session } from './session.ts';
-import { settingsInEffect } from './topic-settings.ts';
-import { type Creation, createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
+import { topicIdOf } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
 import { CaseWaits, endAfterTimeout, preparation, promised } from './waits.ts';
@@ -62,12 +59,6 @@ type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 /** `fetchAll` ends the case after this many consecutive empty responses below the high watermark. */
 const maxEmptyResponses = 10;
 const shortWaitMs = 100;
-const leaderTimeoutMs = 60_000;
-/** Until a broker knows a new topic. One that a case has cut off never does. */
-const metadataTimeoutMs = 10_000;
-const intervalMs = 50;
-/** A cluster that places replicas by chance hits one of three brokers within so many attempts, nearly always. */
-const maxPlacements = 16;
 
 export class KafkaClient implements Client {
   readonly #session: Session;
@@ -76,8 +67,7 @@ export class KafkaClient implements Client {
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
   readonly #ofAccounts: KafkaClient[] = [];
-  readonly #created = new Set<string>();
-  readonly #deleted = new Set<string>();
+  readonly #topics: CaseTopics;
   /** Set for a case that looks for its partitions in the files of the first broker. */
   readsFiles = false;
   preconditions: Preconditions;
@@ -99,8 +89,8 @@ export class KafkaClient implements Client {
       other?.client.restrictions,
     );
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
-    const sleep: WaitClock['sleep'] = async (ms) => await perform(session.subject, 'time.advance', { ms });
-    this.waits = other?.client.waits ?? new CaseWaits({ sleep, scaled: session.deadlines.scaled });
+    this.#topics = new CaseTopics(this, session, this.#connections, this.#router);
+    this.waits = other?.client.waits ?? new CaseWaits(clockOf(session));
   }
 
   get restrictions(): Restrictions {
@@ -190,61 +180,16 @@ export class KafkaClient implements Client {
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<CreatedTopic> {
-    for (let attempt = 1; ; attempt++) {
-      const created = await this.#createOnce(name, options);
-      if (created) return created;
-      const mayFit =
-        attempt < maxPlacements && (options.partitions ?? 1) === 1 && this.versions('DeleteTopics');
-      if (!mayFit || !(await this.#discard(name))) untestable('declined', elsewhere);
-    }
-  }
-
-  /** Whether the topic was deleted, and is gone from Metadata. The cases of DeleteTopics report a failure. */
-  async #discard(name: string): Promise<boolean> {
-    if ((await deleteTopics(this.#session, this, [name])).length > 0) return false;
-    return await this.#untilEverywhere(name, 'unknown');
-  }
-
-  /** `undefined` if the topic is not as the case needs it, because the subject has chosen its brokers. */
-  async #createOnce(name: string, options: TopicOptions): Promise<CreatedTopic | undefined> {
-    const isFirst = this.#created.size + this.#deleted.size === 0;
-    // A broker that still has the deleted topic would answer for it as if it were the new one. A single broker can lag
-    // behind its controller too.
-    if (this.#deleted.delete(name)) await this.#untilEverywhere(name, 'unknown');
-    const session = { ...this.#session, learnt: this.preconditions.learnt };
-    const created: Creation =
-      isFirst && session.roles?.topic === name
-        ? { topicId: zeroTopicId, accepted: session.roles.accepted }
-        : await createTopic(session, this, name, options);
-    const { topicId, accepted = {}, described = [] } = created;
-    this.#created.add(name);
-    this.#router.topicIds.set(name, topicId);
-    if (name === this.#session.existingTopic?.name) await requireEmpty(this, name);
-    if (options.replicas) this.#router.placedByCase.add(name);
-    // Settings can name brokers, which had other roles when the topic was created.
-    if (Object.entries(options.configs ?? {}).some(([key, value]) => (accepted[key] ?? value) !== value))
-      return undefined;
-    if (
-      !isOnOneNode(session, options) &&
-      !(await this.#untilPlaced({ ...options, ...created, name, isFirst }))
-    )
-      return undefined;
-    const settings = await settingsInEffect(this, name, options.configs ?? {}, accepted, described);
-    return { topicId: await this.topicId(name), settings };
+    return await this.#topics.create(name, options);
   }
 
   async deleteTopic(name: string): Promise<void> {
-    this.version('DeleteTopics');
-    const left = await deleteTopics(this.#session, this, [name]);
-    this.#router.topicIds.delete(name);
-    if (left.length === 0) this.#created.delete(name);
-    if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
-    this.#deleted.add(name);
+    await this.#topics.delete(name);
   }
 
   /** Whether `createTopic` has created the topic, and `deleteTopic` has not deleted it. */
   hasCreated(name: string): boolean {
-    return this.#created.has(name);
+    return this.#topics.has(name);
   }
 
   async topicId(name: string): Promise<string> {
@@ -277,7 +222,8 @@ export class KafkaClient implements Client {
     records: Uint8Array,
     options: ProduceOptions = {},
   ): Promise<ProduceResult> {
-    return await this.#whenLed(
+    return await whenLed(
+      this,
       'refused',
       `the records that the case needs were not stored in ${topic}-${partition}`,
       async () => await this.produce(topic, partition, records, options),
@@ -410,67 +356,6 @@ export class KafkaClient implements Client {
 
   async #leading(topic: string, partition: number): Promise<WireConnection> {
     return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
-  }
-
-  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker. */
-  async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<boolean> {
-    // Asked for by name, some brokers would create a deleted topic again.
-    const names = state === 'known' ? [topic] : null;
-    const isDone = (found?: { readonly errorCode: number }): boolean =>
-      found === undefined || (found.errorCode === NONE) === (state === 'known');
-    let isEverywhere = true;
-    for (const { id } of runningNodes(this.#session)) {
-      const read = async () => {
-        const topics = await describeTopics(this.#session, await this.#connections.shared(id), names);
-        return names === null ? topics.find(({ name }) => name === topic) : topics[0];
-      };
-      if (!isDone(await this.within(metadataTimeoutMs, read, isDone, { intervalMs }))) isEverywhere = false;
-    }
-    return isEverywhere;
-  }
-
-  /** Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs. */
-  async #untilPlaced(topic: NewTopic): Promise<boolean> {
-    const { name, partitions = 1, replicas, topicId } = topic;
-    await this.#untilServed(name, 0, 1);
-    // A coordinator refuses offsets and transactions for a topic until its own broker has the metadata.
-    await this.#untilEverywhere(name, 'known');
-    const factor = await requirePlacement(this.#session, this, topic);
-    if (factor === undefined) return false;
-    await this.#untilServed(name, 1, partitions);
-    if (!replicas) {
-      this.restrictions.hasUnaskedReplicas ||= factor > 1;
-      await this.#router.noteCreated(name, partitions, this.readsFiles);
-    }
-    // The first broker may not have known the topic when it was asked for the id.
-    if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
-    return true;
-  }
-
-  /** Waits until these partitions of a new topic are served by their leaders. */
-  async #untilServed(topic: string, first: number, end: number): Promise<void> {
-    if (!this.versions('ListOffsets')) return;
-    for (let partition = first; partition < end; partition++)
-      await this.#whenLed(
-        'no-topic',
-        `${noTopic}: it gets no leader`,
-        async () => await this.listOffset(topic, partition, -1n),
-        { has: () => true },
-      );
-  }
-
-  /** Sends the request again after retriable errors; another error ends the case as inconclusive, with this reason. */
-  async #whenLed<Answer extends { readonly errorCode: number }>(
-    cause: 'refused' | 'no-topic',
-    reason: string,
-    ask: () => Promise<Answer>,
-    retriableErrors: RetriableErrors,
-  ): Promise<Answer> {
-    const isFinal = ({ errorCode }: Answer): boolean => errorCode === NONE || !retriableErrors.has(errorCode);
-    const answer = await this.within(leaderTimeoutMs, ask, isFinal, { intervalMs });
-    if (answer.errorCode === NONE) return answer;
-    const error = errorName(answer.errorCode) ?? answer.errorCode;
-    throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });
   }
 
   /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */

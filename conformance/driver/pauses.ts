@@ -4,12 +4,19 @@
  * Units   milliseconds. Only the pauses count, so that a busy machine gets more time.
  */
 import type { Hurry } from './operations.ts';
+import { perform } from './perform.ts';
+import type { Session } from './session.ts';
 
 export interface WaitClock {
   /** Returns the time after the pause, if the clock is real and tells it. */
   sleep(ms: number): Promise<{ readonly monotonicMs?: number } & Hurry>;
   scaled(ms: number): number;
 }
+
+export const clockOf = ({ subject, deadlines }: Session): WaitClock => ({
+  sleep: async (ms) => await perform(subject, 'time.advance', { ms }),
+  scaled: deadlines.scaled,
+});
 
 const longestPauseMs = 1_000;
 

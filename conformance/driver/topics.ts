@@ -14,6 +14,7 @@ import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
 import { CaseEnded, hasCause, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
+import { clockOf, Pauses } from './pauses.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
@@ -244,7 +245,8 @@ async function waitUntilLed(
     timestamp: -1n,
   }));
   let last: unknown;
-  for (let attempt = 0; attempt < 600; attempt++) {
+  const pauses = new Pauses(clockOf(session), 60_000);
+  for (let attempt = 0; attempt < 600 && !pauses.isHurried; attempt++) {
     const body = await connection.call('ListOffsets', version, {
       replicaId: -1,
       topics: [{ name, partitions: asked }],
@@ -252,7 +254,7 @@ async function waitUntilLed(
     const rows = body.topics.flatMap((topic) => topic.partitions);
     last = rows.find((row) => row.errorCode !== 0)?.errorCode;
     if (last === undefined && rows.length === partitions) return;
-    await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
+    await pauses.sleep(Math.min(20 + attempt * 5, 100));
   }
   const named = typeof last === 'number' ? errorText(last) : 'ListOffsets lacks a partition';
   throw new CaseEnded({
