@@ -74,13 +74,19 @@ test('completes a report with the cases that it lacks', () => {
   const lacking = 'protocol/answers-in-order';
   const cases = report.cases.filter(({ caseId }) => caseId !== lacking);
   cases[0].caseDigest = 'that of an earlier version';
+  const prevented = cases.find(({ caseId }) => caseId !== cases[0].caseId);
+  cases[cases.indexOf(prevented)] = {
+    ...prevented,
+    verdict: 'untestable',
+    ending: { cause: 'subject-gone' },
+  };
   const partly = [cases.at(-1).caseId];
   const leftOut = { reason: '--budget 1s', cases: [], partly, requirements: [] };
   writeFileSync(file, JSON.stringify({ ...report, cases, summary: { ...report.summary, leftOut } }));
 
   const continued = ktck('run', 'builtin:reference', '--continue', 'complete', '--out', 'complete');
   expect(continued.status, continued.stderr).toBe(0);
-  expect(continued.stderr).toMatch(/\d+ cases have their results in complete; 3 run now\./);
+  expect(continued.stderr).toMatch(/\d+ cases have their results in complete; 4 run now\./);
   expect(verdicts('complete')).toEqual(
     report.cases.map(({ caseId, axes, verdict }) => `${caseName(caseId, axes)} ${verdict}`).sort(),
   );
@@ -93,19 +99,24 @@ test('completes a report with the cases that it lacks', () => {
   ]);
 });
 
-test('names a failure that it replaces, and keeps it in the report', () => {
+test('names a failure that it replaces, and replaces no crash', () => {
   const flags = ['builtin:reference', '--out', 'replaced'];
   ktck('run', ...flags, '--select', 'produce/invalid-acks[version=9]');
   const file = join(folder, 'replaced/report.json');
   const report = readReport(file);
-  writeFileSync(
-    file,
-    JSON.stringify({ ...report, cases: [{ ...report.cases[0], verdict: 'crash', reason: 'gone' }] }),
-  );
-  expect(ktck('run', ...flags, '--continue', 'replaced').stderr).toContain(
-    'is now pass. This replaces crash (gone).',
-  );
-  expect(readReport(file).cases).toMatchObject([{ verdict: 'pass', replaces: { verdict: 'crash' } }]);
+  const continued = (verdict) => {
+    writeFileSync(
+      file,
+      JSON.stringify({ ...report, cases: [{ ...report.cases[0], verdict, reason: 'gone' }] }),
+    );
+    return ktck('run', ...flags, '--continue', 'replaced');
+  };
+  expect(continued('timeout').stderr).toContain('is now pass. This replaces timeout (gone).');
+  expect(readReport(file).cases).toMatchObject([{ verdict: 'pass', replaces: { verdict: 'timeout' } }]);
+  expect(continued('crash').status).toBe(1);
+  expect(readReport(file).cases).toMatchObject([
+    { verdict: 'crash', otherAttempts: [{ attempt: 2, verdict: 'pass' }] },
+  ]);
 });
 
 test('completes the report of a run that was killed', () => {

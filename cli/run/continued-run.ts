@@ -12,8 +12,9 @@ import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { attemptText } from '../../conformance/reports/attempts-text.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
-import { attemptOf, hasFailed } from '../../conformance/runner/attempts.ts';
+import { attemptOf, decideAcrossRuns, hasFailed } from '../../conformance/runner/attempts.ts';
 import { caseDigest, caseName } from '../../conformance/runner/case-result.ts';
+import { showsWrongData } from '../../conformance/runner/checks.ts';
 import { mayLackValues, selectCases } from '../../conformance/runner/plan.ts';
 import { type CaseResult, type Report, type Verdict, verdicts } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -103,15 +104,20 @@ export async function continuedRun(
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
 
-/** The new results, each with the failure that it replaces. A failure stays until the subject gets another verdict for it. */
 function afterFailures(now: readonly CaseResult[], failures: readonly CaseResult[]): CaseResult[] {
   const results = new Map(now.map((result) => [nameOf(result), result]));
-  for (const failure of failures) {
-    const again = results.get(nameOf(failure));
-    const isJudged = again?.attribution === 'subject' || again?.verdict === 'inapplicable';
-    results.set(nameOf(failure), isJudged ? { ...again, replaces: attemptOf(failure) } : failure);
-  }
+  for (const failure of failures)
+    results.set(nameOf(failure), afterFailure(failure, results.get(nameOf(failure))));
   return [...results.values()];
+}
+
+/** A failure stays until the subject gets another verdict for it. No repetition of the same case disproves wrong data or a crash. */
+function afterFailure(failure: CaseResult, again: CaseResult | undefined): CaseResult {
+  if (again?.attribution !== 'subject' && again?.verdict !== 'inapplicable') return failure;
+  const mayBeRace = failure.verdict === 'crash' || failure.checks.some(showsWrongData);
+  return mayBeRace && failure.caseDigest === again.caseDigest
+    ? decideAcrossRuns(failure, again)
+    : { ...again, replaces: attemptOf(failure) };
 }
 
 function quickest({ cases }: Report, among: ReadonlySet<string>): string {
@@ -145,6 +151,7 @@ function isSettled(
     results.length > 0 &&
     !summary.leftOut?.partly.includes(definition.id) &&
     results.every((result) => result.caseDigest === digest && settled.includes(result.verdict)) &&
+    !results.some(({ ending }) => ending?.cause === 'subject-gone') &&
     (footer.complete || hasEveryAxis(definition, results))
   );
 }

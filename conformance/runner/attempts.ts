@@ -136,6 +136,22 @@ function notRepeated(result: CaseResult): CaseResult {
   };
 }
 
+/** A missed deadline that a repetition might have forgiven. */
+export const notRepeatedInTime = (result: CaseResult): CaseResult => ({
+  ...notRepeated(result),
+  ending: { cause: 'time-limit' },
+  reason: `the case missed a deadline, and the time ran out before its repetition: ${failedChecks(result)[0]?.message ?? result.reason}`,
+});
+
+/** The result of a case that has run again in a later run on the same subject. */
+export function decideAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
+  const count = attemptsOf(earlier).at(-1)!.attempt;
+  const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
+  const result = decide([earlier, renumbered(later)]);
+  const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
+  return { ...result, otherAttempts: [...result.otherAttempts!, ...others] };
+}
+
 /** The attempt of a case that was running when another case ended the subject. */
 export function besideCrash(result: CaseResult): CaseResult {
   const checks = excusedChecks(result.checks, 'neighbour');
