@@ -13,8 +13,14 @@ test.each([
   ['a busy machine of which the run has half', { own: 2, others: 2, thread: 0.1 }, 1],
   ['a runner that gets no processor', { own: 0.2, others: 3.8, thread: 1 }, 1],
   ['nodes that get no processor', { own: 0.5, others: 3.5, thread: 0.1, runnable: 8 }, 1],
-  ['an overloaded machine on which the run only waits', { own: 0.1, others: 3.9, thread: 0, runnable: 8 }, 0.2],
-])('the used share of %s', (_, load, share) => expect(busyShareOf({ cores: 4, runnable: 1, ...load })).toBe(share));
+  [
+    'an overloaded machine on which the run only waits',
+    { own: 0.1, others: 3.9, thread: 0, runnable: 8 },
+    0.2,
+  ],
+])('the used share of %s', (_, load, share) =>
+  expect(busyShareOf({ cores: 4, runnable: 1, ...load })).toBe(share),
+);
 
 test('the CPU time of a node counts, also when it has ended', ({ skip }) => {
   skip(process.platform !== 'linux', 'only Linux has /proc');

@@ -2,7 +2,7 @@
  * Plays the known clients as a part of a run.
  *
  * Shape   they come first, and on a subject with several clusters the cases begin beside them. On a broker that ktck cannot start again
- *         they come last, because they might end it.
+ *         they come last, because they might end it, unless the run has a time limit.
  */
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import {
@@ -28,7 +28,8 @@ export async function withClients(
   const { clientsMs, playsCell, showClients, progress, machine } = request;
   if (clientsMs === undefined) return await run();
   const playing: PlayOptions = { ...options, playsCell, limitMs: clientsMs * timeoutScale };
-  const isLast = !subject.capabilities.has('lifecycle') && !showClients;
+  const isAttached = !subject.capabilities.has('lifecycle');
+  const isLast = isAttached && !showClients && !request.budget;
   let table: PlayedTable | undefined;
   const fill = async (play: () => Promise<PlayedTable>): Promise<void> => {
     progress.note('Emulating the known clients.');
@@ -50,7 +51,7 @@ export async function withClients(
       await fill(() => playClients(subject, playing)).catch(unlessUnavailable);
     return withTable(outcome);
   }
-  if (subject.openAnother && !showClients)
+  if ((subject.openAnother || isAttached) && !showClients)
     return withTable(await run((host) => fill(() => playClientsOn(host, playing)).catch(unlessUnavailable)));
   await fill(() => playClients(subject, playing));
   return withTable(await run());

@@ -9,6 +9,7 @@ import { caseName, caseResult } from './case-result.ts';
 import { isViolation, showsWrongData } from './checks.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { isOutage, type Suspected } from './crashes.ts';
+import type { AttemptsUnderWay, CutOff } from './cut-off.ts';
 import { type Executed, execute } from './execute.ts';
 import { Recorder } from './history/recorder.ts';
 import { Job, type Jobs } from './jobs.ts';
@@ -47,11 +48,18 @@ export interface RunParts {
   readonly record: RunRecord;
   /** Limits the cases that run at the same time, over all clusters. */
   readonly jobs: Jobs;
+  readonly underWay: AttemptsUnderWay;
   /** The prefix of all topic names of this run. */
   readonly prefix: string;
 }
 
 type Given = Pick<Session, 'existingTopic' | 'overdue'>;
+
+interface Setting {
+  readonly place: Job | Participant;
+  readonly given: Given;
+  readonly cutOff: CutOff;
+}
 
 export class CaseAttempts {
   readonly #parts: RunParts;
@@ -73,18 +81,25 @@ export class CaseAttempts {
     place: Job | Participant,
     given: Given = {},
   ): Promise<Suspect> {
+    return await this.#parts.underWay.run((cutOff) => this.#attempt(host, planned, { place, given, cutOff }));
+  }
+
+  async #attempt(host: ClusterHost, planned: Planned, setting: Setting): Promise<Suspect> {
     const { definition, axis } = planned;
-    const { options, record } = this.#parts;
+    const { place, given, cutOff } = setting;
+    const { options, record, underWay } = this.#parts;
     const { seed, claims, listener } = options;
     const name = caseName(definition.id, axis);
     const attempt = (this.#attempts.get(name) ?? 0) + (given.existingTopic ? 0 : 1);
     this.#attempts.set(name, attempt);
     listener.started(definition, axis);
     const startedAt = record.elapsedMs;
-    const { executed, recorder, data } = await this.#execute(host, planned, place, given, attempt);
+    const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);
     const { ending, counters, leftOut, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
+    if (!data.hasFindings && executed.trace.observations.every(({ passed }) => passed))
+      underWay.throwIfEnded();
     const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(ending);
     if (existingTopic) return await this.run(host, { definition, axis }, place, { existingTopic });
     record.overdue.noteAttempt(name, definition, executed.waits ?? []);
@@ -111,10 +126,10 @@ export class CaseAttempts {
         ? { ...own, reason: `${own.reason}; the last requests that it answered: ${before}` }
         : own,
     );
-    record.hold(result);
+    const hasWrongData = result.checks.some(showsWrongData);
+    if (hasWrongData || !cutOff.isDue) record.hold(result);
     // No repetition disproves wrong data.
-    if (host.subject.clock === 'real' && !result.knownFault && result.checks.some(showsWrongData))
-      listener.failing?.(result);
+    if (host.subject.clock === 'real' && !result.knownFault && hasWrongData) listener.failing?.(result);
     return {
       definition,
       axis,
@@ -130,8 +145,7 @@ export class CaseAttempts {
   async #execute(
     host: ClusterHost,
     planned: Planned,
-    place: Job | Participant,
-    given: Given,
+    { place, given, cutOff }: Setting,
     attempt: number,
   ): Promise<{ executed: Executed; recorder: Recorder; data: DataAttempt }> {
     const { definition, axis } = planned;
@@ -146,7 +160,7 @@ export class CaseAttempts {
       { ...host.session, subject, answered: [...host.answered], violated, ...given },
       naming,
     );
-    const data = new DataAttempt(host, planned, { options, prefix, place });
+    const data = new DataAttempt(host, planned, { options, prefix, place, cutOff });
     const executed = await execute({
       definition,
       axis,
@@ -155,6 +169,7 @@ export class CaseAttempts {
       claims: options.claims,
       ...naming,
       loss: () => host.loss,
+      cutOff,
       debugging: options.debugging?.(host.subject),
       afterCase: data.afterCase,
       limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),

@@ -16,6 +16,12 @@ import type { Trace } from './verdicts.ts';
 
 type Outcome = Pick<Trace, 'ending' | 'fault'>;
 
+const cutOffEnding: Ending = {
+  kind: 'inconclusive',
+  cause: 'dismissed',
+  reason: 'the run ended during the case',
+};
+
 /** In a simulation the time in which this process waits for a processor does not count, so a busy machine changes no verdict. */
 function stopwatch(clock: 'virtual' | 'real'): () => number {
   const beganMs = performance.now();
@@ -27,16 +33,17 @@ function stopwatch(clock: 'virtual' | 'real'): () => number {
   };
 }
 
-/** `conclude` is called at the time limit. */
+/** `conclude` is called at the time limit, and if the run ends first. */
 export async function outcomeOf(
   running: Promise<void>,
   run: CaseRun,
   conclude?: () => void,
 ): Promise<Outcome> {
-  const { limitMs } = run.execution;
+  const { limitMs, cutOff } = run.execution;
   let timer: NodeJS.Timeout | undefined;
   const elapsedMs = stopwatch(run.session.subject.clock);
-  const late = new Promise<'late'>((resolve) => {
+  const late = new Promise<'late' | 'cut off'>((resolve) => {
+    void cutOff?.due.then(() => resolve('cut off'));
     const check = (): void => {
       const throttledMs = Math.min(run.client.restrictions.throttledMs, 2 * limitMs);
       const leftMs = limitMs + run.caseSubject.restartMs + throttledMs - elapsedMs();
@@ -46,10 +53,11 @@ export async function outcomeOf(
     check();
   });
   try {
-    if ((await Promise.race([running, late])) === undefined) return {};
+    const end = await Promise.race([running, late]);
+    if (end === undefined) return {};
     running.catch(() => undefined);
     conclude?.();
-    return { ending: await afterTheLimit(run, limitMs) };
+    return { ending: end === 'cut off' ? cutOffEnding : await afterTheLimit(run, limitMs) };
   } catch (error) {
     return await explained(error, run);
   } finally {

@@ -14,6 +14,7 @@ import { CaseSecurity } from '../driver/security.ts';
 import type { Session } from '../driver/session.ts';
 import { Transcript } from '../driver/transcript.ts';
 import { CaseSubject } from './case-subject.ts';
+import type { CutOff } from './cut-off.ts';
 import { type AxisValues, missingApi } from './plan.ts';
 import { isOwnCase } from './suite.ts';
 import { type Claims, isEnforced, type Trace } from './verdicts.ts';
@@ -33,6 +34,7 @@ export interface Execution {
   readonly claims?: Claims;
   /** If it returns an ending, the case ends so at its next pause. */
   readonly loss?: () => Ending | undefined;
+  readonly cutOff?: CutOff;
   readonly debugging?: Debugging | undefined;
   /** Called when the case has ended, before the topics in `names` are deleted. It may change that set. */
   readonly afterCase?: (trace: Trace, names: Set<string>, unmet: readonly UnmetSetting[]) => Promise<void>;

@@ -64,7 +64,8 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   if (!mayStartAgain(run, trace)) preconditions.again = undefined;
   if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
   if (!preconditions.again) await handOver(run, trace);
-  const isDiscarded = excuses.includes('outage') && session.subject.capabilities.has('lifecycle');
+  const mayBeDown = excuses.includes('outage') || (execution.cutOff?.isDue && caseSubject.hasDisturbed);
+  const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
   return {
     trace,
     positions: run.positions,

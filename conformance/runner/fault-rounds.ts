@@ -98,6 +98,9 @@ async function runRound<Case>(
     }
   };
   await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
+  // The run may end before the repetitions.
+  const crashed = failed.filter(({ result }) => result.verdict === 'crash');
+  for (const result of withOneBlamed(crashed, false)) record.hold(result);
   return { dismissed, failed, isSpoiled };
 }
 

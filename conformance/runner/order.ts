@@ -15,6 +15,7 @@ import { type AxisValues, type Group, parsePatterns, sizeOf, wantsAxis } from '.
 const mutantsPerBug = 10;
 /** What a node adds to the time of a group, by its start and its stop. */
 const nodeMs = 1_000;
+const rebalanceMs = 60_000;
 
 const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
@@ -54,20 +55,37 @@ export function casesInOrder(cases: readonly CaseDefinition[], msOf: TimeOf): Ca
   return descending(cases, (each) => worthOf(each) / Math.max(1, msOf(each)));
 }
 
-/** `jobs` cases of a shared cluster run at a time. Cases that may damage their cluster come last. */
+/** Where waits overlap, a cluster ends with its longest case. A faulty coordinator keeps the members of a group waiting for their timeouts. */
+export function longestFirst(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
+  return descending(cases, (each) => msOf(each) + (each.apis?.JoinGroup === undefined ? 0 : rebalanceMs));
+}
+
+/** `jobs` cases of a shared cluster run at a time. */
+function timeOfGroup(group: Group, msOf: TimeOf, jobs: number): number {
+  const { cases, shared, sharesFaults } = group;
+  const times = cases.map(msOf);
+  return nodeMs * sizeOf(group) + Math.max(...times, sum(times) / (shared || sharesFaults ? jobs : 1));
+}
+
+const mayDamage = ({ cases }: Group): boolean => cases.some((each) => each.mayDamage);
+
+/** Cases that may damage their cluster come last. */
 export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
   return descending(groups, (group) => {
-    const { cases, shared, sharesFaults } = group;
-    const first = cases.find(isFirst);
+    const first = group.cases.find(isFirst);
     if (first) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(first.id);
-    if (cases.some(({ mayDamage }) => mayDamage)) return 0;
-    const times = cases.map(msOf);
-    const ms = Math.max(...times, sum(times) / (shared || sharesFaults ? jobs : 1));
-    return sum(cases.map(worthOf)) / (nodeMs * sizeOf(group) + ms);
+    return mayDamage(group) ? 0 : sum(group.cases.map(worthOf)) / timeOfGroup(group, msOf, jobs);
   });
 }
 
-export function descending<Item>(items: readonly Item[], rankOf: (item: Item) => number): Item[] {
+/** For a whole run on several clusters: the less productive half starts with its longest groups, so that none of them runs alone at the end. */
+export function withShortEnd(ordered: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
+  const half = Math.max(firstCases.length, Math.ceil(ordered.length / 2));
+  const rankOf = (group: Group): number => (mayDamage(group) ? 0 : timeOfGroup(group, msOf, jobs));
+  return [...ordered.slice(0, half), ...descending(ordered.slice(half), rankOf)];
+}
+
+function descending<Item>(items: readonly Item[], rankOf: (item: Item) => number): Item[] {
   const ranks = new Map(items.map((item) => [item, rankOf(item)]));
   return items.toSorted((a, b) => ranks.get(b)! - ranks.get(a)!);
 }

@@ -8,7 +8,7 @@ import { crashingSubject } from '../self/crashing.ts';
 import { durationsIn, recordedDurations } from './durations.ts';
 import finds from './finds.json' with { type: 'json' };
 import { endedInTime, timeIsUp } from './left-out.ts';
-import { bestValues, firstCases, groupsInOrder } from './order.ts';
+import { bestValues, firstCases, groupsInOrder, withShortEnd } from './order.ts';
 import { groupCases, parsePattern, wantsAxis } from './plan.ts';
 import { mostRequirementsFirst, roundsOf } from './rounds.ts';
 import { Run } from './run.ts';
@@ -46,6 +46,12 @@ test('a case that finds a known bug comes before one that finds none, unless it 
   const groups = groupCases(['a/none', id].map((each) => make(each, ['META-001'], { destructive: true })));
   const firstWith = (ms) => groupsInOrder(groups, (each) => (each.id === id ? ms : 1), 8)[0].cases[0].id;
   expect([firstWith(1), firstWith(1e7)]).toEqual([id, 'a/none']);
+});
+
+test('a whole run keeps the order of its first half, and ends with the shortest groups', () => {
+  const groups = groupCases([...'abcdefghijkl'].map((id) => make(id, ['META-001'], { destructive: true })));
+  const ordered = withShortEnd(groups, ({ id }) => id.codePointAt(0), 8);
+  expect(ordered.map(({ cases }) => cases[0].id).join('')).toBe('abcdeflkjihg');
 });
 
 test('a brief round has the values that find known bugs, or else the newest version', () => {

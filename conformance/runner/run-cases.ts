@@ -44,7 +44,6 @@ export class CaseRunner {
   readonly #parts: RunParts;
   readonly #attempts: CaseAttempts;
   readonly #repetitions: Repetitions;
-  #hasHadWorkload = false;
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -84,13 +83,11 @@ export class CaseRunner {
     await kept.finish();
   }
 
-  /** Marks the last value of each case, which has the newest versions. A run with a time limit has time for one restart. */
+  /** Marks the last value of each case, which has the newest versions. */
   #withWorkload({ session }: ClusterHost, planned: readonly Planned[]): Planned[] {
-    const { skipsRestarts, plan } = this.#parts.options;
-    if (skipsRestarts || (plan && this.#hasHadWorkload)) return [...planned];
+    if (this.#parts.options.skipsRestarts) return [...planned];
     const fitting = planned.filter((each) => !each.isAlone && isWorkload(each.definition, session));
     const last = new Set(new Map(fitting.map((each) => [each.definition, each])).values());
-    this.#hasHadWorkload ||= last.size > 0;
     return planned.map((each) => ({ ...each, isWorkload: last.has(each) }));
   }
 
@@ -135,7 +132,7 @@ export class CaseRunner {
       open = open.filter((each) => !due.includes(each));
       if (gone.length > 0) why = await host.replace();
     }
-    for (const { result } of open) record.keep(result);
+    if (!record.isCutOff) for (const { result } of open) record.keep(result);
     return why;
   }
 
@@ -208,14 +205,15 @@ export class CaseRunner {
     isRepetition = false,
   ): Promise<string | undefined> {
     const { record } = this.#parts;
+    const results = withOneBlamed(suspects, false);
+    // The run may end before the repetitions.
+    for (const result of results) record.hold(result);
     const refused = await host.replace();
     // An earlier case may have caused an outage, so even a single suspect runs again.
     const isUnclear = suspects.length > 1 || (!isRepetition && isOutage(suspects[0]!.result));
     if (isUnclear && refused === undefined)
       return await this.#repeatAlone(host, suspects, queue, isRepetition);
     const blamed = mostLikely(suspects);
-    const results = withOneBlamed(suspects, false);
-    for (const result of results) record.hold(result);
     record.keep(results[suspects.indexOf(blamed)]!);
     if (refused === undefined) return undefined;
     const why = `the subject ended during ${caseName(blamed.definition.id, blamed.axis)} and did not come back: ${refused}`;
@@ -226,7 +224,7 @@ export class CaseRunner {
 
   /**
    * Runs the suspects again one by one, so that only the case that ended the subject is reported as `crash` or `timeout`. Each starts
-   * as soon as the one before it only waits; after another crash they do not overlap, until one has failed slowly.
+   * as soon as the one before it only waits; after another crash the newest comes first, and they do not overlap until one has failed slowly.
    * Once the cause is found, the others go back into the queue.
    */
   async #repeatAlone(
@@ -236,8 +234,8 @@ export class CaseRunner {
     isRepetition: boolean,
   ): Promise<string | undefined> {
     const { record, jobs } = this.#parts;
-    const rank = ({ hasWaited, askedNewKind }: Suspect): number =>
-      2 * Number(hasWaited) - Number(askedNewKind);
+    const rank = ({ hasWaited, askedNewKind, result }: Suspect): number =>
+      isRepetition ? -result.startedAt : 2 * Number(hasWaited) - Number(askedNewKind);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
     const again: Suspect[] = [];
     const hasNext = (): boolean => open.length > 0 && !again.some(({ result }) => isGone(result));

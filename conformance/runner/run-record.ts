@@ -5,9 +5,10 @@
  */
 
 import type { CaseDefinition } from '../case.ts';
-import { decide, isVoid } from './attempts.ts';
+import { decide, isLate, isVoid, notRepeatedInTime } from './attempts.ts';
 import { caseName, caseResult, refusedResult } from './case-result.ts';
 import { FailedRun } from './failed-run.ts';
+import { timeIsUp } from './left-out.ts';
 import { OverdueStates } from './overdue-states.ts';
 import type { AxisValues, Refusal } from './plan.ts';
 import type { CaseResult, NotRun } from './result.ts';
@@ -16,9 +17,12 @@ import { judge } from './verdicts.ts';
 
 const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 'kit-fault', 'harness-fault'];
 
+const unremarkable: readonly CaseResult['verdict'][] = ['pass', 'warn', 'untestable'];
+const interrupted = 'interrupted';
+
 /** Why a run was stopped by its signal. */
 export const stopReason = ({ reason }: AbortSignal): string =>
-  typeof reason === 'string' ? reason : 'interrupted';
+  typeof reason === 'string' ? reason : interrupted;
 
 export class RunRecord {
   readonly results: CaseResult[] = [];
@@ -44,6 +48,11 @@ export class RunRecord {
   /** Why the run ended before its last case, if it did. */
   get stoppedEarly(): string | undefined {
     return this.#stoppedEarly;
+  }
+
+  /** Whether it was interrupted or its time is up. */
+  get isCutOff(): boolean {
+    return this.#stoppedEarly === timeIsUp || this.#stoppedEarly === interrupted;
   }
 
   get elapsedMs(): number {
@@ -125,12 +134,27 @@ export class RunRecord {
     );
   }
 
+  /** For a case that still awaits its repetition, or the restart of its cluster. */
+  #keepUnfinished(attempts: readonly CaseResult[]): void {
+    const telling = attempts.filter((each) => !isVoid(each));
+    const [first] = telling;
+    if (first === undefined) return;
+    const isTimeUp = this.#stoppedEarly === timeIsUp;
+    // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
+    if (
+      this.#options.signal?.aborted &&
+      !isTimeUp &&
+      telling.every(({ verdict }) => unremarkable.includes(verdict))
+    )
+      return;
+    const mayBeSlow = this.#options.subject.clock === 'real' && !this.failures.areMany;
+    const isDoubtful = isTimeUp && mayBeSlow && telling.length === 1 && isLate(first);
+    this.keep(isDoubtful ? notRepeatedInTime(first) : first);
+  }
+
   /** Ends the record; returns how many cases did not run, and why. */
   close(): NotRun | undefined {
-    for (const attempts of this.#attempts.values()) {
-      const telling = [...attempts.values()].find((each) => !isVoid(each));
-      if (telling) this.keep(telling);
-    }
+    for (const attempts of this.#attempts.values()) this.#keepUnfinished([...attempts.values()]);
     this.#isClosed = true;
     const decided = new Set(this.results.map(({ caseId }) => caseId));
     const cases = this.#options.cases.filter(({ id }) => !decided.has(id) || this.#leftOut.has(id)).length;

@@ -13,10 +13,19 @@ import { formFor } from './case-needs.ts';
 import { caseName } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { ClusterPool, type Task } from './cluster-pool.ts';
+import { AttemptsUnderWay } from './cut-off.ts';
 import { recordedDurations } from './durations.ts';
 import { grouped } from './grouped.ts';
 import { Jobs } from './jobs.ts';
-import { bestValues, casesInOrder, descending, groupsInOrder, isFirst, type TimeOf } from './order.ts';
+import {
+  bestValues,
+  casesInOrder,
+  groupsInOrder,
+  isFirst,
+  longestFirst,
+  type TimeOf,
+  withShortEnd,
+} from './order.ts';
 import {
   type AxisValues,
   expandAxes,
@@ -62,6 +71,7 @@ export class Run {
   readonly #cases: CaseRunner;
   readonly #jobs: number;
   readonly #pool: ClusterPool;
+  readonly #underWay = new AttemptsUnderWay();
   /** The selected values of each case that has begun. */
   readonly #values = new Map<string, readonly AxisValues[]>();
   /** Cases with their axis values. A later round can begin on another cluster before they have a result. */
@@ -79,7 +89,7 @@ export class Run {
     const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
     const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
-    this.#cases = new CaseRunner({ options, record: this.#record, jobs, prefix });
+    this.#cases = new CaseRunner({ options, record: this.#record, jobs, underWay: this.#underWay, prefix });
   }
 
   async go(): Promise<RunOutcome> {
@@ -95,6 +105,7 @@ export class Run {
     try {
       const rounds = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       await this.#runGroups(rounds.flatMap((round) => this.#groupsOf(round)));
+      if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       const { results, leftovers, stoppedEarly } = this.#record;
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
@@ -129,8 +140,7 @@ export class Run {
     // On its only cluster, a run without a time limit is quicker if the first cases share their faults too.
     const apart = plan || this.#pool.hasSeveralClusters ? cases.filter(isFirst) : [];
     const others = cases.filter((each) => !apart.includes(each));
-    // Where waits overlap, a cluster ends with its longest case.
-    const ordered = this.#jobs > 1 && !plan ? descending(others, msOf) : casesInOrder(others, msOf);
+    const ordered = this.#jobs > 1 && !plan ? longestFirst(others, msOf) : casesInOrder(others, msOf);
     // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
     const parts = grouped(ordered, ({ isDrawn }) =>
       isDrawn && this.#pool.hasSeveralClusters ? 'drawn' : 'others',
@@ -139,7 +149,9 @@ export class Run {
       ...groupCases(apart, subject),
       ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
     ];
-    return groupsInOrder(groups, msOf, this.#jobs).map((group) => ({ ...group, isBrief }));
+    const ranked = groupsInOrder(groups, msOf, this.#jobs);
+    const all = this.#pool.hasSeveralClusters && !plan ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
+    return all.map((group) => ({ ...group, isBrief }));
   }
 
   #widthOf({ shared, secured }: Group): number {
@@ -246,8 +258,11 @@ export class Run {
       return true;
     }
     const why = await host.prepare(config, nodes, controllers, secured);
-    // The first cluster has started like this, so the subject may have a fixed port or folder.
-    if (why !== undefined && !host.hasStarted && Object.keys(config).length === 0) return false;
+    if (why !== undefined && !host.hasStarted) {
+      // The first cluster has started without settings. If this one cannot, the subject may have a fixed port or folder.
+      const hasSettings = Object.keys(config).length > 0;
+      if (!hasSettings || (await host.prepare({})) !== undefined) return false;
+    }
     if (why !== undefined) {
       for (const definition of open) this.#record.notStarted(definition, why);
       return true;

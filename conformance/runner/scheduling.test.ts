@@ -14,6 +14,7 @@ import { crashingSubject } from '../self/crashing.ts';
 import { startCluster } from './cluster-host.ts';
 import { execute } from './execute.ts';
 import { recheck } from './history/recheck.ts';
+import { timeIsUp } from './left-out.ts';
 import { Run } from './run.ts';
 import type { RunOptions } from './run-options.ts';
 import { judge } from './verdicts.ts';
@@ -31,6 +32,25 @@ function noting(log: string[], gate?: Promise<void>): Subject {
     return { ok: { bySignal: args.how === 'kill' } };
   };
   return { ...inner, call };
+}
+
+function withSkippedSleeps() {
+  const inner = noting([]);
+  const clock = { nowMs: 0 };
+  const call = async (operation, args) => {
+    if (operation !== 'time.advance') return await inner.call(operation, args);
+    clock.nowMs += args.ms;
+    return { ok: { monotonicMs: clock.nowMs } };
+  };
+  return { subject: { ...inner, call }, clock };
+}
+
+/** Ends the subject. */
+async function ends({ client }: CaseContext): Promise<void> {
+  const connection = await client.connect();
+  await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+  await connection.receiveFrame();
+  await client.expectAlive();
 }
 
 const make = (id: string, body: (context: CaseContext) => Promise<unknown>, more = {}): CaseDefinition =>
@@ -223,14 +243,7 @@ test('a case that ends the subject is found among cases that wait', async () => 
     await client.call('Metadata', 12, { topics: [] });
     return 'right';
   };
-  const ends = async ({ client }: CaseContext) => {
-    const connection = await client.connect();
-    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
-    await connection.receiveFrame();
-    resolve();
-    return await client.expectAlive();
-  };
-  const cases = [make('a', waits), make('b', waits), make('c', ends)];
+  const cases = [make('a', waits), make('b', waits), make('c', (context) => ends(context).finally(resolve))];
   const verdicts = await verdictsOf(noting([], gate), cases, { hasRoom: () => true });
   expect(verdicts).toEqual(['a pass', 'b pass', 'c crash']);
 });
@@ -241,12 +254,6 @@ test('a case that keeps retrying ends as soon as another one has found the subje
     const isFirst = ++runs === 1;
     while (isFirst) await Promise.all([client.sleep(1), setImmediate()]);
     return 'right';
-  };
-  const ends = async ({ client }: CaseContext) => {
-    const connection = await client.connect();
-    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
-    await connection.receiveFrame();
-    return await client.expectAlive();
   };
   expect(await verdictsOf(noting([]), [make('a', retries), make('b', ends)])).toEqual(['a pass', 'b crash']);
 });
@@ -293,11 +300,43 @@ test('beside other clusters an inconclusive case that disturbs nodes runs again'
   expect(await verdictsOf(open(), [make('a', prepares, { destructive: true })])).toEqual(['a pass']);
 });
 
-test('if a second cluster does not start, the first one runs its cases', async () => {
-  const refused = { error: { code: 'START_REFUSED', definite: true, message: 'the port is in use' } };
-  const subject = { ...noting([]), openAnother: async () => ({ ...noting([]), call: async () => refused }) };
-  const cases = ['a', 'b', 'c'].map((id) => make(id, async () => 'right', { destructive: true }));
-  expect(await verdictsOf(subject, cases)).toEqual(['a pass', 'b pass', 'c pass']);
+test.each([{}, { 'num.partitions': '2' }])(
+  'if a second cluster does not start, the first one runs its cases with %j',
+  async (config) => {
+    const refused = { error: { code: 'START_REFUSED', definite: true, message: 'the port is in use' } };
+    const first = noting([]);
+    const subject = {
+      ...first,
+      capabilities: new Set([...first.capabilities, 'config']),
+      openAnother: async () => ({ ...noting([]), call: async () => refused }),
+    };
+    const cases = ['a', 'b', 'c'].map((id) => make(id, async () => 'right', { destructive: true, config }));
+    expect(await verdictsOf(subject, cases)).toEqual(['a pass', 'b pass', 'c pass']);
+  },
+);
+
+describe('when the time is up before a repetition', () => {
+  /** The time is up when a case starts for the second time. */
+  function untilRepetition() {
+    const limit = new AbortController();
+    const begun = new Set();
+    const started = ({ id }) => (begun.has(id) ? limit.abort(timeIsUp) : begun.add(id));
+    return { signal: limit.signal, listener: { started } };
+  }
+
+  test('a missed deadline is inconclusive', async () => {
+    const late = make('a', ({ client }) => client.waitFor(promised('META-001', 'it'), async () => undefined));
+    expect(await verdictsOf(withSkippedSleeps().subject, [late], untilRepetition())).toEqual([
+      'a inconclusive',
+    ]);
+  });
+
+  test('a crash counts once', async () => {
+    const asks = make('a', ({ client }) => client.call('Metadata', 12, { topics: [] }));
+    expect(await verdictsOf(noting([]), [asks, make('b', ends)], untilRepetition())).toEqual([
+      expect.stringContaining('crash'),
+    ]);
+  });
 });
 
 test('a later round leaves out what an earlier one is still running on another cluster', async () => {
@@ -325,12 +364,6 @@ test('failures of a shared round are repeated side by side', async () => {
 test('after a crash the remaining cases do not wait for the search for its cause', async () => {
   const { promise: gate, resolve } = Promise.withResolvers<void>();
   const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
-  const ends = async ({ client }: CaseContext) => {
-    const connection = await client.connect();
-    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
-    await connection.receiveFrame();
-    return await client.expectAlive();
-  };
   const cases = [
     make('a', async () => await gate.then(() => 'right')),
     make('b', ends),
@@ -346,26 +379,20 @@ test.each([
   ['in full in verify, and with a baseline', { failed: 5, mayHurry: false }, 'pass'],
   ['in full if the others have only missed deadlines', { failed: 5, areLate: true }, 'pass'],
 ])('a case waits %s', async (_, { failed, hasFault, areLate, mayHurry = true }, verdict) => {
-  const inner = noting([]);
-  let nowMs = 0;
-  const call = async (operation, args) => {
-    if (operation !== 'time.advance') return await inner.call(operation, args);
-    nowMs += args.ms;
-    return { ok: { monotonicMs: nowMs } };
-  };
+  const { subject, clock } = withSkippedSleeps();
   const fails = async ({ client }: CaseContext) =>
     areLate ? await client.waitFor(promised('META-002', 'it'), async () => undefined) : 'wrong';
   const slow = async ({ client, cluster }: CaseContext): Promise<string> => {
     if (hasFault) await cluster.restart(1, 'kill');
-    const dueMs = nowMs + 60_000;
-    return (await client.eventually(async () => nowMs >= dueMs, Boolean)) ? 'right' : 'wrong';
+    const dueMs = clock.nowMs + 60_000;
+    return (await client.eventually(async () => clock.nowMs >= dueMs, Boolean)) ? 'right' : 'wrong';
   };
   const cases = [...Array(failed).fill(fails), slow].map((body, at) =>
     make(`${at}`, body, { destructive: true }),
   );
   const results = [];
   const listener = { judged: (result) => results.push(result) };
-  await verdictsOf({ ...inner, call }, cases, { jobs: 1, mayHurry, listener });
+  await verdictsOf(subject, cases, { jobs: 1, mayHurry, listener });
   expect(results.at(-1).verdict).toBe(verdict);
   if (verdict === 'fail') expect(foundIn(results.at(-1).checks[0])).toContain('ktck verify waits in full');
 });
@@ -375,20 +402,14 @@ describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {
 
   /** Each case gets its state after so many seconds. Returns the verdicts, each with the seconds of its last wait. */
   async function waited(states: [number, string?][], more = {}): Promise<string[]> {
-    const inner = noting([]);
-    let nowMs = 0;
-    const call = async (operation, args) => {
-      if (operation !== 'time.advance') return await inner.call(operation, args);
-      nowMs += args.ms;
-      return { ok: { monotonicMs: nowMs } };
-    };
+    const { subject, clock } = withSkippedSleeps();
     const seconds: number[] = [];
     const cases = states.map(([due, id = 'META-001'], at) => {
       const body = async ({ client, expect: check }: CaseContext): Promise<string> => {
-        const beganMs = nowMs;
+        const beganMs = clock.nowMs;
         const read = async (): Promise<boolean> => {
-          seconds[at] = Math.round((nowMs - beganMs) / 1000);
-          return nowMs - beganMs >= due * 1000;
+          seconds[at] = Math.round((clock.nowMs - beganMs) / 1000);
+          return clock.nowMs - beganMs >= due * 1000;
         };
         const waiting =
           how === 'waitFor'
@@ -399,7 +420,7 @@ describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {
       };
       return make(`${at}`, body, { checks: [...new Set(['META-001', id])], destructive: true });
     });
-    const verdicts = await verdictsOf({ ...inner, call, ...more }, cases, { jobs: 1 });
+    const verdicts = await verdictsOf({ ...subject, ...more }, cases, { jobs: 1 });
     return verdicts.map((verdict, at) => `${verdict.slice(2)} ${seconds[at]}`);
   }
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { foundIn } from '../../conformance/reports/found-text.ts';
+import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
@@ -82,30 +83,62 @@ test.each(['clean', 'kill'])(
   },
 );
 
-test('a run that ends during the restarts reports the losses so far, and leaves the other cases open', async () => {
+/** The clean restart removes the directories that match, and the run ends at the kill. */
+async function endedAtKill(lost, reason) {
   const inner = await openSimulated(allProfiles);
   const limit = new AbortController();
   const call = async (operation, args) => {
     const answer = await inner.call(operation, args);
-    if (args.how === 'kill') limit.abort();
+    if (args.how === 'kill') limit.abort(reason);
     if (args.how !== 'clean') return answer;
     const { entries } = (await inner.call('disk.list', { node: 1, path: '' })).ok;
-    await inner.call('disk.remove', {
-      node: 1,
-      path: entries.find(({ name }) => name.endsWith('-two-0')).name,
-    });
+    for (const { name: path } of entries)
+      if (lost.test(path)) await inner.call('disk.remove', { node: 1, path });
     return answer;
   };
-  const options = { signal: limit.signal, plan: (cases) => [{ cases, isBrief: false }] };
+  const options = { signal: limit.signal, ...(reason && { plan: (cases) => [{ cases, isBrief: false }] }) };
   const { results, partly } = await simRun(
     { ...inner, call },
     [writing('a/one'), writing('a/two')],
     {},
     options,
   );
-  expect(results.map(({ caseId, verdict }) => `${caseId} ${verdict}`)).toEqual(['a/two fail', 'a/one pass']);
-  expect(partly).toEqual(['a/one']);
+  return [results.map(({ caseId, verdict }) => `${caseId} ${verdict}`), partly];
+}
+
+test('a run that ends during the restarts reports the losses so far, and leaves the other cases open', async () => {
+  expect(await endedAtKill(/-two-0$/, timeIsUp)).toEqual([['a/two fail', 'a/one pass'], ['a/one']]);
+  expect(await endedAtKill(/-two-0$/)).toEqual([['a/two fail'], undefined]);
+  expect(await endedAtKill(/^__consumer_offsets/)).toEqual([['a/one fail', 'a/two fail'], undefined]);
 });
+
+test.each([
+  [['a'], []],
+  [[], ['fail']],
+])(
+  'a case that has read %j when the time is up gives %j, and its topic is deleted',
+  async (read, verdicts) => {
+    const inner = await openSimulated(allProfiles);
+    const limit = new AbortController();
+    const deletions = [];
+    const watched = withLimitations(inner, [
+      { apis: ['DeleteTopics'], response: (body) => deletions.push(...body.responses) && body },
+    ]);
+    const endless = {
+      ...writing('a/one', { checks: ['LOG-012'] }),
+      async run(context) {
+        await writing('a/one').run(context);
+        context.expect('LOG-012', read, 'the records', 'log').equals(['a']);
+        limit.abort(timeIsUp);
+        await new Promise(() => undefined);
+      },
+    };
+    const subject = { ...watched, clock: 'real', keepsTopics: true };
+    const { results } = await simRun(subject, [endless], {}, { signal: limit.signal });
+    expect(results.map(({ verdict }) => verdict)).toEqual(verdicts);
+    expect(deletions.at(-1)).toMatchObject({ name: expect.stringMatching(/-one$/), errorCode: 0 });
+  },
+);
 
 test('a subject without restart and kill is not stopped', async () => {
   const capabilities = new Set(['wire', 'time', 'lifecycle']);

@@ -11,6 +11,7 @@ import type { Execution } from '../case-run.ts';
 import { isViolation } from '../checks.ts';
 import { unmetSetting } from '../circumstances.ts';
 import type { ClusterHost } from '../cluster-host.ts';
+import type { CutOff } from '../cut-off.ts';
 import { applyExcuses } from '../excuses.ts';
 import { Job } from '../jobs.ts';
 import type { CaseResult } from '../result.ts';
@@ -27,6 +28,7 @@ interface Surroundings {
   readonly options: RunOptions;
   readonly prefix: string;
   readonly place: Job | Participant;
+  readonly cutOff: CutOff;
 }
 
 export class DataAttempt {
@@ -58,14 +60,15 @@ export class DataAttempt {
     unmet,
   ) => {
     const { data } = this;
-    const { place } = this.#surroundings;
+    const { place, cutOff } = this.#surroundings;
     const crashed = ending?.kind === 'gone' && ending.how === 'crash' ? ending.node : undefined;
     if (crashed !== undefined) await untilEnded(this.observed.session.subject, crashed);
     this.#unmet = unmet;
+    if (cutOff.isDue) return await this.conclude();
     if (isAfterFault && data.journal.calls.length > 0) {
       // The other cases of a round may still need the fault.
-      if (!(place instanceof Job)) await place.awaitEnd();
-      await data.readAfterFaults(crashed);
+      if (!(place instanceof Job)) await Promise.race([place.awaitEnd(), cutOff.due]);
+      if (!cutOff.isDue) await Promise.race([data.readAfterFaults(crashed), cutOff.due]);
       for (const name of data.controlTopics) names.add(name);
     } else if (this.#attempted.isWorkload && ending?.kind !== 'gone' && isWorthKeeping(data.acknowledged)) {
       this.isKept = true;
@@ -74,6 +77,10 @@ export class DataAttempt {
     } else if (!data.journal.hasWritten) return;
     await this.conclude();
   };
+
+  get hasFindings(): boolean {
+    return this.#observations.some(({ passed }) => !passed);
+  }
 
   /** Takes the findings so far, while the cluster is as they have found it. */
   async conclude(): Promise<void> {

@@ -54,19 +54,11 @@ export class KeptAttempts {
         `Restarting the cluster with the data of ${present.length} ${present.length === 1 ? 'case' : 'cases'}.`,
       );
     const data = present.map((each) => each.data);
-    // The run may end before the other reads do.
-    const keepNow = async (lost: CaseData): Promise<void> => {
-      const [attempt] = this.#waiting.splice(
-        this.#waiting.findIndex((each) => each.data === lost),
-        1,
-      );
-      await attempt!.conclude();
-      record.keep(attempt!.judge());
-    };
+    const onFinding = async (found: CaseData): Promise<void> => await this.#recordFinding(found);
     let refusal =
-      present.length > 0 ? await restartWith(host, data, () => record.mayGoOn(), keepNow) : undefined;
+      present.length > 0 ? await restartWith(host, data, () => record.mayGoOn(), onFinding) : undefined;
     // The record has their attempts. Without a result they count as left out.
-    if (options.signal?.aborted && options.plan) return;
+    if (!record.mayGoOn() && record.isCutOff) return;
     const isDown = refusal !== undefined;
     for (const attempt of this.#waiting) {
       await attempt.conclude();
@@ -79,6 +71,20 @@ export class KeptAttempts {
     }
     if (isDown || data.some(({ undecided }) => undecided.length > 0)) await host.discard();
     else if (host.runs()) await this.#deleteTopics();
+  }
+
+  /** The run may end before the other reads do. */
+  async #recordFinding(data: CaseData): Promise<void> {
+    const { record, options } = this.#parts;
+    const at = this.#waiting.findIndex((each) => each.data === data);
+    const attempt = this.#waiting[at]!;
+    const isFinal = Boolean(data.readBack?.lost);
+    if (isFinal) this.#waiting.splice(at, 1);
+    await attempt.conclude();
+    const result = attempt.judge();
+    if (isFinal) return record.keep(result);
+    record.hold(result);
+    if (hasFailed(result)) options.listener.failing?.(result);
   }
 
   async #deleteTopics(): Promise<void> {

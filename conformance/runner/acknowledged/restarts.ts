@@ -50,12 +50,12 @@ function stopsOf({ capabilities, refusesRestart }: Session['subject']): ('clean'
   ];
 }
 
-/** Returns why a node has not started again. `onLoss` gets data that has lost records, which is not read again. */
+/** Returns why a node has not started again. `onFinding` gets data in which a read has found a fault. After a loss it is not read again. */
 export async function restartWith(
   host: ClusterHost,
   kept: readonly CaseData[],
   mayGoOn: () => boolean,
-  onLoss: (data: CaseData) => Promise<void>,
+  onFinding: (data: CaseData) => Promise<void>,
 ): Promise<string | undefined> {
   const permits = new Permits(host.subject.clock === 'real' ? readsAtOnce : 1);
   let open = kept;
@@ -73,8 +73,9 @@ export async function restartWith(
     if (!isDone) return refusal;
     const value = how === stops.at(-1) ? undefined : 'before the kill';
     await forEach(async (data) => {
+      const known = data.acknowledged.findings.length;
       await (data.journal.nowMs() > data.deadlineMs + overtimeMs ? data.giveUp() : data.read(true, value));
-      if (data.readBack?.lost) await onLoss(data);
+      if (data.readBack?.lost || data.acknowledged.findings.length > known) await onFinding(data);
     });
     // A further restart might repair what cannot be read now.
     open = open.filter(({ undecided, readBack }) => undecided.length === 0 && !readBack?.lost);
