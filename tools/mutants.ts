@@ -51,7 +51,7 @@ Bugs that were written without a case run with only the means of a subject file:
   npm run mutants -- --bugs known                        each on its recorded case, then a search for the others (hours)
   npm run mutants -- --bugs known --own                  only on the recorded cases; exit code 1 if one is no longer found
   npm run mutants -- --bugs known --only isr-            bugs whose id contains it
-  npm run mutants -- --bugs held-out                     measures how many of 30 bugs a run finds on three equal nodes
+  npm run mutants -- --bugs held-out                     measures how many of 30 bugs a run finds on three brokers
 
   with all:   --select 'fetch/*'   only these cases; may be repeated
               --jobs 4             four processes side by side instead of two

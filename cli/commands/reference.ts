@@ -92,11 +92,13 @@ export function referenceCommand(): Command {
   return new Command('reference')
     .description('run the reference broker')
     .argument('[server.properties]', 'settings of one node, in the file that Apache Kafka reads')
+    .optionsGroup('Storage:')
     .option('--data <dir>', 'log directory, created if missing (repeatable; default: a temporary one)', paths)
     .option(
       '--remote <tier>',
       'turn tiered storage on, with a directory, s3://bucket/prefix or webhdfs://host:port/path as remote tier',
     )
+    .optionsGroup('Cluster:')
     .option('--mode <mode>', 'kraft, or zk for ZooKeeper mode', 'kraft')
     .option(
       '--brokers <n>',
@@ -120,6 +122,7 @@ export function referenceCommand(): Command {
       'Kafka release whose APIs it serves: 4.3 or 3.9 (default: "4.3", in ZooKeeper mode "3.9")',
       releaseName,
     )
+    .optionsGroup('One node:')
     .option('--port <p>', 'port; 0 chooses a free one', portNumber, 0)
     .option('--node-id <n>', 'node id', wholeNumber, 1)
     .option('--cluster-id <id>', 'cluster id for a new directory: 22 characters of base64url', clusterId)
@@ -137,6 +140,7 @@ export function referenceCommand(): Command {
       'port at which other brokers reach this one, if it is behind a proxy',
       portNumber,
     )
+    .optionsGroup('Configuration:')
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})
     .option(
       '--settings <file>',

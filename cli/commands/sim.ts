@@ -117,6 +117,7 @@ Exit codes:
 export function simCommand(): Command {
   return new Command('sim')
     .description('run the reference brokers in virtual time under faults, and check that no record is lost')
+    .optionsGroup('Cluster and faults:')
     .option('--brokers <n>', 'number of brokers, 3 to 9 (default: 3)', brokerCount)
     .option('--controllers <n>', 'number of controllers, 3 to 9 (default: 1)', controllerCount)
     .option(
@@ -135,6 +136,7 @@ export function simCommand(): Command {
       'every run has logins, ACLs and a user to whom everything is denied (default: one run of four)',
     )
     .addOption(new Option('--mode <mode>', 'kind of cluster').choices(modes).default('kraft'))
+    .optionsGroup('Runs:')
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
     .addOption(
@@ -146,6 +148,7 @@ export function simCommand(): Command {
         .conflicts('runs'),
     )
     .option('--jobs <n>', 'number of threads for --runs', positiveInteger, 1)
+    .optionsGroup('Failures:')
     .option(
       '--trials <n>',
       `maximum simulations for shrinking a failure (default: ${defaultTrials}, for at most two minutes)`,

@@ -29,7 +29,7 @@ Examples:
   ktck smoke tcp:127.0.0.1:9092
   ktck smoke 'stdio:python3 adapter.py'
 
-ktck plays the requests of the clients itself; none has to be installed. The exit codes are those
+ktck emulates the clients; none has to be installed. The exit codes are those
 of ktck run, and come from the five cases.`;
 
 /** The command. */

@@ -41,7 +41,7 @@ interface VerifyFlags extends SubjectFlags, DebugFlags {
 }
 
 const examples = `
-For each entry of "What is wrong" it runs the quickest case that has shown it, with the seed and the profiles of the report, and plays the
+For each entry of "What is wrong" it runs the quickest case that has shown it, with the seed and the profiles of the report, and emulates the
 clients that it breaks. That report stays as it is. ktck run --rerun-failed runs all failed cases.
 
 Examples:

@@ -171,7 +171,7 @@ class Table {
     const gone = this.#time.aborted ? undefined : await absence(this.#host.session);
     if (gone)
       this.#options.listener?.note(
-        `The broker ended while the clients were played: ${withoutSecrets(gone.message)}`,
+        `The broker ended while the clients were emulated: ${withoutSecrets(gone.message)}`,
       );
     return gone !== undefined;
   }
