@@ -7,6 +7,7 @@
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { challengesTo } from './challenges.ts';
+import { grouped } from './grouped.ts';
 import { mechanismOf } from './mechanisms.ts';
 import {
   type CaseResult,
@@ -44,7 +45,7 @@ export function summarise(
     .sort((a, b) => b.durationMs - a.durationMs)
     .slice(0, 10)
     .map(({ caseId, durationMs }) => ({ caseId, durationMs }));
-  const attributed = withUnservedVersions(results);
+  const attributed = byRequirement(withUnservedVersions(results), ({ reqs }) => reqs);
   const challenges = challengesTo(results);
   const knownFaults = results.filter(({ knownFault }) => knownFault !== undefined).length;
   return {
@@ -55,7 +56,7 @@ export function summarise(
       id,
       level: requirements[id].level,
       profile: requirements[id].profile,
-      state: stateOf(id, attributed, claims),
+      state: stateOf(id, attributed(id), claims),
     })),
     slowest,
     leftovers,
@@ -71,6 +72,16 @@ export function summarise(
 export const hasTestedNothing = ({ counts }: Pick<Summary, 'counts'>): boolean =>
   counts.inapplicable + counts.untestable > 0 &&
   verdicts.every((verdict) => !counts[verdict] || verdict === 'inapplicable' || verdict === 'untestable');
+
+/** Returns a function that finds the items of a requirement. */
+export function byRequirement<Item>(
+  items: readonly Item[],
+  idsOf: (item: Item) => readonly string[],
+): (id: string) => Item[] {
+  const pairs = items.flatMap((item) => [...new Set(idsOf(item))].map((id) => ({ id, item })));
+  const byId = grouped(pairs, ({ id }) => id);
+  return (id) => (byId.get(id) ?? []).map(({ item }) => item);
+}
 
 function increase(counts: Counts, verdict: Verdict): void {
   counts[verdict] = (counts[verdict] ?? 0) + 1;

@@ -5,6 +5,7 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import { challengeText } from '../../runner/challenges.ts';
 import { faultsIn, violatedBy } from '../../runner/known-faults.ts';
 import type { Challenge, Report, RequirementState } from '../../runner/result.ts';
+import { byRequirement } from '../../runner/summary.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
 import type { CaseView } from './model.ts';
@@ -41,11 +42,12 @@ export function requirementList(report: Report): VNode {
 
 /** One page for each requirement. */
 export function requirementPages(report: Report, cases: readonly CaseView[]): VNode[] {
+  const casesOf = byRequirement(cases, ({ runs }) => runs.flatMap(({ reqs }) => reqs));
   return report.summary.requirements.map(({ id, state }) =>
     requirementPage(
       id as RequirementId,
       state,
-      cases,
+      casesOf(id),
       (report.summary.challenges ?? []).filter(({ requirement }) => requirement === id),
     ),
   );
@@ -54,13 +56,12 @@ export function requirementPages(report: Report, cases: readonly CaseView[]): VN
 function requirementPage(
   id: RequirementId,
   state: RequirementState,
-  cases: readonly CaseView[],
+  mine: readonly CaseView[],
   challenges: readonly Challenge[],
 ): VNode {
   const requirement: Requirement = requirements[id];
   const { title, level, profile, text, why, applies, source, observed, ambiguity } = requirement;
   const until = applies.until ? ` until ${applies.until}` : '';
-  const mine = cases.filter((each) => each.runs.some((run) => run.reqs.includes(id)));
   return page(`/requirements/${id}`, `${id} ${title}`, [
     h('p', {}, [badge(state), ` ${level}, profile ${profile}, since ${applies.since}${until}`]),
     h('blockquote', {}, text),
