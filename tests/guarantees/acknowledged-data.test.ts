@@ -7,6 +7,7 @@ import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import { deleteRecords } from '../../conformance/testkit/admin/delete-records.ts';
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
@@ -183,6 +184,23 @@ test.each([
   const { results } = await simRun(subject, [writing('a/one'), writing('a/two', { destructive: true })]);
   expect(results[1].readBack.lost).toBe(0);
   expect(durabilityOf({ cases: results }).state).not.toBe('lost');
+});
+
+test.each([1n, 3n])('an earliest offset of %s after a deletion below 2 is no loss', async (offset) => {
+  const response = (body) =>
+    withRows(body, 'topics.partitions', (row) => (row.offset === 2n ? { ...row, offset } : row));
+  const subject = withLimitations(await openSimulated(allProfiles), [{ apis: ['ListOffsets'], response }]);
+  const deleting = {
+    ...writing('a/one', { destructive: true }),
+    async run(context) {
+      await writing('a/one').run(context);
+      await deleteRecords(context.client, context.topicName(), 2n);
+      await context.cluster.stop(1, 'clean');
+    },
+  };
+  expect((await simRun(subject, [deleting])).results).toMatchObject([
+    { verdict: 'pass', readBack: { found: 1, lost: 0 } },
+  ]);
 });
 
 test('a node that does not start with the data of the cases is one crash', async () => {

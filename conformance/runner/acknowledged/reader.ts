@@ -74,7 +74,8 @@ export class Reader extends FailoverClient {
       );
       const row = response?.responses[0]?.partitions[0];
       if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) return false;
-      const next = row.errorCode === NONE ? offsetAfter(row.records) : await this.#startOffset(node, scope);
+      const next =
+        row.errorCode === NONE ? offsetAfter(row.records) : await this.#startAbove(node, scope, offset);
       const end = Number(isolationLevel === 1 ? row.lastStableOffset : row.highWatermark);
       if (next <= offset || (row.errorCode === NONE && next === end)) return true;
       offset = next;
@@ -135,11 +136,14 @@ export class Reader extends FailoverClient {
     return await this.findCoordinator('group', groupId).catch(withoutResult);
   }
 
-  async #startOffset(node: number, scope: PartitionScope): Promise<number> {
+  /** The next offset at which the log may begin, or -1. The broker may report another one than it serves, as Apache Kafka does in TIR-059. */
+  async #startAbove(node: number, scope: PartitionScope, offset: number): Promise<number> {
     const response = await this.#send(node, 'ListOffsets', 7, (version) =>
       listOffsetsBody(version, { ...this.#placeOf(scope), timestamp: -2n }),
     );
-    return Number(response?.topics[0]?.partitions[0]?.offset ?? -1);
+    const reported = Number(response?.topics[0]?.partitions[0]?.offset ?? -1);
+    const next = Math.min(...[reported, scope.log.deletedBelow].filter((each) => each > offset));
+    return Number.isSafeInteger(next) ? next : -1;
   }
 
   async #send<Name extends Api>(
