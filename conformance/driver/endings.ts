@@ -60,7 +60,7 @@ export const endingCauses = {
     // The runner ended the case, or another case ended the subject.
     'dismissed',
     'neighbour',
-    // It failed beside other cases, and passed alone.
+    // It failed beside other cases, and passed alone or had no time to run again.
     'not-repeated',
     // Data that was acknowledged could not be read back.
     'not-read',

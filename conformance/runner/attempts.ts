@@ -139,7 +139,6 @@ function notRepeated(result: CaseResult): CaseResult {
 /** A missed deadline that a repetition might have forgiven. */
 export const notRepeatedInTime = (result: CaseResult): CaseResult => ({
   ...notRepeated(result),
-  ending: { cause: 'time-limit' },
   reason: `the case missed a deadline, and the time ran out before its repetition: ${failedChecks(result)[0]?.message ?? result.reason}`,
 });
 

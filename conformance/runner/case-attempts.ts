@@ -98,6 +98,7 @@ export class CaseAttempts {
     const { ending, counters, leftOut, isAfterFault } = executed.trace;
     this.#noteEffects(host, definition, executed);
     listener.ended?.(definition, axis);
+    // At the end of a run there is no time to collect evidence for attempts that have seen nothing.
     if (!data.hasFindings && executed.trace.observations.every(({ passed }) => passed))
       underWay.throwIfEnded();
     const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(ending);

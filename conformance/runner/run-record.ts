@@ -141,12 +141,8 @@ export class RunRecord {
     if (first === undefined) return;
     const isTimeUp = this.#stoppedEarly === timeIsUp;
     // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
-    if (
-      this.#options.signal?.aborted &&
-      !isTimeUp &&
-      telling.every(({ verdict }) => unremarkable.includes(verdict))
-    )
-      return;
+    const isUnlisted = this.#options.signal?.aborted && !isTimeUp;
+    if (isUnlisted && telling.every(({ verdict }) => unremarkable.includes(verdict))) return;
     const mayBeSlow = this.#options.subject.clock === 'real' && !this.failures.areMany;
     const isDoubtful = isTimeUp && mayBeSlow && telling.length === 1 && isLate(first);
     this.keep(isDoubtful ? notRepeatedInTime(first) : first);
