@@ -150,6 +150,12 @@ test('a time limit that is too short for any case is undecided', () => {
   expect(short.stderr).toContain('not run: the --budget time ran out.');
 });
 
+test('a time limit beyond the range of timers does not end the run', () => {
+  const flags = ['--select', 'produce/invalid-acks[version=9]', '--budget', '999h', '--out', 'long'];
+  const { status, stderr } = ktck('run', 'builtin:reference', ...flags);
+  expect([status, stderr]).toEqual([0, expect.not.stringContaining('TimeoutOverflowWarning')]);
+});
+
 test('failures are judged again without the broker', () => {
   const again = ktck('recheck', 'whole', '--out', 'rechecked');
   expect([again.status, again.stderr]).toEqual([

@@ -4,6 +4,8 @@ import { exitCodes } from '../exit.ts';
 
 /** The time that closing the subject and writing the report takes, at least and as a share of the whole. */
 const [closingMs, closingShare] = [1_000, 0.1];
+/** Node.js fires a longer timer at once. */
+const longestTimerMs = 2 ** 31 - 1;
 
 /** `check` ends it too: a subject in this process may leave no time for timers. */
 export interface StopSignal {
@@ -23,7 +25,8 @@ export function stopSignal(interruption: AbortSignal | undefined, budgetMs: numb
     if (performance.now() >= endMs) limit.abort(timeIsUp);
   };
   check();
-  setTimeout(() => limit.abort(timeIsUp), Math.max(0, endMs - performance.now())).unref();
+  if (endMs <= longestTimerMs)
+    setTimeout(() => limit.abort(timeIsUp), Math.max(0, endMs - performance.now())).unref();
   return { signal, check, end };
 }
 

@@ -19,7 +19,7 @@ header p { margin:0; color:var(--soft); } h1 { margin:0 0 .1rem; font-size:1.7re
 nav ul { display:flex; gap:1.4rem; list-style:none; padding:0; margin:1rem 0 0; flex-wrap:wrap; }
 nav a { display:block; padding:.45rem 0; text-decoration:none; color:var(--soft); border-bottom:3px solid transparent; }
 nav a:hover { color:var(--ink); } nav a[aria-current] { color:var(--ink); border-color:var(--link); font-weight:600; }
-main.wrap { padding-bottom:3rem; } h2 { font-size:1.35rem; margin:1.8rem 0 .6rem; overflow-wrap:anywhere; } h3 { font-size:1.05rem; margin:2rem 0 .6rem; }
+main.wrap { padding-bottom:3rem; overflow-wrap:break-word; } h2 { font-size:1.35rem; margin:1.8rem 0 .6rem; overflow-wrap:anywhere; } h3 { font-size:1.05rem; margin:2rem 0 .6rem; }
 .muted { color:var(--soft); } .unseen { position:absolute; width:1px; height:1px; overflow:hidden; clip-path:inset(50%); white-space:nowrap; }
 .headline { font-size:1.35rem; font-weight:650; margin:.4rem 0 .3rem; padding:.8rem 1.1rem; border-radius:10px; }
 .headline.good { background:var(--good-back); color:var(--good); } .headline.bad { background:var(--bad-back); color:var(--bad); } .headline.unsure { background:var(--warn-back); color:var(--warn); }
@@ -28,7 +28,7 @@ main.wrap { padding-bottom:3rem; } h2 { font-size:1.35rem; margin:1.8rem 0 .6rem
 .tiles { display:grid; grid-template-columns:repeat(auto-fit, minmax(8rem, 1fr)); gap:.8rem; list-style:none; padding:0; margin:1.2rem 0; }
 .tile { background:var(--card); border:1px solid var(--line); border-radius:10px; padding:.8rem 1rem; } .tile b { display:block; font-size:1.8rem; line-height:1.15; font-variant-numeric:tabular-nums; }
 .tile span { color:var(--soft); } .tile.good b { color:var(--good); } .tile.bad b { color:var(--bad); } .tile.warn b { color:var(--warn); } .tile.none b { color:var(--soft); font-weight:400; }
-.scroll { position:relative; overflow-x:auto; background:var(--card); border:1px solid var(--line); border-radius:10px; margin:.6rem 0; }
+.scroll { overflow-x:auto; background:var(--card); border:1px solid var(--line); border-radius:10px; margin:.6rem 0; }
 table { border-collapse:collapse; width:100%; } th, td { text-align:left; padding:.45rem .8rem; vertical-align:top; border-top:1px solid var(--line); }
 thead th { border-top:0; color:var(--soft); font-weight:600; font-size:.86rem; white-space:nowrap; } tbody th { font-weight:500; }
 tr[hidden] { display:none; } tbody tr:hover { background:color-mix(in srgb, var(--link) 6%, transparent); }
@@ -54,7 +54,7 @@ pre { margin:0; padding:.8rem; overflow:auto; max-height:26rem; font:13px/1.5 ui
 mark { background:var(--mark); color:var(--mark-ink); border-radius:2px; } .offset { color:var(--soft); } code { font-family:ui-monospace, Consolas, monospace; font-size:.9em; overflow-wrap:anywhere; }
 code.good { color:var(--good); } code.bad { color:var(--bad); }
 .command { display:flex; gap:.8rem; align-items:center; background:var(--calm-back); border-radius:8px; padding:.5rem .5rem .5rem .9rem; } .command code { flex:1; }
-.facts { display:grid; grid-template-columns:max-content minmax(0, 1fr); gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
+.facts { display:grid; grid-template-columns:max-content 1fr; gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
 footer { color:var(--soft); border-top:1px solid var(--line); padding:1rem 0 2rem; font-size:.9rem; }
 @media print { nav, .filters, .copy { display:none; } .page[hidden] { display:block !important; } }
 `;
