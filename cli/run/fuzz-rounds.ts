@@ -9,8 +9,8 @@
 import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
-import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
+import { timeIsUp } from '../../conformance/runner/run-record.ts';
 import type { Shard } from '../../conformance/runner/shards.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';

@@ -90,7 +90,7 @@ export class KafkaClient implements Client {
     );
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
     this.#topics = new CaseTopics(this, session, this.#connections, this.#router);
-    this.waits = other?.client.waits ?? new CaseWaits(clockOf(session));
+    this.waits = other?.client.waits ?? new CaseWaits(clockOf(session.subject, session.deadlines));
   }
 
   get restrictions(): Restrictions {

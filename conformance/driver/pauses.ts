@@ -3,9 +3,8 @@
  *
  * Units   milliseconds. Only the pauses count, so that a busy machine gets more time.
  */
-import type { Hurry } from './operations.ts';
+import type { Hurry, Subject } from './operations.ts';
 import { perform } from './perform.ts';
-import type { Session } from './session.ts';
 
 export interface WaitClock {
   /** Returns the time after the pause, if the clock is real and tells it. */
@@ -13,9 +12,9 @@ export interface WaitClock {
   scaled(ms: number): number;
 }
 
-export const clockOf = ({ subject, deadlines }: Session): WaitClock => ({
+export const clockOf = (subject: Subject, { scaled }: Pick<WaitClock, 'scaled'>): WaitClock => ({
   sleep: async (ms) => await perform(subject, 'time.advance', { ms }),
-  scaled: deadlines.scaled,
+  scaled,
 });
 
 const longestPauseMs = 1_000;

@@ -245,7 +245,7 @@ async function waitUntilLed(
     timestamp: -1n,
   }));
   let last: unknown;
-  const pauses = new Pauses(clockOf(session), 60_000);
+  const pauses = new Pauses(clockOf(session.subject, session.deadlines), 60_000);
   for (let attempt = 0; attempt < 600 && !pauses.isHurried; attempt++) {
     const body = await connection.call('ListOffsets', version, {
       replicaId: -1,

@@ -2,9 +2,7 @@
 import type { CaseFacts } from '../case.ts';
 import type { CaseResult, LeftOut, Verdict } from './result.ts';
 import type { RunOutcome } from './run.ts';
-
-/** Why a run with a time limit ends; the reason of its abort signal. */
-export const timeIsUp = 'the --budget time ran out';
+import { timeIsUp } from './run-record.ts';
 
 const without: readonly Verdict[] = ['inapplicable', 'untestable'];
 

@@ -7,11 +7,12 @@ import { type CaseDefinition, defineCase } from '../case.ts';
 import { crashingSubject } from '../self/crashing.ts';
 import { durationsIn, recordedDurations } from './durations.ts';
 import finds from './finds.json' with { type: 'json' };
-import { endedInTime, timeIsUp } from './left-out.ts';
+import { endedInTime } from './left-out.ts';
 import { bestValues, firstCases, groupsInOrder, withShortEnd } from './order.ts';
 import { groupCases, parsePattern, wantsAxis } from './plan.ts';
 import { mostRequirementsFirst, roundsOf } from './rounds.ts';
 import { Run } from './run.ts';
+import { timeIsUp } from './run-record.ts';
 import { loadSuite } from './suite.ts';
 
 const make = (id: string, checks: string[], more: object = {}): CaseDefinition =>

@@ -8,7 +8,6 @@ import type { CaseDefinition } from '../case.ts';
 import { decide, isLate, isVoid, notRepeatedInTime } from './attempts.ts';
 import { caseName, caseResult, refusedResult } from './case-result.ts';
 import { FailedRun } from './failed-run.ts';
-import { timeIsUp } from './left-out.ts';
 import { OverdueStates } from './overdue-states.ts';
 import type { AxisValues, Refusal } from './plan.ts';
 import type { CaseResult, NotRun } from './result.ts';
@@ -18,6 +17,9 @@ import { judge } from './verdicts.ts';
 const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 'kit-fault', 'harness-fault'];
 
 const unremarkable: readonly CaseResult['verdict'][] = ['pass', 'warn', 'untestable'];
+
+/** Why a run with a time limit ends; the reason of its abort signal. */
+export const timeIsUp = 'the --budget time ran out';
 const interrupted = 'interrupted';
 
 /** Why a run was stopped by its signal. */

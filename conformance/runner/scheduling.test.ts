@@ -14,9 +14,9 @@ import { crashingSubject } from '../self/crashing.ts';
 import { startCluster } from './cluster-host.ts';
 import { execute } from './execute.ts';
 import { recheck } from './history/recheck.ts';
-import { timeIsUp } from './left-out.ts';
 import { Run } from './run.ts';
 import type { RunOptions } from './run-options.ts';
+import { timeIsUp } from './run-record.ts';
 import { judge } from './verdicts.ts';
 
 const claims = { profiles: ['protocol'], release: '4.3.1' } as const;

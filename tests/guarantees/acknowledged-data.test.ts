@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { foundIn } from '../../conformance/reports/found-text.ts';
-import { timeIsUp } from '../../conformance/runner/left-out.ts';
+import { timeIsUp } from '../../conformance/runner/run-record.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
