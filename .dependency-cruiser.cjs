@@ -94,10 +94,24 @@ const runnerLayers = runnerFolders.map((folder, position) => ({
   to: { path: '^conformance/', pathNot: `^conformance/(${runnerFolders.slice(0, position + 1).join('|')})` },
 }));
 
+/** The scheduler only chooses what runs, where and when; it cannot be asked for a verdict. */
+const runnerParts = ['[^/]+$', 'judging/', 'execution/', 'scheduling/'];
+const partLayers = runnerParts.map((part, position) => ({
+  name: `layer-runner-${position}`,
+  comment: 'In conformance/runner the order is: its own files, judging, execution, scheduling.',
+  severity: 'error',
+  from: { path: `^conformance/runner/${part}`, pathNot: test },
+  to: {
+    path: '^conformance/runner/',
+    pathNot: `^conformance/runner/(${runnerParts.slice(0, position + 1).join('|')})`,
+  },
+}));
+
 module.exports = {
   forbidden: [
     ...layers,
     ...runnerLayers,
+    ...partLayers,
     {
       name: 'unknown-conformance-folder',
       comment: 'A folder of conformance/ that is missing in the list above.',

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { ToolFacts } from '../conformance/runner/header.ts';
+import type { ToolFacts } from '../conformance/runner/execution/header.ts';
 
 const root = new URL('..', import.meta.url);
 

@@ -10,7 +10,7 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
-import { caseName } from '../conformance/runner/case-result.ts';
+import { caseName } from '../conformance/runner/judging/case-result.ts';
 import type { CaseResult, Report } from '../conformance/runner/result.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { externalSubjects } from './products/external-subjects.ts';

@@ -3,9 +3,9 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { runSubject } from '../cli/run/run-subject.ts';
 import { Progress } from '../conformance/reports/terminal.ts';
 import { type Durations, recordedDurations } from '../conformance/runner/durations.ts';
+import { Tally } from '../conformance/runner/judging/tally.ts';
 import type { CaseResult } from '../conformance/runner/result.ts';
-import type { Shard } from '../conformance/runner/shards.ts';
-import { Tally } from '../conformance/runner/tally.ts';
+import type { Shard } from '../conformance/runner/scheduling/shards.ts';
 
 export interface ShardOrder {
   readonly shard: Shard;

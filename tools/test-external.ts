@@ -24,11 +24,11 @@ import {
   differences,
 } from '../conformance/ledger/verdict-file.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
-import { caseName } from '../conformance/runner/case-result.ts';
-import { showsWrongData } from '../conformance/runner/checks.ts';
+import { isClaimed } from '../conformance/runner/claims.ts';
+import { caseName } from '../conformance/runner/judging/case-result.ts';
+import { showsWrongData } from '../conformance/runner/judging/checks.ts';
 import type { Verdict } from '../conformance/runner/result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
-import { isClaimed } from '../conformance/runner/verdicts.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
 import { flagsOf, refuse } from './flags.ts';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
-import { CaseSubject } from '../../conformance/runner/case-subject.ts';
+import { CaseSubject } from '../../conformance/runner/execution/case-subject.ts';
 import { freePorts } from '../common/processes.ts';
 import { isListening } from '../tcp/discover.ts';
 import { tcpAdapter } from '../tcp/tcp-adapter.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Axis, CaseDefinition } from '../../conformance/case.ts';
-import { Run } from '../../conformance/runner/run.ts';
+import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 

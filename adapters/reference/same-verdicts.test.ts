@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
-import { Run } from '../../conformance/runner/run.ts';
+import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { isCheap, isThorough, lotOf, repeating, seed } from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';

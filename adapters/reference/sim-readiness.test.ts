@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/transcript.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 
 test.each([

@@ -11,9 +11,9 @@ import { drawnCase } from '../../conformance/properties/scenarios/model-case.ts'
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { saveFile } from '../../conformance/reports/own-files.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { needsProbe, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
-import { needsProbe, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readPatterns } from '../io/text-input.ts';

@@ -13,7 +13,7 @@ import { clientCases } from '../../conformance/client/client-cases.ts';
 import { nameOfCapability } from '../../conformance/driver/capability-names.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { grouped } from '../../conformance/runner/grouped.ts';
-import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/known-faults.ts';
+import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/judging/known-faults.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';
 import { replacedCases } from '../../conformance/runner/replaced-cases.ts';

@@ -1,7 +1,7 @@
 /** `ktck fuzz <subject>`: runs the cases with random steps again and again, each round with a new seed. */
 import { Command } from 'commander';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
-import type { Shard } from '../../conformance/runner/shards.ts';
+import type { Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { duration } from '../duration.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';

@@ -5,9 +5,9 @@ import { accountLines, frameTitle } from '../../conformance/reports/account-text
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
 import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
 import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
-import { caseName } from '../../conformance/runner/case-result.ts';
-import { traceFrame } from '../../conformance/runner/checked-field.ts';
 import { repeatFolder } from '../../conformance/runner/command-line.ts';
+import { caseName } from '../../conformance/runner/judging/case-result.ts';
+import { traceFrame } from '../../conformance/runner/judging/checked-field.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';

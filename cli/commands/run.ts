@@ -6,9 +6,9 @@ import { baselineChanges, comparisonText } from '../../conformance/reports/basel
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { durationsOf } from '../../conformance/runner/durations.ts';
+import { summarise } from '../../conformance/runner/judging/summary.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
-import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
-import { summarise } from '../../conformance/runner/summary.ts';
+import { parseShard, type Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';

@@ -8,8 +8,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../../conformance/driver/chance.ts';
-import { attemptsOf } from '../../conformance/runner/attempts.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
+import { attemptsOf } from '../../conformance/runner/judging/attempts.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 

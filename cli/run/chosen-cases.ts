@@ -1,9 +1,14 @@
 /** The cases of a run: those that the flags select, or one shard of them. */
 import type { CaseFacts } from '../../conformance/case.ts';
 import { type Durations, recordedDurations } from '../../conformance/runner/durations.ts';
-import type { Invocation } from '../../conformance/runner/header.ts';
+import type { Invocation } from '../../conformance/runner/execution/header.ts';
 import { type Selection, selectCases } from '../../conformance/runner/plan.ts';
-import { casesOfShard, planDigest, type Shard, shardText } from '../../conformance/runner/shards.ts';
+import {
+  casesOfShard,
+  planDigest,
+  type Shard,
+  shardText,
+} from '../../conformance/runner/scheduling/shards.ts';
 
 /** What a command line says about the cases. */
 export interface CaseRequest {

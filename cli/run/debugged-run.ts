@@ -5,10 +5,10 @@
  *         ends at its first failed check; the run then writes its report without touching the cluster.
  */
 import type { Subject } from '../../conformance/driver/operations.ts';
-import { caseName } from '../../conformance/runner/case-result.ts';
-import type { Debugging } from '../../conformance/runner/case-run.ts';
-import type { RunOptions } from '../../conformance/runner/run-options.ts';
-import { judge } from '../../conformance/runner/verdicts.ts';
+import type { Debugging } from '../../conformance/runner/execution/case-run.ts';
+import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import { caseName } from '../../conformance/runner/judging/case-result.ts';
+import { judge } from '../../conformance/runner/judging/verdicts.ts';
 import { copyData, holdCluster } from './debug-flags.ts';
 import type { RunRequest } from './run-request.ts';
 import type { StopSignal } from './stop-signal.ts';

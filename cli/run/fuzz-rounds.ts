@@ -7,12 +7,12 @@
  */
 
 import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
-import { caseName } from '../../conformance/runner/case-result.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
+import { caseName } from '../../conformance/runner/judging/case-result.ts';
+import { exitCodeOf } from '../../conformance/runner/judging/verdicts.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
-import { timeIsUp } from '../../conformance/runner/run-record.ts';
-import type { Shard } from '../../conformance/runner/shards.ts';
-import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
+import type { Shard } from '../../conformance/runner/scheduling/shards.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { endingText } from './run-ending.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';

@@ -4,8 +4,8 @@
  * Shape   pure functions.
  */
 
-import { hasFailed, isGone, mayMeanLoss } from '../../conformance/runner/attempts.ts';
-import { excusedChecks, explainsCheck } from '../../conformance/runner/excuses.ts';
+import { hasFailed, isGone, mayMeanLoss } from '../../conformance/runner/judging/attempts.ts';
+import { excusedChecks, explainsCheck } from '../../conformance/runner/judging/excuses.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../../conformance/runner/result.ts';
 
 export interface Trouble {

@@ -9,9 +9,9 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 import type { AdapterOptions } from '../../conformance/driver/operations.ts';
 import { commonRange, specifiedRange } from '../../conformance/driver/ranges.ts';
 import { appliesTo } from '../../conformance/driver/releases.ts';
+import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
-import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
-import type { RunOptions } from '../../conformance/runner/run-options.ts';
+import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import type { Mode } from '../../spec/requirements/define.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { nameOf } from '../../conformance/reports/verification.ts';
-import { isViolation } from '../../conformance/runner/checks.ts';
+import { isViolation } from '../../conformance/runner/judging/checks.ts';
 import { BadSelection } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { readReport } from '../io/read-report.ts';

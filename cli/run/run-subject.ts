@@ -12,11 +12,14 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
-import { caseName } from '../../conformance/runner/case-result.ts';
+import type { Claims } from '../../conformance/runner/claims.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
-import { evidenceOf } from '../../conformance/runner/evidence.ts';
-import { brokerFacts } from '../../conformance/runner/header.ts';
-import { endedInTime } from '../../conformance/runner/left-out.ts';
+import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
+import { brokerFacts } from '../../conformance/runner/execution/header.ts';
+import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
+import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
+import { caseName } from '../../conformance/runner/judging/case-result.ts';
 import {
   firstOfEachAxis,
   parsePatterns,
@@ -24,14 +27,11 @@ import {
   shortFormOf,
   wantsAxis,
 } from '../../conformance/runner/plan.ts';
-import { mostRequirementsFirst, roundsOf, valuesOf } from '../../conformance/runner/rounds.ts';
-import { Run } from '../../conformance/runner/run.ts';
-import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
-import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
+import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
+import { mostRequirementsFirst, passesOf, valuesOf } from '../../conformance/runner/scheduling/passes.ts';
+import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { lackingFor, runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
-import { timelineEvidence } from '../../conformance/runner/timeline-evidence.ts';
-import type { Claims } from '../../conformance/runner/verdicts.ts';
-import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/version-probe.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
@@ -170,7 +170,7 @@ async function runOnBroker(
     review: (result, startedMs) =>
       resultDuring(request.machine.troubleBetween(startedMs, startedMs + result.durationMs), result),
     listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
-    ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
+    ...(budget ? { plan: (runnable) => passesOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,
   };
   const debugged = new DebuggedRun(request, options, stop);

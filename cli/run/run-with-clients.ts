@@ -11,8 +11,8 @@ import {
   playClients,
   playClientsOn,
 } from '../../conformance/played-clients/client-table.ts';
-import type { RunOutcome } from '../../conformance/runner/run.ts';
-import type { RunOptions } from '../../conformance/runner/run-options.ts';
+import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import type { RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { cellDuring } from './machine-trouble.ts';
 import type { MachineWatch } from './machine-watch.ts';
 import type { RunRequest } from './run-request.ts';

@@ -1,5 +1,5 @@
 /**
- * The pauses of one wait, and the shorter limit that a run gives it after several failures (runner/failed-run.ts).
+ * The pauses of one wait, and the shorter limit that a run gives it after several failures (runner/scheduling/failed-run.ts).
  *
  * Units   milliseconds. Only the pauses count, so that a busy machine gets more time.
  */

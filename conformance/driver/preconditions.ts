@@ -15,7 +15,7 @@ export interface Learnt {
   hasLargeSegments?: true;
   /** It admits a new member of a group without MEMBER_ID_REQUIRED. */
   admitsAtOnce?: true;
-  /** Only runner/version-probe.ts reads them. */
+  /** Only runner/execution/version-probe.ts reads them. */
   unserved?: UnservedVersions;
   /** Whether a control topic has lost records by this work. */
   compaction?: boolean;

@@ -5,7 +5,7 @@
  */
 import { clientTable, clientTableTitle } from '../reports/client-table.ts';
 import { quoted } from '../runner/command-line.ts';
-import { evidenceLines, faultTitle, knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { evidenceLines, faultTitle, knownFaults, violatedBy } from '../runner/judging/known-faults.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { ClientCell, KnownFault } from '../runner/result.ts';
 import type { Ledger, Product } from './model.ts';

@@ -10,13 +10,13 @@ import { apiName } from '../../spec/protocol/api-keys.ts';
 import { affectedText, type Senders, sendersIn } from '../reports/affected-clients.ts';
 import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
-import { caseName } from '../runner/case-result.ts';
-import { isCutShort } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
-import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { isCutShort } from '../runner/judging/checks.ts';
+import { isViolatedByKnownFaults } from '../runner/judging/known-faults.ts';
+import { stateOf } from '../runner/judging/summary.ts';
+import { servedVersions, withUnservedVersions } from '../runner/judging/unserved-versions.ts';
 import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../runner/result.ts';
-import { stateOf } from '../runner/summary.ts';
-import { servedVersions, withUnservedVersions } from '../runner/unserved-versions.ts';
 import { type CaseOrigin, caseLine } from './case-line.ts';
 
 export interface FailureExample {

@@ -14,7 +14,7 @@ import { CaseEnded, type Cause } from '../driver/endings.ts';
 import type { KafkaClient } from '../driver/kafka-client.ts';
 import type { Meaning } from '../driver/meaning.ts';
 import type { VersionRange } from '../driver/ranges.ts';
-import { errorsIn } from '../runner/exchanges.ts';
+import { errorsIn } from '../runner/judging/exchanges.ts';
 import { misplacedTags } from '../wire/misplaced-tags.ts';
 import { type Field, messageOf, versionsOf } from '../wire/schema.ts';
 import type { Tree, Value } from '../wire/tree.ts';

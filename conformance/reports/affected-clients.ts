@@ -10,10 +10,10 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import type { VersionRange } from '../driver/ranges.ts';
 import { isPlayed, negotiated, playedClients } from '../played-clients/clients.ts';
 import { features } from '../played-clients/features.ts';
-import { isCutShort, triggerOfCheck } from '../runner/checks.ts';
+import { isCutShort, triggerOfCheck } from '../runner/judging/checks.ts';
+import { servedVersions } from '../runner/judging/unserved-versions.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
-import { servedVersions } from '../runner/unserved-versions.ts';
 
 const clients: Readonly<Record<string, Readonly<Record<string, readonly number[]>>>> = usage.clients;
 const everyClient = Object.keys(clients);

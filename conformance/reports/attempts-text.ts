@@ -1,6 +1,6 @@
 /** What every format says about a case that has run more than once. */
-import { attemptsOf, isIntermittent } from '../runner/attempts.ts';
-import { caseName } from '../runner/case-result.ts';
+import { attemptsOf, isIntermittent } from '../runner/judging/attempts.ts';
+import { caseName } from '../runner/judging/case-result.ts';
 import type { Attempt, CaseResult } from '../runner/result.ts';
 
 /** An attempt that was ended for the sake of another case is of no interest. */

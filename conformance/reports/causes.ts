@@ -8,7 +8,7 @@ import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
 import type { Cause } from '../driver/endings.ts';
-import { isCutShort } from '../runner/checks.ts';
+import { isCutShort } from '../runner/judging/checks.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange } from '../runner/result.ts';
 
 type Texts = readonly [title: string, remedy: string];

@@ -1,9 +1,9 @@
 /** Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known failure is still a loss. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import { totalReadBack } from '../runner/attempts.ts';
+import { totalReadBack } from '../runner/judging/attempts.ts';
+import { stateOf } from '../runner/judging/summary.ts';
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import type { ReadBack } from '../runner/result.ts';
-import { stateOf } from '../runner/summary.ts';
-import { isKnownFailure } from '../runner/verdicts.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
 import { someOf } from './finding-text.ts';
 import type { Findable } from './findings.ts';

@@ -1,7 +1,7 @@
 /** The cases of a report that have to run again: all for which its exit code was not 0. */
-import { caseName } from '../runner/case-result.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import type { CaseResult, Report, Verdict } from '../runner/result.ts';
-import { isKnownFailure } from '../runner/verdicts.ts';
 
 const failed: readonly Verdict[] = ['fail', 'crash', 'timeout', 'inconclusive', 'harness-fault', 'kit-fault'];
 

@@ -10,12 +10,12 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { isAboutData, isHarmless } from '../driver/consequences.ts';
 import { type Consequence, consequences } from '../driver/meaning.ts';
 import { playedClients } from '../played-clients/clients.ts';
-import { isGone } from '../runner/attempts.ts';
-import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
-import { mayBeTopicRace, topicRace } from '../runner/repetitions.ts';
+import { isGone } from '../runner/judging/attempts.ts';
+import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../runner/judging/checks.ts';
+import { servedVersions } from '../runner/judging/unserved-versions.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
-import { servedVersions } from '../runner/unserved-versions.ts';
+import { mayBeTopicRace, topicRace } from '../runner/scheduling/repetitions.ts';
 import { printedCause } from '../timeline/node-output.ts';
 import { accountLines } from './account-text.ts';
 import type { Senders } from './affected-clients.ts';

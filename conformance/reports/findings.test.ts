@@ -11,7 +11,7 @@ import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { playedClients } from '../played-clients/clients.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
-import { withOneBlamed } from '../runner/crashes.ts';
+import { withOneBlamed } from '../runner/judging/crashes.ts';
 import type { Header, Summary } from '../runner/result.ts';
 import { checked, ended } from '../self/made-results.ts';
 import { clientTable } from './client-table.ts';

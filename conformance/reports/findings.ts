@@ -9,8 +9,8 @@ import { type RequirementId, requirements } from '../../spec/requirements/index.
 import { isHarmless } from '../driver/consequences.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { grouped } from '../runner/grouped.ts';
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import type { CaseResult, ClientCell, Header, Summary } from '../runner/result.ts';
-import { isKnownFailure } from '../runner/verdicts.ts';
 import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss, severityOf } from './failures.ts';

@@ -2,12 +2,12 @@
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { caseName } from '../runner/case-result.ts';
 import { requirementIn } from '../runner/check-names.ts';
 import { grouped } from '../runner/grouped.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { stateOf } from '../runner/judging/summary.ts';
 import { mechanismOf } from '../runner/mechanisms.ts';
 import type { CaseResult } from '../runner/result.ts';
-import { stateOf } from '../runner/summary.ts';
 import { someOf } from './finding-text.ts';
 
 /** A requirement with a case that has violated it. */

@@ -1,5 +1,5 @@
 /** What the terminal says after cases were judged again from their evidence. */
-import { caseName } from '../runner/case-result.ts';
+import { caseName } from '../runner/judging/case-result.ts';
 import type { CaseResult } from '../runner/result.ts';
 
 const shownChanges = 20;

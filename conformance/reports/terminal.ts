@@ -4,14 +4,14 @@
  * Shape   on a terminal one line is rewritten; elsewhere a line is printed every 15 seconds. Everything goes to standard error.
  */
 
-import { caseName } from '../runner/case-result.ts';
 import { repeatCommand } from '../runner/command-line.ts';
-import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/judging/known-faults.ts';
+import { hasTestedNothing } from '../runner/judging/summary.ts';
+import { Tally } from '../runner/judging/tally.ts';
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, ClientCell, Summary, Verdict } from '../runner/result.ts';
-import { hasTestedNothing } from '../runner/summary.ts';
-import { Tally } from '../runner/tally.ts';
-import { isKnownFailure } from '../runner/verdicts.ts';
 import { harmless, harmlessLines } from '../wire/harmless.ts';
 import { frequencyText, repeatedPasses, repeatedTitle } from './attempts-text.ts';
 import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';

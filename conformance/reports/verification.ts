@@ -4,11 +4,11 @@
  * Shape   pure functions. An entry is fixed only if its check ran again and held.
  */
 
-import { isGone } from '../runner/attempts.ts';
-import { caseName } from '../runner/case-result.ts';
 import { checkName } from '../runner/check-names.ts';
-import { isViolation } from '../runner/checks.ts';
 import { grouped } from '../runner/grouped.ts';
+import { isGone } from '../runner/judging/attempts.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { isViolation } from '../runner/judging/checks.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
 import { failedChecksOf, progressOf, progressText } from './baseline/named-checks.ts';

@@ -15,7 +15,7 @@ import {
   selectCases,
   wantsAxis,
 } from './plan.ts';
-import { roundsOf } from './rounds.ts';
+import { passesOf } from './scheduling/passes.ts';
 
 const make = (id: string, extra: Partial<CaseDefinition> = {}): CaseDefinition =>
   defineCase({
@@ -91,7 +91,7 @@ test('runs cases with the default configuration first and destructive cases late
 
 test('cases that may damage a cluster come last, each alone', () => {
   const damaging = ['a/a', 'a/b'].map((id) => make(id, { mayDamage: true }));
-  const early = roundsOf([...damaging, make('a/one')], recordedDurations, '4.3.1').slice(0, -1);
+  const early = passesOf([...damaging, make('a/one')], recordedDurations, '4.3.1').slice(0, -1);
   expect(early.flatMap((round) => ids(round.cases))).toEqual(['a/one']);
   const groups = groupCases([...damaging, make('a/one'), make('a/three', { nodes: 3 })]);
   expect(groups.map((group) => ids(group.cases))).toEqual([['a/one'], ['a/three'], ['a/a'], ['a/b']]);

@@ -16,9 +16,9 @@ import type { Session } from '../driver/session.ts';
 import { zstdApis } from '../testkit/records/batches.ts';
 import { configOf } from './background-work.ts';
 import { brokersFor, formFor, lackOf } from './case-needs.ts';
+import { isClaimed } from './claims.ts';
 import { grouped } from './grouped.ts';
 import { replacedCases } from './replaced-cases.ts';
-import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
 

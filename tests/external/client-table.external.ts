@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { type ClientCell, clientFeatures } from '../../conformance/runner/result.ts';
 import { versionsOf } from '../../conformance/wire/schema.ts';
 import { type ComparedBroker, generatedBrokers } from '../real-clients/features/generated-brokers.ts';

@@ -12,7 +12,7 @@ import { parseArgs, promisify } from 'node:util';
 import { readReportSoFar } from '../../cli/io/read-report.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import type { ExternalSubject } from '../../tools/products/external-subjects.ts';
 import { pythonWithClients } from '../group-clients/clients.ts';
 import { withSubject, youngBrokers } from '../real-clients/features/young-brokers.ts';

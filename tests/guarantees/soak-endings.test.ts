@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { soakSummary } from '../../cli/soak-summary.ts';
 import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

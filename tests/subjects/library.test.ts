@@ -11,7 +11,7 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { LibraryCase } from '../../conformance/library/library-case.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
-import { runLibrary } from '../../conformance/runner/run-library.ts';
+import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
 
 const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-library-'));
 afterAll(() => rmSync(workDirectory, { recursive: true, force: true }));

@@ -9,8 +9,8 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
 import type { Limits, Subject } from '../../conformance/driver/operations.ts';
 import { Transcript } from '../../conformance/driver/transcript.ts';
-import { ClusterHost } from '../../conformance/runner/cluster-host.ts';
-import { Run } from '../../conformance/runner/run.ts';
+import { ClusterHost } from '../../conformance/runner/execution/cluster-host.ts';
+import { Run } from '../../conformance/runner/scheduling/run.ts';
 import { buildBatch } from '../../conformance/wire/build-batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 

@@ -6,7 +6,7 @@ import { connect } from '../../conformance/played-clients/api-versions.ts';
 import { playedClients } from '../../conformance/played-clients/clients.ts';
 import { features, prepareTopic } from '../../conformance/played-clients/features.ts';
 import { Player } from '../../conformance/played-clients/player.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { oddities } from '../real-clients/features/oddities.ts';
 import broken from '../real-clients/features/recorded/broken-clients.json' with { type: 'json' };
 import recorded from '../real-clients/features/recorded/requests.json' with { type: 'json' };

@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { stdioAdapter } from '../../adapters/stdio/stdio-adapter.ts';
 import { defineLibraryCase } from '../../conformance/library/library-case.ts';
 import type { RecordedExample } from '../../conformance/library/recorded-examples.ts';
-import { performCase } from '../../conformance/runner/perform-case.ts';
-import { judge } from '../../conformance/runner/verdicts.ts';
+import { performCase } from '../../conformance/runner/execution/perform-case.ts';
+import { judge } from '../../conformance/runner/judging/verdicts.ts';
 
 interface RunnerCheck {
   readonly example: RecordedExample;

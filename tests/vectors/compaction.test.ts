@@ -56,7 +56,7 @@ const SUFFIXES = ['log', 'index', 'timeindex', 'txnindex'] as const;
 const DIRECTORY = 'data/t-0';
 const CHECKPOINT = 'data/cleaner-offset-checkpoint';
 
-const roundsOf = (file: string): Round[] =>
+const passesOf = (file: string): Round[] =>
   JSON.parse(readFileSync(join(import.meta.dirname, '../../spec/vectors/storage', file), 'utf8')).rows;
 const unhex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
 const nameOf = (base: string | number, suffix: string): string =>
@@ -190,7 +190,7 @@ function findings(segments: readonly SegmentFiles[]): unknown[] {
 }
 
 describe.each(['compaction.json', 'compaction-drawn.json'])('%s', (file) => {
-  test.each(roundsOf(file))('$id', (round) => {
+  test.each(passesOf(file))('$id', (round) => {
     check(round);
     // After more cleanings the transaction index still has entries whose records were removed.
     if (round.id.endsWith('/1')) expectFiles(recovered(round), round.before);

@@ -11,5 +11,5 @@ export async function findsFile(): Promise<ReadonlyMap<string, string>> {
     const [bugs, mutants] = [ofBugs, ofMutants].map((names) => names.filter((each) => each === name).length);
     return `  ${JSON.stringify(name)}: { "bugs": ${bugs}, "mutants": ${mutants} }`;
   });
-  return new Map([['conformance/runner/finds.json', `{\n${lines.join(',\n')}\n}\n`]]);
+  return new Map([['conformance/runner/scheduling/finds.json', `{\n${lines.join(',\n')}\n}\n`]]);
 }

@@ -12,7 +12,7 @@ import { type CaseOrigin, noDigest } from '../../conformance/ledger/case-line.ts
 import { isSameProduct, renewedVerdicts } from '../../conformance/ledger/renewed-verdicts.ts';
 import { committedVerdicts } from '../../conformance/ledger/verdict-file.ts';
 import { canonical } from '../../conformance/runner/canonical.ts';
-import { caseDigest } from '../../conformance/runner/case-result.ts';
+import { caseDigest } from '../../conformance/runner/judging/case-result.ts';
 import type { CaseResult, Report, Verdict } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';

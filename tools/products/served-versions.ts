@@ -16,7 +16,7 @@ import type { Subject } from '../../conformance/driver/operations.ts';
 import { probeAll, type Session } from '../../conformance/driver/session.ts';
 import { Transcript } from '../../conformance/driver/transcript.ts';
 import type { ApiFacts } from '../../conformance/ledger/verdict-file.ts';
-import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { plainBody } from '../../conformance/testkit/cluster/raw-requests.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import { messageOf, versionsOf } from '../../conformance/wire/schema.ts';

@@ -10,7 +10,7 @@ import { CaseEnded } from '../../driver/endings.ts';
 import type { Session } from '../../driver/session.ts';
 import type { TranscriptFrame } from '../../driver/transcript.ts';
 import { type Play, playSteps } from '../../properties/scenarios/play-steps.ts';
-import { execute } from '../../runner/execute.ts';
+import { execute } from '../../runner/execution/execute.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';

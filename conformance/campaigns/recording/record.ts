@@ -15,7 +15,7 @@ import type { Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
 import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { startCluster } from '../../runner/cluster-host.ts';
+import { startCluster } from '../../runner/execution/cluster-host.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';

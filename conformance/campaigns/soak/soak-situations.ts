@@ -12,7 +12,7 @@ import { makeCluster } from '../../driver/node-control.ts';
 import type { Session } from '../../driver/session.ts';
 import { show } from '../../driver/values.ts';
 import { comparing } from '../../properties/scenarios/play-steps.ts';
-import { type Claims, isEnforced } from '../../runner/verdicts.ts';
+import { type Claims, isEnforced } from '../../runner/claims.ts';
 import { isHealthy, play, type Questions } from '../../situations/play.ts';
 import { readBack } from '../../situations/questions/audit.ts';
 import { questions } from '../../situations/questions.ts';

@@ -6,8 +6,8 @@
 
 import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
 import type { Session } from '../../driver/session.ts';
-import { startCluster } from '../../runner/cluster-host.ts';
-import { unservedLines, VersionProbe } from '../../runner/version-probe.ts';
+import { startCluster } from '../../runner/execution/cluster-host.ts';
+import { unservedLines, VersionProbe } from '../../runner/execution/version-probe.ts';
 
 export interface StartOptions {
   readonly brokers: number;

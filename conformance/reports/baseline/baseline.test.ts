@@ -5,9 +5,9 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { decide, notRepeatedInTime } from '../../runner/attempts.ts';
+import { decide, notRepeatedInTime } from '../../runner/judging/attempts.ts';
+import { exitCodeOf } from '../../runner/judging/verdicts.ts';
 import type { CaseResult, Verdict } from '../../runner/result.ts';
-import { exitCodeOf } from '../../runner/verdicts.ts';
 import { checked, ended } from '../../self/made-results.ts';
 import { type Baseline, changed, forSeed, linesOf, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';

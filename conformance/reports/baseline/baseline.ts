@@ -5,9 +5,9 @@
  *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { isIntermittent } from '../../runner/attempts.ts';
-import { caseName } from '../../runner/case-result.ts';
-import { showsWrongData } from '../../runner/checks.ts';
+import { isIntermittent } from '../../runner/judging/attempts.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
+import { showsWrongData } from '../../runner/judging/checks.ts';
 import type { CaseResult } from '../../runner/result.ts';
 import {
   type Failure,

@@ -1,6 +1,6 @@
 /** What the terminal says about a run with a baseline: what is new, what changed and what went away. */
 
-import { caseName } from '../../runner/case-result.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
 import type { CaseResult } from '../../runner/result.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { someOf } from '../finding-text.ts';

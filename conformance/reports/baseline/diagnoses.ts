@@ -7,8 +7,8 @@
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
 import { isAboutData } from '../../driver/consequences.ts';
-import { isCutShort } from '../../runner/checks.ts';
 import { grouped } from '../../runner/grouped.ts';
+import { isCutShort } from '../../runner/judging/checks.ts';
 import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
 import { type FailedChecks, failedChecksOf } from './named-checks.ts';
 

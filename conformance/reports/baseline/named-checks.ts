@@ -7,7 +7,7 @@
 import { isAboutData, isHarmless } from '../../driver/consequences.ts';
 import { type Consequence, consequences } from '../../driver/meaning.ts';
 import { checkName, requirementIn } from '../../runner/check-names.ts';
-import { consequenceOfCheck, isCutShort } from '../../runner/checks.ts';
+import { consequenceOfCheck, isCutShort } from '../../runner/judging/checks.ts';
 import type { CaseResult, CheckResult } from '../../runner/result.ts';
 
 /** The worst consequence of each failed check, by its name. */

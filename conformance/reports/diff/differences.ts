@@ -3,9 +3,9 @@
  *
  * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it violates on its own.
  */
-import { caseName } from '../../runner/case-result.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
+import { stateOf } from '../../runner/judging/summary.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
-import { stateOf } from '../../runner/summary.ts';
 import { type FoundFailure, failuresOf, hasDiagnosis, isOfVerdict } from '../baseline/diagnoses.ts';
 import {
   type CheckProgress,

@@ -5,7 +5,7 @@
  */
 
 import { canonicalPretty } from '../../runner/canonical.ts';
-import { isViolatedByKnownFaults } from '../../runner/known-faults.ts';
+import { isViolatedByKnownFaults } from '../../runner/judging/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
 
 const selecting = /^--(select|skip|req|level|shard|budget|rerun-failed)(=|$)/;

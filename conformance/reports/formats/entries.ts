@@ -6,14 +6,14 @@
  */
 
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { caseName } from '../../runner/case-result.ts';
-import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
-import { evidenceLines, faultTitle } from '../../runner/known-faults.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
+import { challengeText, isAbout } from '../../runner/judging/challenges.ts';
+import { evidenceLines, faultTitle } from '../../runner/judging/known-faults.ts';
+import { hasTestedNothing } from '../../runner/judging/summary.ts';
+import { isKnownFailure } from '../../runner/judging/verdicts.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../runner/result.ts';
-import { hasTestedNothing } from '../../runner/summary.ts';
-import { isKnownFailure } from '../../runner/verdicts.ts';
 import { accountLines } from '../account-text.ts';
 import { otherAttemptLines } from '../attempts-text.ts';
 import { leftOutText } from '../not-run.ts';

@@ -5,7 +5,7 @@
  *         not work. GitHub refuses a summary of more than 1 MiB.
  */
 
-import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/known-faults.ts';
+import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/judging/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { claimedPart, unclaimedText } from '../claimed.ts';

@@ -2,10 +2,10 @@
 
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { caseName } from '../../runner/case-result.ts';
-import { challengeText, isAbout } from '../../runner/challenges.ts';
 import { repeatCommand } from '../../runner/command-line.ts';
-import { faultsIn } from '../../runner/known-faults.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
+import { challengeText, isAbout } from '../../runner/judging/challenges.ts';
+import { faultsIn } from '../../runner/judging/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { Attempt, CaseResult, Challenge, CheckResult, Report } from '../../runner/result.ts';
 import { frequencyText } from '../attempts-text.ts';

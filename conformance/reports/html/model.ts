@@ -1,5 +1,5 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each, and the headline. */
-import { isViolatedByKnownFaults } from '../../runner/known-faults.ts';
+import { isViolatedByKnownFaults } from '../../runner/judging/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
 

@@ -1,7 +1,7 @@
 /** The first page: the result in one sentence, the table of clients, the numbers, what is wrong, and what was not checked. */
 
 import type { VNode } from 'preact';
-import { faultsIn } from '../../runner/known-faults.ts';
+import { faultsIn } from '../../runner/judging/known-faults.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
 import type { Report } from '../../runner/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';

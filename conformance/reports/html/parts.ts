@@ -1,7 +1,7 @@
 /** Small pieces of the page that everything else is made of. */
 
 import type { ComponentChild, VNode } from 'preact';
-import { caseName } from '../../runner/case-result.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
 import type { CaseResult, RequirementState, Verdict } from '../../runner/result.ts';
 import { h } from './element.ts';
 

@@ -1,8 +1,8 @@
 /** The page of a failed soak: its problems, what happened, and the output of the nodes. */
 import { digest } from '../../driver/chance.ts';
 import { withoutSecrets } from '../../driver/secrets.ts';
-import type { FrameStore } from '../../runner/evidence.ts';
-import { storedTimeline } from '../../runner/timeline-evidence.ts';
+import type { FrameStore } from '../../runner/execution/evidence.ts';
+import { storedTimeline } from '../../runner/execution/timeline-evidence.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { h } from './element.ts';
 import { documentOf } from './html.ts';

@@ -5,10 +5,10 @@
  * Units   the times of a case count from the start of the earliest shard.
  */
 
-import { caseName } from '../../runner/case-result.ts';
-import { testedRequirements } from '../../runner/left-out.ts';
+import { caseName } from '../../runner/judging/case-result.ts';
 import type { CaseResult, ClientCell, Header, LeftOut, NotRun, Report } from '../../runner/result.ts';
-import { parseShard, type Shard, shardText } from '../../runner/shards.ts';
+import { testedRequirements } from '../../runner/scheduling/left-out.ts';
+import { parseShard, type Shard, shardText } from '../../runner/scheduling/shards.ts';
 
 /** A report with the name under which the user knows it. */
 export interface Part {

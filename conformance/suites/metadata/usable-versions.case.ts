@@ -1,4 +1,4 @@
-/** The runner also performs this case before all others, which then avoid the versions that it has failed (runner/version-probe.ts). */
+/** The runner also performs this case before all others, which then avoid the versions that it has failed (runner/execution/version-probe.ts). */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';

@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Session } from '../../../conformance/driver/session.ts';
-import { startCluster } from '../../../conformance/runner/cluster-host.ts';
+import { startCluster } from '../../../conformance/runner/execution/cluster-host.ts';
 import { clientFeatures } from '../../../conformance/runner/result.ts';
 import { withFaults } from '../../support/faulty-broker.ts';
 import { at } from './generated-brokers.ts';

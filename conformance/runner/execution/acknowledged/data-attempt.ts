@@ -1,0 +1,127 @@
+/** Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the verdict. */
+import { ofAcknowledgedData } from '../../../../spec/requirements/ack.ts';
+import { digest } from '../../../driver/chance.ts';
+import type { Observation } from '../../../driver/expectations.ts';
+import type { Subject } from '../../../driver/operations.ts';
+import type { UnmetSetting } from '../../../driver/preconditions.ts';
+import type { Session } from '../../../driver/session.ts';
+import { Journal } from '../../../timeline/journal.ts';
+import { untilEnded } from '../../../timeline/node-output.ts';
+import { caseName, checkWithoutSecrets } from '../../judging/case-result.ts';
+import { isViolation } from '../../judging/checks.ts';
+import {
+  asDataChecks,
+  dataObservations,
+  isReported,
+  withDataChecks,
+  withUnreadData,
+} from '../../judging/data-checks.ts';
+import { applyExcuses } from '../../judging/excuses.ts';
+import { judge, type Trace } from '../../judging/verdicts.ts';
+import type { CaseResult } from '../../result.ts';
+import type { Execution } from '../case-run.ts';
+import { unmetSetting } from '../circumstances.ts';
+import type { ClusterHost } from '../cluster-host.ts';
+import type { CutOff } from '../cut-off.ts';
+import type { RunOptions } from '../run-options.ts';
+import { CaseData } from './case-data.ts';
+import { isWorthKeeping } from './restarts.ts';
+
+type Attempted = Pick<Execution, 'definition' | 'axis'> & { readonly isWorkload?: boolean };
+
+interface Surroundings {
+  readonly options: RunOptions;
+  readonly prefix: string;
+  /** For the reads. */
+  readonly subject: Subject;
+  /** Waits for the cases with which it shares its faults. */
+  readonly awaitOthers: (() => Promise<void>) | undefined;
+  readonly cutOff: CutOff;
+}
+
+export class DataAttempt {
+  readonly observed: { readonly journal: Journal; readonly session: Session };
+  readonly data: CaseData;
+  /** Its topics stay for the restart of the cluster. */
+  isKept = false;
+  readonly #attempted: Attempted;
+  readonly #surroundings: Surroundings;
+  #unmet: readonly UnmetSetting[] = [];
+  #observations: readonly Observation[] = [];
+  #own: CaseResult | undefined;
+
+  constructor({ watch, session }: ClusterHost, attempted: Attempted, surroundings: Surroundings) {
+    const { definition, axis } = attempted;
+    const { prefix, subject } = surroundings;
+    const journal = new Journal(watch, session);
+    const stem = `${prefix}${digest(caseName(definition.id, axis)).slice(0, 6)}`;
+    this.observed = { journal, session };
+    this.data = new CaseData(definition, { ...session, subject }, journal, { prefix, stem });
+    this.#attempted = attempted;
+    this.#surroundings = surroundings;
+  }
+
+  readonly afterCase: NonNullable<Execution['afterCase']> = async (
+    { ending, isAfterFault },
+    names,
+    unmet,
+  ) => {
+    const { data } = this;
+    const { awaitOthers, cutOff } = this.#surroundings;
+    const crashed = ending?.kind === 'gone' && ending.how === 'crash' ? ending.node : undefined;
+    if (crashed !== undefined) await untilEnded(this.observed.session.subject, crashed);
+    this.#unmet = unmet;
+    if (cutOff.isDue) return await this.conclude();
+    if (isAfterFault && data.journal.calls.length > 0) {
+      // The other cases of a round may still need the fault.
+      if (awaitOthers) await Promise.race([awaitOthers(), cutOff.due]);
+      if (!cutOff.isDue) await Promise.race([data.readAfterFaults(crashed), cutOff.due]);
+      for (const name of data.controlTopics) names.add(name);
+    } else if (this.#attempted.isWorkload && ending?.kind !== 'gone' && isWorthKeeping(data.acknowledged)) {
+      this.isKept = true;
+      for (const name of names) data.names.add(name);
+      names.clear();
+    } else if (!data.journal.hasWritten) return;
+    await this.conclude();
+  };
+
+  get hasFindings(): boolean {
+    return this.#observations.some(({ passed }) => !passed);
+  }
+
+  /** Takes the findings so far, while the cluster is as they have found it. */
+  async conclude(): Promise<void> {
+    const { acknowledged, readBack, undecided } = this.data;
+    const observations = dataObservations(acknowledged, readBack !== undefined && undecided.length === 0);
+    const settings = this.#unmet.map(unmetSetting).filter(({ excuse }) => excuse === 'retention-setting');
+    this.#observations = applyExcuses({ observations, counters: {} }, settings).observations;
+    const debugging = this.#surroundings.options.debugging?.(this.observed.session.subject);
+    await debugging?.isHeldAfter(this.#attempted, { observations: this.#observations, counters: {} });
+  }
+
+  /** The result of the case with the findings. After the restart it is asked again, for the same result. */
+  judge(own = this.#own!): CaseResult {
+    const { definition } = this.#attempted;
+    const { claims, listener } = this.#surroundings.options;
+    const { readBack, undecided, journal } = this.data;
+    this.#own = own;
+    const observations = this.#observations.filter((each) => !isReported(each, own));
+    const trace: Trace = { observations, counters: {} };
+    const judgement = judge({ ...definition, checks: ofAcknowledgedData }, trace, claims);
+    const checks = asDataChecks(definition, judgement.checks.map(checkWithoutSecrets));
+    const result = withUnreadData(withDataChecks(own, checks), undecided);
+    const judged = {
+      executed: { trace, frames: [] },
+      judgement: { ...judgement, verdict: result.verdict },
+      observed: this.observed,
+    };
+    const added =
+      checks.some(isViolation) || result.ending?.cause === 'not-read' ? listener.keepEvidence(judged) : [];
+    if (this.isKept) journal.dropFrames();
+    // The later output of a node contains the earlier one.
+    const earlier = own.evidence.filter(
+      ({ of }) => of === undefined || !added.some((each) => each.of === of),
+    );
+    return { ...result, evidence: [...added, ...earlier], ...(readBack && { readBack }) };
+  }
+}

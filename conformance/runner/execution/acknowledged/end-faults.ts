@@ -1,0 +1,52 @@
+/**
+ * Ends the faults that cases have left on a cluster, and starts nodes.
+ *
+ * Errors  a repair that fails is not repeated; the read after it shows what is unavailable.
+ */
+import type { Subject } from '../../../driver/operations.ts';
+import { perform } from '../../../driver/perform.ts';
+import type { Session } from '../../../driver/session.ts';
+import type { ClusterWatch, ControlCall } from '../../../timeline/cluster-watch.ts';
+import { lastingFaults } from '../../../timeline/faults.ts';
+import { withoutResult } from './reader.ts';
+
+/** Returns why a node has not started. Cases that have shared their faults may call it at the same time. */
+export const endFaults = async (
+  watch: ClusterWatch,
+  session: Session,
+  crashed?: number,
+): Promise<string | undefined> =>
+  await watch.whenIdle(async () => {
+    const lasting = lastingFaults(watch.calls);
+    for (const fault of lasting) await repair(session.subject, fault)?.catch(withoutResult);
+    const stopped = lasting
+      .filter(({ operation }) => operation === 'node.stop')
+      .map(({ args }) => args.node!);
+    if (crashed !== undefined && !stopped.includes(crashed) && (await hasEnded(session.subject, crashed)))
+      stopped.push(crashed);
+    const brokers = stopped.filter((node) => session.nodes.some(({ id }) => id === node));
+    const others = stopped.filter((node) => !brokers.includes(node));
+    return (await startAll(session.subject, others)) ?? (await startAll(session.subject, brokers));
+  });
+
+const hasEnded = async (subject: Subject, node: number): Promise<boolean> =>
+  (await perform(subject, 'node.alive', { node }).catch(withoutResult))?.alive === false;
+
+function repair(
+  subject: Subject,
+  { operation, args: { node = 0, from = 0, to = 0 } }: ControlCall,
+): Promise<unknown> | undefined {
+  if (operation === 'node.pause') return subject.call('node.resume', { node });
+  if (operation === 'node.isolate') return subject.call(operation, { node, isCut: false });
+  if (operation === 'link.set') return subject.call(operation, { from, to });
+  return operation === 'remote.set' ? subject.call(operation, { isDown: false }) : undefined;
+}
+
+/** All at once, because a node may not get ready without a majority. */
+async function startAll(subject: Subject, nodes: readonly number[]): Promise<string | undefined> {
+  const outcomes = await Promise.allSettled(
+    nodes.map(async (node) => await perform(subject, 'node.start', { node })),
+  );
+  const failed = outcomes.find((outcome) => outcome.status === 'rejected');
+  return failed && (withoutResult(failed.reason) ?? (failed.reason as Error).message);
+}

@@ -1,0 +1,169 @@
+/**
+ * The requests of a final read. The journal of the case sees them, and compares the responses.
+ *
+ * Errors  whatever keeps a request from a usable response gives `undefined`.
+ */
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../../spec/protocol/generated/error-codes.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../../driver/data-requests.ts';
+import { CaseEnded, OperationFailed } from '../../../driver/endings.ts';
+import { FailoverClient } from '../../../driver/failover-client.ts';
+import { KafkaClient } from '../../../driver/kafka-client.ts';
+import { AdapterFault } from '../../../driver/library/subject.ts';
+import { SubjectUnavailable } from '../../../driver/operations.ts';
+import { runningNodes, type Session } from '../../../driver/session.ts';
+import { zeroTopicId } from '../../../driver/topics.ts';
+import { Transcript } from '../../../driver/transcript.ts';
+import { byName } from '../../../testkit/cluster/metadata.ts';
+import { offsetsOf, requireStableIn } from '../../../testkit/groups/commits.ts';
+import { batch } from '../../../testkit/records/batches.ts';
+import type { CommittedOffset } from '../../../timeline/committed-offset.ts';
+import type { PartitionScope } from '../../../timeline/partition-scope.ts';
+import { batchesOf } from '../../../timeline/records.ts';
+import type { Api, RequestOf, ResponseOf } from '../../../wire/messages.ts';
+import { grouped } from '../../grouped.ts';
+
+const timeoutMs = 5_000;
+
+/** For `catch`: rethrows only a bug of the runner. */
+export function withoutResult(error: unknown): undefined {
+  if ([CaseEnded, OperationFailed, AdapterFault, SubjectUnavailable].some((kind) => error instanceof kind))
+    return undefined;
+  throw error;
+}
+
+export class Reader extends FailoverClient {
+  declare readonly client: KafkaClient;
+  readonly session: Session;
+  readonly #topicIds = new Map<string | null, string>();
+
+  constructor(session: Session) {
+    super(new KafkaClient(session, new Transcript()), {
+      responseTimeoutMs: 2 * timeoutMs,
+      recoveryTimeoutMs: 0,
+      intervalMs: 0,
+    });
+    this.session = session;
+  }
+
+  get running(): number[] {
+    return runningNodes(this.session).map(({ id }) => id);
+  }
+
+  /** Before version 4, asking for a topic by name may create it. */
+  async describe(node: number, topics: readonly string[]): Promise<ResponseOf<'Metadata'> | undefined> {
+    const needsIds = ['Produce', 'Fetch'].some((api) => this.#lowest(api) >= 13);
+    const response = await this.#send(node, 'Metadata', needsIds ? 12 : 9, (version) =>
+      version >= 4 ? byName(version, topics) : { topics: version === 0 ? [] : null },
+    );
+    for (const { name, topicId, errorCode } of response?.topics ?? [])
+      if (topicId && errorCode === NONE) this.#topicIds.set(name, topicId);
+    return response;
+  }
+
+  async createTopic(node: number, name: string): Promise<void> {
+    const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
+    await this.#send(node, 'CreateTopics', 7, () => ({ topics, timeoutMs }));
+  }
+
+  /** Fetches from this offset to the end. Returns whether the node has answered as the leader. */
+  async scan(node: number, scope: PartitionScope, from: number, isolationLevel = 0): Promise<boolean> {
+    for (let offset = from; ; ) {
+      const asked = { ...this.#placeOf(scope), offset: BigInt(offset), isolationLevel, maxWaitMs: 100 };
+      const response = await this.#send(node, 'Fetch', Math.max(11, this.#lowest('Fetch')), (version) =>
+        fetchBody(version, asked),
+      );
+      const row = response?.responses[0]?.partitions[0];
+      if (row?.errorCode !== NONE && row?.errorCode !== OFFSET_OUT_OF_RANGE) return false;
+      const next =
+        row.errorCode === NONE ? offsetAfter(row.records) : await this.#startAbove(node, scope, offset);
+      const end = Number(isolationLevel === 1 ? row.lastStableOffset : row.highWatermark);
+      if (next <= offset || (row.errorCode === NONE && next === end)) return true;
+      offset = next;
+    }
+  }
+
+  /** Returns the offset of the record if it is acknowledged. */
+  async write(node: number, scope: PartitionScope, value: string): Promise<number | undefined> {
+    const records = batch([
+      { key: value, value, timestamp: BigInt(Math.floor((await this.client.now()).wallMs)) },
+    ]);
+    const response = await this.#send(node, 'Produce', Math.max(9, this.#lowest('Produce')), (version) =>
+      produceBody(version, { ...this.#placeOf(scope), records, timeoutMs }),
+    );
+    const row = response?.responses[0]?.partitionResponses[0];
+    return row?.errorCode === NONE ? Number(row.baseOffset) : undefined;
+  }
+
+  /** Returns whether the request had RequireStable. */
+  async fetchOffsets(groupId: string, offsets: readonly CommittedOffset[]): Promise<boolean> {
+    const topics = [...grouped(offsets, ({ topic }) => topic)].map(([name, own]) => ({
+      name,
+      partitionIndexes: own.map(({ partition }) => partition),
+    }));
+    const stable = offsets.some(({ mayBePending }) => mayBePending)
+      ? {}
+      : requireStableIn(this.client.versions('OffsetFetch')?.max ?? 0);
+    await this.#send(await this.#coordinatorOf(groupId), 'OffsetFetch', 7, () => ({
+      groupId,
+      topics,
+      ...stable,
+    }));
+    return stable.requireStable === true;
+  }
+
+  /** Returns whether it is acknowledged. A group with members refuses it. */
+  async commit(groupId: string, { topic, partition }: CommittedOffset, offset: number): Promise<boolean> {
+    const body = {
+      groupId,
+      memberId: '',
+      generationIdOrMemberEpoch: -1,
+      topics: offsetsOf(topic, partition, BigInt(offset)),
+    };
+    const response = await this.#send(await this.#coordinatorOf(groupId), 'OffsetCommit', 8, () => body);
+    return response?.topics[0]?.partitions[0]?.errorCode === NONE;
+  }
+
+  #lowest(api: string): number {
+    return this.client.versions(api)?.min ?? 0;
+  }
+
+  #placeOf({ topic: { name }, index }: PartitionScope): { topic: string; id: string; partition: number } {
+    return { topic: name, id: this.#topicIds.get(name) ?? zeroTopicId, partition: index };
+  }
+
+  async #coordinatorOf(groupId: string): Promise<number | undefined> {
+    this.nextBroker();
+    return await this.findCoordinator('group', groupId).catch(withoutResult);
+  }
+
+  /** The next offset at which the log may begin, or -1. The broker may report another one than it serves, as Apache Kafka does in TIR-059. */
+  async #startAbove(node: number, scope: PartitionScope, offset: number): Promise<number> {
+    const response = await this.#send(node, 'ListOffsets', 7, (version) =>
+      listOffsetsBody(version, { ...this.#placeOf(scope), timestamp: -2n }),
+    );
+    const reported = Number(response?.topics[0]?.partitions[0]?.offset ?? -1);
+    const next = Math.min(...[reported, scope.log.deletedBelow].filter((each) => each > offset));
+    return Number.isSafeInteger(next) ? next : -1;
+  }
+
+  async #send<Name extends Api>(
+    node: number | undefined,
+    api: Name,
+    highest: number,
+    bodyOf: (version: number) => RequestOf<Name>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    if (node === undefined) return undefined;
+    try {
+      const version = this.client.version(api, highest);
+      return await this.ask(node, api, version, bodyOf(version));
+    } catch (error) {
+      await this.disconnect([node]).catch(withoutResult);
+      return withoutResult(error);
+    }
+  }
+}
+
+function offsetAfter(records: Uint8Array | null | undefined): number {
+  const last = batchesOf(records).at(-1);
+  return last ? Number(last.baseOffset) + last.lastOffsetDelta + 1 : -1;
+}

@@ -1,0 +1,192 @@
+/** One run of a case: the context that the case gets, and what it has observed so far. */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
+import { chanceOf, digest } from '../../driver/chance.ts';
+import type { Cluster } from '../../driver/cluster.ts';
+import { type Ending, untestable } from '../../driver/endings.ts';
+import { makeExpect, type Observation } from '../../driver/expectations.ts';
+import { KafkaClient } from '../../driver/kafka-client.ts';
+import { makeCluster } from '../../driver/node-control.ts';
+import type { Preconditions, UnmetSetting } from '../../driver/preconditions.ts';
+import { returnLeadership } from '../../driver/returning-leader.ts';
+import { CaseSecurity } from '../../driver/security.ts';
+import type { Session } from '../../driver/session.ts';
+import { Transcript } from '../../driver/transcript.ts';
+import { type Claims, isEnforced } from '../claims.ts';
+import type { Trace } from '../judging/verdicts.ts';
+import { type AxisValues, missingApi } from '../plan.ts';
+import { isOwnCase } from '../suite.ts';
+import { CaseSubject } from './case-subject.ts';
+import type { CutOff } from './cut-off.ts';
+
+/** The input of one execution. */
+export interface Execution {
+  readonly definition: CaseDefinition;
+  readonly axis: AxisValues;
+  readonly session: Session;
+  readonly seed: number;
+  /** `ktck-<token>-`, the prefix of all topic names of this run. */
+  readonly prefix: string;
+  /** Whether to delete the topics of the case, because the cluster continues to run. */
+  readonly tidy: boolean;
+  readonly limitMs: number;
+  /** Without them every requirement counts. */
+  readonly claims?: Claims;
+  /** If it returns an ending, the case ends so at its next pause. */
+  readonly loss?: () => Ending | undefined;
+  readonly cutOff?: CutOff;
+  readonly debugging?: Debugging | undefined;
+  /** Called when the case has ended, before the topics in `names` are deleted. It may change that set. */
+  readonly afterCase?: (trace: Trace, names: Set<string>, unmet: readonly UnmetSetting[]) => Promise<void>;
+}
+
+/** Shows the user the cluster as it is at a failure. */
+export interface Debugging {
+  /** Whether a failed check of this MUST ends the case. */
+  haltsAt(requirement: string): boolean;
+  /** Called before the topics of the case are deleted. On a held cluster they stay. */
+  isHeldAfter(execution: Pick<Execution, 'definition' | 'axis'>, trace: Trace): Promise<boolean>;
+}
+
+export class CaseRun {
+  readonly execution: Execution;
+  readonly caseSubject: CaseSubject;
+  readonly session: Session;
+  /** For the runner's own probes, which go on when the case is halted. */
+  readonly watched: Session;
+  readonly transcript = new Transcript();
+  readonly client: KafkaClient;
+  readonly names: ReturnType<typeof topicNames>;
+  readonly context: CaseContext;
+  /** The position in the transcript of each observation. */
+  readonly positions: number[] = [];
+  readonly scenarios: { readonly model: string }[] = [];
+  /** Makes the checks that the case has put off. */
+  conclude = (): void => undefined;
+  readonly #observations: Observation[] = [];
+  readonly #counters: Record<string, number> = {};
+  readonly #leftOut = new Set<string>();
+  readonly #unchecked: RequirementId[] = [];
+
+  constructor(execution: Execution, preconditions: Preconditions) {
+    const { definition, session, loss } = execution;
+    const { controllers = [], zookeeper, subject, overdue = {} } = session;
+    this.execution = execution;
+    // In ZooKeeper mode a case starts the controllers.
+    this.caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers, loss);
+    this.watched = { ...session, isStopped: this.caseSubject.isStopped };
+    this.session = { ...this.watched, subject: this.caseSubject.subject };
+    this.client = new KafkaClient(this.session, this.transcript);
+    this.client.preconditions = preconditions;
+    this.client.readsFiles = definition.needs?.includes('disk') ?? false;
+    // A drawn case makes its checks at its end, so they do not tell what it has waited for.
+    if (!definition.isDrawn) this.client.waits.shorten(overdue, definition.checks);
+    this.names = topicNames(execution);
+    this.context = this.#makeContext();
+    this.client.waits.report = this.context.expect.undeclared;
+  }
+
+  get trace(): Trace {
+    return {
+      observations: [...this.#observations],
+      counters: this.#counters,
+      leftOut: [...this.#leftOut],
+      unchecked: this.#unchecked,
+      reached: this.client.waits.reached,
+      ...this.#moment,
+    };
+  }
+
+  get #moment(): Pick<Trace, 'after' | 'isAfterFault'> {
+    return { after: this.transcript.recent(), isAfterFault: this.caseSubject.hasDisturbed };
+  }
+
+  #makeContext(): CaseContext {
+    const { definition, axis, session, seed, claims } = this.execution;
+    const isOwn = isOwnCase(definition.id);
+    return {
+      client: this.client,
+      security: new CaseSecurity(this.session, this.client),
+      cluster: this.#makeCluster(),
+      expect: makeExpect(definition.checks, (each) => this.#record(each), { mayEqualUndefined: isOwn }),
+      axis,
+      config: session.config ?? {},
+      violated: session.violated ?? [],
+      evidence: (counter, amount = 1) => {
+        this.#counters[counter] = (this.#counters[counter] ?? 0) + amount;
+      },
+      leaveOut: (part) => void this.#leftOut.add(part),
+      canCheck: (apis, ...ids) => {
+        const missing = missingApi(apis, session);
+        if (missing === undefined) return true;
+        this.#leftOut.add(`the checks that need ${missing}`);
+        this.#unchecked.push(...ids);
+        return false;
+      },
+      topicName: this.names.next,
+      random: chanceOf(seed, `${definition.id}${JSON.stringify(axis)}`),
+      offers: (capability) => session.subject.capabilities.has(capability),
+      enforces: (id) => claims === undefined || isEnforced(requirements[id], claims),
+      keepScenario: (scenario) => void this.scenarios.push(scenario),
+      recentExchanges: () => this.transcript.recent(),
+      atTimeLimit: (action) => {
+        this.conclude = action;
+      },
+      untestable: (reason) => untestable('declined', isOwn ? withErrorNames(reason) : reason),
+    };
+  }
+
+  #makeCluster(): Cluster {
+    const { session, client, names } = this;
+    const cluster = makeCluster(session, () => client.forgetConnections());
+    const restart: Cluster['restart'] = async (node, ...rest) => {
+      await cluster.restart(node, ...rest);
+      if (
+        client.restrictions.hasUnaskedReplicas &&
+        !(await returnLeadership(session, client, node, names.given))
+      )
+        this.#leftOut.add('the responses of the restarted broker, because another replica has taken over');
+    };
+    return { ...cluster, restart };
+  }
+
+  #record(observation: Observation): void {
+    const { passed, requirement } = observation;
+    const { caseSubject, client, execution } = this;
+    if (this.#unchecked.includes(requirement) || caseSubject.isHalted) return;
+    const isViolation =
+      !passed && this.context.enforces(requirement) && requirements[requirement].level === 'MUST';
+    caseSubject.isHalted = isViolation && execution.debugging?.haltsAt(requirement) === true;
+    client.waits.hasFailed ||= isViolation;
+    if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
+    const hurried = client.waits.wasHurried && { afterShortenedWait: true };
+    this.#observations.push(passed ? observation : { ...this.#moment, ...observation, ...hurried });
+    this.positions.push(this.transcript.position);
+  }
+}
+
+/** Topic names with the run's prefix. They stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide. */
+function topicNames({ definition, axis, prefix, session }: Execution): {
+  next: (suffix?: string) => string;
+  given: Set<string>;
+} {
+  const given = new Set<string>();
+  const mark = digest(definition.id + JSON.stringify(axis)).slice(0, 6);
+  const stem = definition.id.split('/').at(-1)!.slice(0, 120);
+  const next = (suffix?: string): string => {
+    const name = suffix === undefined ? `${prefix}${mark}-${stem}` : `${prefix}${mark}-${stem}-${suffix}`;
+    if (name === session.existingTopic?.inPlaceOf) return session.existingTopic.name;
+    given.add(name);
+    return name;
+  };
+  return { next, given };
+}
+
+/** Replaces `error 3` with `UNKNOWN_TOPIC_OR_PARTITION (3)`. An unknown code stays as it is. */
+function withErrorNames(reason: string): string {
+  return reason.replace(/\berror (-?\d+)\b/g, (whole, code: string) => {
+    const name = errorName(Number(code));
+    return name === undefined ? whole : `${name} (${code})`;
+  });
+}

@@ -1,0 +1,101 @@
+/**
+ * Wraps the subject for one case: rejects calls after the case has ended, and records which nodes the runner itself stopped.
+ *
+ * Units   `restartMs` is real milliseconds.
+ * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit cannot disturb the next one.
+ */
+import { CaseEnded, type Ending } from '../../driver/endings.ts';
+import type { Subject } from '../../driver/operations.ts';
+
+export const disturbances: readonly string[] = [
+  'node.stop',
+  'node.pause',
+  'node.isolate',
+  'link.set',
+  'disk.fail',
+  'remote.set',
+];
+
+/** The subject of one case. */
+export class CaseSubject {
+  readonly subject: Subject;
+  /** While it is set, each operation ends the case, so that the cluster stays as it is. */
+  isHalted = false;
+  #isOpen = true;
+  /** Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this moment. */
+  readonly #down: Set<number>;
+  #restartMs = 0;
+  #hasDisturbed = false;
+  #undoneStop: Ending | undefined;
+
+  /** `loss`: what another case has found out about the cluster. A case that retries would notice it only after its timeouts. */
+  constructor(subject: Subject, notStarted: readonly number[] = [], loss?: () => Ending | undefined) {
+    this.#down = new Set(notStarted);
+    const call: Subject['call'] = async (operation, args) => {
+      if (!this.#isOpen)
+        throw new CaseEnded({
+          kind: 'inconclusive',
+          cause: 'dismissed',
+          reason: 'the case has already ended',
+        });
+      if (this.isHalted) throw new CaseEnded({ kind: 'stopped' });
+      const lost = operation === 'time.advance' ? loss?.() : undefined;
+      if (lost) throw new CaseEnded(lost);
+      const node = (args as { readonly node?: number }).node;
+      const isControl = operation === 'node.stop' || operation === 'node.start';
+      if (isControl || operation === 'node.pause') this.#down.add(node!);
+      this.#hasDisturbed ||= disturbances.includes(operation);
+      const beganMs = performance.now();
+      const answer = await subject.call(operation, args);
+      if (isControl) this.#restartMs += performance.now() - beganMs;
+      if ('error' in answer && answer.error.code === 'ANSWERS_AGAIN')
+        this.#undoneStop = { kind: 'inconclusive', cause: 'not-reached', reason: answer.error.message };
+      // Also after a failed start: from now on it is the subject's fault that the node is down.
+      if (operation === 'node.start' || operation === 'node.resume') this.#down.delete(node!);
+      return answer;
+    };
+    this.subject = {
+      name: subject.name,
+      version: subject.version,
+      address: subject.address,
+      capabilities: subject.capabilities,
+      clock: subject.clock,
+      ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
+      ...(subject.stopsAllNodes && { stopsAllNodes: true }),
+      ...(subject.hasOwnControllers && { hasOwnControllers: true }),
+      ...(subject.waits && { waits: subject.waits }),
+      ...(subject.outputs && { outputs: subject.outputs }),
+      call,
+      diagnostics: () => subject.diagnostics(),
+      stop: () => subject.stop(),
+    };
+  }
+
+  /** The time that the case has spent on stopping and starting nodes. */
+  get restartMs(): number {
+    return this.#restartMs;
+  }
+
+  /** Whether the case has at any time stopped, paused or cut off a node, or made its storage fail. */
+  get hasDisturbed(): boolean {
+    return this.#hasDisturbed;
+  }
+
+  /** Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of the subject. */
+  readonly isStopped = (node: number): boolean => this.#down.has(node);
+
+  hasStoppedNode(): boolean {
+    return this.#down.size > 0;
+  }
+
+  /** The ending of a case whose checks say nothing, because something else has started a node that it had stopped. */
+  async undoneStop(): Promise<Ending | undefined> {
+    if (this.subject.clock === 'real')
+      for (const node of this.#down) await this.subject.call('node.alive', { node }).catch(() => undefined);
+    return this.#undoneStop;
+  }
+
+  close(): void {
+    this.#isOpen = false;
+  }
+}

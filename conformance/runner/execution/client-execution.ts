@@ -1,0 +1,87 @@
+/**
+ * Runs a case for clients once, with its own processes, proxy, topic and group, and keeps only the observations that the client has earned.
+ *
+ * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { CheckedId, ClientCase } from '../../client/client-case.ts';
+import type { RunningClient } from '../../client/running-client.ts';
+import { TestBed } from '../../client/test-bed.ts';
+import type { ClientSubject } from '../../driver/client-adapter.ts';
+import { isAboutData } from '../../driver/consequences.ts';
+import type { Observation } from '../../driver/expectations.ts';
+import type { Session } from '../../driver/session.ts';
+import { consequenceOfObservation } from '../judging/checks.ts';
+import type { Trace } from '../judging/verdicts.ts';
+import type { AxisValues } from '../plan.ts';
+import { type Executed, execute } from './execute.ts';
+import type { RunOptions } from './run-options.ts';
+
+const caseLimitMs = 180_000;
+
+export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale'> {
+  readonly subject: ClientSubject;
+  /** Three brokers. */
+  readonly session: Session;
+  readonly shrinks: boolean;
+}
+
+export interface ClientExecuted extends Required<Pick<Executed, 'trace' | 'scenarios'>> {
+  readonly testBed: TestBed;
+}
+
+export async function executeOnClient(
+  definition: ClientCase,
+  axis: AxisValues,
+  attempt: number,
+  { subject: library, session, seed, timeoutScale, shrinks }: ClientSetting,
+  failedBefore: ReadonlySet<string> = new Set(),
+): Promise<ClientExecuted> {
+  const testBed = new TestBed(library, session, timeoutScale);
+  const proxy = await testBed.newProxy();
+  const subject = testBed.newClient(proxy);
+  const run = async (context: CaseContext): Promise<void> => {
+    await definition.run({
+      ...(context as CaseContext<CheckedId>),
+      proxy,
+      subject,
+      testBed,
+      shrinks,
+      failedBefore,
+    });
+    if (definition.checks.length > 0 && proxy.situations.length === 0)
+      throw new Error('it does not say what the client has to receive: call proxy.on or proxy.situation');
+  };
+  const { trace, scenarios = [] } = await execute({
+    definition: { ...definition, run },
+    axis,
+    session,
+    seed,
+    prefix: attempt === 1 ? 'ktck-' : `ktck-${attempt}-`,
+    tidy: false,
+    limitMs: (definition.limitMs ?? caseLimitMs) * Math.max(1, timeoutScale),
+  });
+  await testBed.close();
+  return { trace: earned(trace, subject), testBed, scenarios };
+}
+
+export const wrongDataIn = ({ observations }: Trace): Observation[] =>
+  observations.filter((each) => !each.passed && isAboutData(consequenceOfObservation(each)));
+
+/** Of a case that was disturbed, only wrong records and offsets count. */
+export const disturbed = (trace: Trace, reason: string): Trace => ({
+  counters: trace.counters,
+  observations: wrongDataIn(trace),
+  ending: { kind: 'inconclusive', cause: 'not-reached', reason },
+});
+
+/** Nothing counts before the client has received the situations of the case, and no pass counts in a case that has ended early. */
+function earned(trace: Trace, { unreached }: RunningClient): Trace {
+  const { ending, fault, observations } = trace;
+  if (ending?.kind === 'gone' || ending?.kind === 'unexpected')
+    return disturbed(trace, `a broker behind the proxy failed: ${ending.message}`);
+  if (fault?.of === 'harness' && wrongDataIn(trace).length > 0) return disturbed(trace, fault.message);
+  const isComplete = fault === undefined && (ending === undefined || ending.kind === 'stopped');
+  if (isComplete) return unreached ? { ...trace, observations: [], ending: unreached } : trace;
+  return { ...trace, observations: observations.filter(({ passed }) => !passed) };
+}

@@ -1,0 +1,25 @@
+/** A run that has ended starts no cluster for cases that were still running. */
+import { expect, test } from 'vitest';
+import { crashingSubject } from '../../self/crashing.ts';
+import { ClusterHost } from './cluster-host.ts';
+
+test.each([true, false])('a closed host gives no new cluster (lifecycle: %s)', async (lifecycle) => {
+  const subject = crashingSubject({ lifecycle });
+  const operations: string[] = [];
+  const watched: typeof subject = {
+    ...subject,
+    call: async (operation, args) => {
+      operations.push(operation);
+      return await subject.call(operation, args);
+    },
+  };
+  const host = new ClusterHost(watched, {
+    timeoutScale: 1,
+    claims: { profiles: ['protocol'], release: '4.3.1' },
+  });
+  await host.start({});
+  host.close();
+  operations.length = 0;
+  expect(await host.replace()).toBe('The run has ended.');
+  expect(operations).toEqual([]);
+});

@@ -1,0 +1,244 @@
+/**
+ * One subject and the cluster that it runs at the moment. A run has several of them where the subject can hold several clusters.
+ *
+ * Shape   `start` replaces the cluster by a fresh one; `session` is the cluster as the cases see it.
+ * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
+ */
+
+import { deadlinesOf } from '../../driver/deadlines.ts';
+import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
+import { AdapterFault } from '../../driver/library/subject.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import { perform } from '../../driver/perform.ts';
+import {
+  answersMetadata,
+  measureRoundTrip,
+  openSession,
+  outage,
+  type Session,
+} from '../../driver/session.ts';
+import { stallAt } from '../../driver/stalls.ts';
+import { ClusterWatch } from '../../timeline/cluster-watch.ts';
+import type { Claims } from '../claims.ts';
+import { CaseSubject } from './case-subject.ts';
+import { withControllerFirst } from './controller-first.ts';
+import type { VersionProbe } from './version-probe.ts';
+
+type Config = Readonly<Record<string, string>>;
+
+/** How long a subject that the runner cannot start may take to come back by itself, in steps. */
+const [returnMs, returnStepMs] = [10_000, 500];
+
+interface HostOptions {
+  readonly timeoutScale: number;
+  readonly claims: Claims;
+  readonly probe?: VersionProbe | undefined;
+}
+
+/** A subject with at most one running cluster. */
+export class ClusterHost {
+  readonly subject: Subject;
+  readonly watch: ClusterWatch;
+  /** The ending of the first case that has found this cluster crashed or no longer serving. */
+  loss: Ending | undefined;
+  /** The number of topics that cases could not delete on this cluster. */
+  leftovers = 0;
+  /** See `Session.answered`. */
+  readonly answered = new Set<string>();
+  readonly #options: HostOptions;
+  #session: Session | undefined;
+  #config: Config = {};
+  #brokers = 1;
+  #controllers: number | undefined;
+  #isSecured = false;
+  #isUnused = false;
+  #isClosed = false;
+  #hasStarted = false;
+  #hasServed: boolean | undefined;
+
+  constructor(subject: Subject, options: HostOptions) {
+    this.watch = new ClusterWatch(subject);
+    this.subject = this.watch.subject;
+    this.#options = options;
+  }
+
+  get session(): Session {
+    if (!this.#session) throw new SubjectUnavailable(`${this.subject.name} runs no cluster.`);
+    return this.#session;
+  }
+
+  /** Whether the cluster of this session, or else any cluster, runs now. */
+  runs(session?: Session): boolean {
+    return this.#session !== undefined && this.#session === (session ?? this.#session);
+  }
+
+  /** Whether topics outlive the cluster, so that cases must delete theirs. */
+  get keepsTopics(): boolean {
+    return this.subject.keepsTopics ?? !this.subject.capabilities.has('lifecycle');
+  }
+
+  /** Whether it has ever started a cluster. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** Starts a fresh cluster and returns its round trip in milliseconds. */
+  async start(config: Config, brokers = 1, wanted?: number, secured = false): Promise<number> {
+    const { timeoutScale, claims } = this.#options;
+    const { clock } = this.subject;
+    if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
+    await this.stop();
+    this.loss = undefined;
+    this.leftovers = 0;
+    this.answered.clear();
+    this.#config = config;
+    this.#brokers = brokers;
+    this.#controllers = wanted;
+    this.#isSecured = secured;
+    try {
+      const { nodes, controller, zookeeper, ...others } = await perform(this.subject, 'cluster.start', {
+        config: { ...config },
+        ...(brokers === 1 ? {} : { nodes: brokers }),
+        ...(wanted === undefined ? {} : { controllers: wanted }),
+        ...(secured && { secured }),
+      });
+      const first = await openSession(
+        this.subject,
+        nodes,
+        deadlinesOf(clock, timeoutScale, 0),
+        claims.release,
+        this.#options.probe?.unserved,
+      );
+      const roundTripMs = await measureRoundTrip(this.subject, nodes[0]!.id);
+      const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
+      const controllers = others.controllers ?? (controller === undefined ? [] : [controller]);
+      const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines };
+      // A further request would change what happens in a simulation with the same seed.
+      const isWatched = clock === 'real' && !secured;
+      if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
+      this.#session = await withControllerFirst(
+        isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
+      );
+      this.#isUnused = true;
+      this.#hasStarted = true;
+      return roundTripMs;
+    } catch (error) {
+      if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
+      if (error instanceof AdapterFault || error instanceof CaseEnded)
+        throw new SubjectUnavailable(error.message);
+      throw error;
+    }
+  }
+
+  /** Lets the probe find the versions that work. A simulated cluster is replaced, so that a seed always gives a case the same events. */
+  async probeVersions(): Promise<void> {
+    const { probe } = this.#options;
+    if (!probe || probe.isDone) return;
+    await probe.runOn(this.session);
+    if (probe.loss ? !this.subject.capabilities.has('lifecycle') : this.subject.clock === 'real') return;
+    await this.discard();
+    await this.start(this.#config, this.#brokers);
+  }
+
+  /** Makes sure that an unused cluster of this configuration runs; returns the reason where it does not start. */
+  async prepare(
+    config: Config,
+    brokers = 1,
+    controllers?: number,
+    secured = false,
+  ): Promise<string | undefined> {
+    const isSame =
+      secured === this.#isSecured &&
+      brokers === this.#brokers &&
+      controllers === this.#controllers &&
+      JSON.stringify(config) === JSON.stringify(this.#config);
+    const isReady = this.#isUnused && isSame;
+    this.#isUnused = false;
+    return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
+  }
+
+  /** Undoes what cases have done to the nodes: by a new cluster, unless the subject reuses it. Returns the reason where that fails. */
+  async renew(): Promise<string | undefined> {
+    return await this.#attempt(this.#config, this.#brokers, this.#controllers);
+  }
+
+  /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */
+  async replace(): Promise<string | undefined> {
+    const isSameCluster = !this.subject.capabilities.has('lifecycle');
+    const request = isSameCluster && this.loss?.kind === 'gone' ? this.loss.stalledAt : undefined;
+    const why = await this.#restart();
+    const session = this.#session;
+    return why ?? (session && (await (request ? stallAt(session, request) : outage(session))));
+  }
+
+  /** The next cluster is a new one, also if the subject reuses its clusters. */
+  async discard(): Promise<void> {
+    if (this.#hasStarted && this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
+  }
+
+  /** A subject that somebody else runs is given time to come back. */
+  async #restart(): Promise<string | undefined> {
+    await this.discard();
+    let why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
+    if (this.subject.capabilities.has('lifecycle')) return why;
+    for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < returnMs; waitedMs += returnStepMs) {
+      await this.subject.call('time.advance', { ms: returnStepMs });
+      why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
+    }
+    return why;
+  }
+
+  /** From now on no cluster starts: cases that were running when the run was interrupted would ask for another one. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** A subject that reuses its cluster keeps it running until the subject itself stops. */
+  async stop(): Promise<void> {
+    if (!this.#session) return;
+    this.#session = undefined;
+    this.#isUnused = false;
+    if (!this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
+  }
+
+  #mayReturn(why: string | undefined): boolean {
+    return why !== undefined && !this.#isClosed;
+  }
+
+  async #attempt(
+    config: Config,
+    brokers: number,
+    controllers: number | undefined,
+    secured = this.#isSecured,
+  ): Promise<string | undefined> {
+    try {
+      await this.start(config, brokers, controllers, secured);
+      this.#isUnused = false;
+      return undefined;
+    } catch (error) {
+      if (error instanceof SubjectUnavailable) return error.message;
+      throw error;
+    }
+  }
+}
+
+/** Starts a cluster for something that is no case; its session knows which nodes were stopped by order. */
+export async function startCluster(
+  subject: Subject,
+  { config, brokers, release, timeoutScale = 1, probe }: ClusterRequest,
+): Promise<Session> {
+  const host = new ClusterHost(subject, { timeoutScale, probe, claims: { profiles: ['protocol'], release } });
+  await host.start(config, brokers);
+  await host.probeVersions();
+  const watched = new CaseSubject(subject);
+  const nodes = host.session.nodes.toSorted((one, other) => one.id - other.id);
+  return { ...host.session, nodes, subject: watched.subject, isStopped: watched.isStopped };
+}
+
+export interface ClusterRequest {
+  readonly config: Config;
+  readonly brokers: number;
+  readonly release: string;
+  readonly timeoutScale?: number | undefined;
+  readonly probe?: VersionProbe | undefined;
+}

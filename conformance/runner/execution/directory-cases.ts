@@ -1,0 +1,148 @@
+/**
+ * Verdicts on a data directory, one for each requirement: the findings of the inspector in the form of a report.
+ *
+ * Shape   a requirement is checked if the directory has a file that it is about. An error is a violation, a warning a `warn`; notes are
+ *         ordinary states and do not count.
+ */
+
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseFacts } from '../../case.ts';
+import type { Inspection } from '../../inspect/check-directory.ts';
+import type { Finding } from '../../inspect/finding.ts';
+import { isEnforced } from '../claims.ts';
+import { caseResult, type RunFacts } from '../judging/case-result.ts';
+import { specUrlOf } from '../judging/checks.ts';
+import type { Judgement } from '../judging/verdicts.ts';
+import { mechanismOfRequirement } from '../mechanisms.ts';
+import type { CaseResult, CheckResult, Evidence } from '../result.ts';
+
+const log = /\.log$/;
+const snapshot = /(^|\/)\d{20}-\d{10}\.checkpoint$/;
+const meta = /(^|\/)meta\.properties$/;
+
+/** The requirements that the inspector can confirm, with the files that show them. */
+const subjects: Partial<Record<RequirementId, RegExp>> = {
+  'BAT-001': log,
+  'BAT-003': log,
+  'BAT-005': log,
+  'BAT-006': log,
+  'BAT-012': /(^|\/)__(consumer_offsets|transaction_state|cluster_metadata)-\d+\/\d+\.log$/,
+  'BAT-013': /(^|\/)(bootstrap|\d{20}-\d{10})\.checkpoint$/,
+  'CKP-001': /-checkpoint$/,
+  'CKP-004': /(recovery-point|replication)-offset-checkpoint$/,
+  'CKP-006': /leader-epoch-checkpoint$/,
+  'CKP-010': /(^|\/)quorum-state$/,
+  'DIR-006': meta,
+  'IDM-007': /\.snapshot$/,
+  'IDX-001': /\.index$/,
+  'IDX-003': /\.timeindex$/,
+  'LOG-001': log,
+  'LOG-002': log,
+  'LOG-003': /partition\.metadata$/,
+  'LOG-006': log,
+  'LOG-007': /\.(time)?index$/,
+  'MARK-016': /\.txnindex$/,
+  'MARK-017': /\.snapshot$/,
+  'RCV-010': meta,
+  'SNP-001': snapshot,
+  'SNP-002': snapshot,
+  'TIR-048': /(^|\/)__remote_log_metadata-\d+\/\d+\.log$/,
+  'TIR-050': /(^|\/)\d{20}-[\w-]{22}\.log$/,
+};
+
+/** A requirement as a case that can be selected. */
+export interface DirectoryCase extends CaseFacts {
+  readonly requirement: RequirementId;
+}
+
+/** The requirements that can be confirmed, and those with an error or a warning. */
+export function directoryCases({ findings }: Pick<Inspection, 'findings'>): DirectoryCase[] {
+  const found = findings.filter(counts).map(({ requirement }) => requirement);
+  const ids = [...new Set([...(Object.keys(subjects) as RequirementId[]), ...found])].sort();
+  return ids.map((requirement) => ({
+    id: `${mechanismOfRequirement(requirement)}/directory-${requirement.toLowerCase()}`,
+    why: requirements[requirement].title,
+    checks: [requirement],
+    requirement,
+    run: async () => undefined,
+  }));
+}
+
+const counts = ({ severity }: Finding): boolean => severity !== 'note';
+
+/** The inspected directory and how it is reported. */
+export interface Inspected {
+  readonly inspection: Inspection;
+  /** Paths of all files in it. */
+  readonly files: readonly string[];
+  readonly run: RunFacts;
+  /** Stores the bytes around a finding. */
+  readonly evidence: (finding: Finding) => Evidence | undefined;
+}
+
+const shownFindings = 20;
+
+/** The verdict on one requirement. */
+export function directoryResult(definition: DirectoryCase, inspected: Inspected): CaseResult {
+  const { inspection, run, evidence } = inspected;
+  const mine = inspection.findings.filter(
+    (each) => each.requirement === definition.requirement && counts(each),
+  );
+  const judgement = judgementOf(definition, mine, inspected);
+  const shown = mine.slice(0, shownFindings).flatMap((finding) => evidence(finding) ?? []);
+  const timing = { startedAt: 0, durationMs: 0, attempt: 1 };
+  const known = { definition, axis: {}, judgement, evidence: shown, timing, counters: {}, run };
+  return { ...caseResult(known), surface: 'disk' };
+}
+
+function judgementOf(
+  { id, requirement }: DirectoryCase,
+  findings: readonly Finding[],
+  { files, run }: Inspected,
+): Judgement {
+  const environment = { attribution: 'environment', checks: [] } as const;
+  const enforced = isEnforced(requirements[requirement], run.claims);
+  if (!enforced && findings.length === 0) {
+    const reason = `${requirement} does not apply to release ${run.claims.release} with these profiles`;
+    return { ...environment, verdict: 'inapplicable', reason };
+  }
+  const pattern = subjects[requirement];
+  const examined = pattern === undefined ? 0 : files.filter((file) => pattern.test(file)).length;
+  if (findings.length === 0 && examined === 0) {
+    const reason = `the directory has no file that ${requirement} is about`;
+    return { ...environment, verdict: 'inapplicable', reason };
+  }
+  const specUrl = specUrlOf(requirement);
+  if (findings.length === 0) {
+    const message = `no finding in ${examined} ${examined === 1 ? 'file' : 'files'}`;
+    const check = {
+      checkId: `${id}#1`,
+      req: requirement,
+      verdict: 'pass',
+      diag: 'held',
+      message,
+      specUrl,
+    } as const;
+    return { verdict: 'pass', attribution: 'subject', checks: [check] };
+  }
+  const isError = findings.some(({ severity }) => severity === 'error');
+  const verdict = !enforced ? 'inapplicable' : isError ? 'fail' : 'warn';
+  const checks = findings.slice(0, shownFindings).map((finding, nth): CheckResult => {
+    const { severity, file, message, expected, actual } = finding;
+    return {
+      checkId: `${id}#${nth + 1}`,
+      req: requirement,
+      verdict: !enforced ? 'inapplicable' : severity === 'error' ? 'fail' : 'warn',
+      diag: 'inspection',
+      message: `${file === '' ? 'the directory' : file}${placeOf(finding)}: ${message}`,
+      ...(expected === undefined ? {} : { expected }),
+      ...(actual === undefined ? {} : { actual }),
+      path: file,
+      specUrl,
+    };
+  });
+  return { verdict, attribution: 'subject', checks };
+}
+
+const placeOf = ({ start, end }: Finding): string =>
+  start === undefined ? '' : ` (bytes ${start} to ${end})`;

@@ -1,0 +1,147 @@
+/** Runs a case once, with one combination of axis values, collects its observations and circumstances, and cleans up. */
+import { deleteTopics } from '../../driver/delete-topics.ts';
+import type { KafkaClient } from '../../driver/kafka-client.ts';
+import { describeTopics } from '../../driver/leaders.ts';
+import { type Learnt, Preconditions } from '../../driver/preconditions.ts';
+import { removeSecurityChanges } from '../../driver/remove-security-changes.ts';
+import type { Session } from '../../driver/session.ts';
+import type { Transcript, TranscriptFrame } from '../../driver/transcript.ts';
+import type { EndedWait } from '../../driver/waits.ts';
+import { applyExcuses } from '../judging/excuses.ts';
+import type { Trace } from '../judging/verdicts.ts';
+import { crashEnding, outcomeOf } from './case-outcome.ts';
+import { CaseRun, type Execution } from './case-run.ts';
+import { circumstancesOf } from './circumstances.ts';
+
+/** The observations and the transcript of one execution. */
+export interface Executed {
+  readonly trace: Trace;
+  /** The position in the transcript at which each observation was made, in the order of `trace.observations`. */
+  readonly positions: readonly number[];
+  /** The position at which the case ended; later frames delete its topics. */
+  readonly endPosition: number;
+  readonly frames: readonly TranscriptFrame[];
+  readonly transcript: Transcript;
+  readonly leftovers: readonly string[];
+  readonly waits?: readonly EndedWait[];
+  /** A wait was shortened, and the case must run again. */
+  readonly needsFullWaits?: boolean;
+  /** For each failure the steps that lead to it. */
+  readonly scenarios?: readonly { readonly model: string }[];
+}
+
+/** Runs the case, and again if it has found another way to set up its topics (driver/preconditions.ts). Never throws. */
+export async function execute(execution: Execution): Promise<Executed> {
+  const { session } = execution;
+  const leftovers: string[] = [];
+  let next = execution;
+  let known: Learnt | undefined;
+  // Each new start has learnt something or has its roles, so there are few.
+  for (;;) {
+    const preconditions = new Preconditions(session.learnt, known);
+    const executed = await executeOnce(next, preconditions);
+    leftovers.push(...executed.leftovers);
+    if (!preconditions.again) return { ...executed, leftovers };
+    const { roles } = preconditions.again;
+    const nodes = roles?.nodes.map((id) => session.nodes.find((node) => node.id === id)!) ?? session.nodes;
+    next = {
+      ...next,
+      session: { ...session, nodes, roles },
+      prefix: roles ? next.prefix : `${next.prefix}b-`,
+    };
+    known = preconditions.learnt;
+  }
+}
+
+async function executeOnce(execution: Execution, preconditions: Preconditions): Promise<Executed> {
+  const run = new CaseRun(execution, preconditions);
+  const { caseSubject, client, transcript, session } = run;
+  const seen = await observe(run);
+  const endPosition = transcript.position;
+  const circumstances = await circumstancesOf(run, seen);
+  const trace = applyExcuses(seen, circumstances);
+  const excuses = circumstances.map(({ excuse }) => excuse);
+  if (!mayStartAgain(run, trace)) preconditions.again = undefined;
+  if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
+  if (!preconditions.again) await handOver(run, trace);
+  const mayBeDown = excuses.includes('outage') || (execution.cutOff?.isDue && caseSubject.hasDisturbed);
+  const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
+  return {
+    trace,
+    positions: run.positions,
+    endPosition,
+    frames: transcript.frames,
+    transcript,
+    leftovers: await cleanUp(run, execution.tidy && !caseSubject.isHalted && !isDiscarded),
+    scenarios: run.scenarios,
+    waits: client.waits.ended,
+    needsFullWaits: excuses.includes('shortened-wait'),
+  };
+}
+
+async function observe(run: CaseRun): Promise<Trace> {
+  const { definition } = run.execution;
+  const { waits } = run.client;
+  // A case that is not an async function may throw at once.
+  const start = async (): Promise<void> => await definition.run(run.context);
+  const outcome = await outcomeOf(start(), run, () => run.conclude());
+  if (outcome.ending?.kind === 'unexpected' && outcome.ending.requirement)
+    waits.noteCheck(outcome.ending.requirement, false);
+  const seen = { ...run.trace, ...outcome };
+  if (outcome.fault || (outcome.ending && outcome.ending.kind !== 'stopped')) return seen;
+  if (seen.observations.every(({ passed }) => passed))
+    return waits.unchecked ? { ...seen, ending: waits.unchecked } : seen;
+  // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
+  const crash = definition.destructive ? undefined : await crashEnding(run);
+  return crash ? { ...seen, ending: crash } : seen;
+}
+
+/** A case that has exceeded its time limit is still running, and must not disturb the cluster meanwhile. */
+async function handOver({ execution, caseSubject, names, client }: CaseRun, trace: Trace): Promise<void> {
+  caseSubject.isHalted = true;
+  if (await execution.debugging?.isHeldAfter(execution, trace)) return;
+  await execution.afterCase?.(trace, names.given, client.preconditions.unmetSettings);
+  caseSubject.isHalted = false;
+}
+
+/** A new start must hide no failure, and needs a whole cluster. */
+function mayStartAgain({ caseSubject, session }: CaseRun, { observations }: Trace): boolean {
+  const mayBeCut = caseSubject.hasDisturbed && session.nodes.length > 1;
+  return (
+    !caseSubject.hasStoppedNode() && !mayBeCut && observations.every((each) => each.passed || each.excusedBy)
+  );
+}
+
+/** Returns the topics that could not be deleted. */
+async function cleanUp(
+  { session, client, names, caseSubject }: CaseRun,
+  deletesTopics: boolean,
+): Promise<string[]> {
+  await removeSecurityChanges(session, client).catch(() => undefined);
+  const leftovers = deletesTopics ? await tidyUp(session, client, names.given) : [];
+  await client.dispose().catch(() => undefined);
+  caseSubject.close();
+  return leftovers;
+}
+
+/**
+ * Deletes the topics of the case over new connections, and returns those that are still there. Some of the names are those of groups, or of
+ * topics that were refused. Where Metadata does not tell, the topics count that the client has created.
+ */
+export async function tidyUp(
+  session: Session,
+  client: KafkaClient,
+  names: ReadonlySet<string>,
+): Promise<string[]> {
+  if (names.size === 0) return [];
+  let left = [...names];
+  try {
+    client.forgetConnections();
+    left = await deleteTopics(session, client, left);
+    if (left.length === 0) return [];
+    const listed = new Set((await describeTopics(session, client, null)).map(({ name }) => name));
+    return left.filter((name) => listed.has(name));
+  } catch {
+    return left.filter((name) => client.hasCreated(name));
+  }
+}

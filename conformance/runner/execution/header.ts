@@ -1,0 +1,98 @@
+/** Builds the header of a report: versions of runner and cases, the subject, the environment and the options of the run. */
+import { arch, cpus, platform } from 'node:os';
+import { requirements } from '../../../spec/requirements/index.ts';
+import { ownRequirements } from '../../../spec/requirements/own.ts';
+import type { CaseFacts } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import type { Session } from '../../driver/session.ts';
+import { canonical } from '../canonical.ts';
+import type { Claims } from '../claims.ts';
+import { caseDigest } from '../judging/case-result.ts';
+import type { Header } from '../result.ts';
+
+/** The options of the command line. */
+export interface Invocation {
+  readonly argv: readonly string[];
+  readonly out?: string;
+  readonly seed: number;
+  readonly shard?: string;
+  readonly shardPlan?: string;
+  readonly jobs: number;
+  readonly select: readonly string[];
+  readonly skip: readonly string[];
+  readonly timeoutScale: number;
+}
+
+/** Version and commit of ktck. */
+export interface ToolFacts {
+  readonly version: string;
+  readonly commit: string;
+}
+
+/** What a header says about a subject. */
+export interface SubjectFacts {
+  readonly name: string;
+  readonly version: string;
+  readonly address: string;
+  readonly kind: string;
+  readonly capabilities: readonly string[];
+  readonly apiVersions?: Readonly<Record<string, string>>;
+  readonly measuredRttMs?: number;
+}
+
+/** The facts about a broker, from the session of its first cluster. */
+export function brokerFacts({ subject, advertised }: Session, measuredRttMs: number): SubjectFacts {
+  const { name, version, address, capabilities } = subject;
+  return {
+    name,
+    version,
+    address,
+    kind: capabilities.has('lifecycle') ? 'started' : 'attached',
+    capabilities: [...capabilities],
+    apiVersions: Object.fromEntries([...advertised].map(([api, { min, max }]) => [api, `${min}-${max}`])),
+    measuredRttMs,
+  };
+}
+
+/** The cases and requirements as they are now. */
+export const suiteFacts = (
+  suite: readonly CaseFacts[],
+  release: string,
+  version: string,
+): Header['suite'] => ({
+  version,
+  revision: release,
+  requirementSetDigest: digest(canonical(requirements)),
+  casesDigest: digest(suite.map((definition) => caseDigest(definition)).join('\n')),
+  ...(ownRequirements() && { ownRequirements: ownRequirements()! }),
+});
+
+/** Builds the header of a report. */
+export function headerOf(
+  subject: SubjectFacts,
+  suite: readonly CaseFacts[],
+  claims: Claims,
+  invocation: Invocation,
+  tool: ToolFacts,
+): Header {
+  const { apiVersions = {}, measuredRttMs = 0 } = subject;
+  const startedAt = new Date().toISOString();
+  return {
+    schemaVersion: 1,
+    runId: digest(`${startedAt}${process.pid}${subject.address}`).slice(0, 16),
+    startedAt,
+    tool: { name: 'ktck', ...tool, node: process.version },
+    suite: suiteFacts(suite, claims.release, tool.version),
+    subject: {
+      name: subject.name,
+      version: subject.version,
+      kind: subject.kind,
+      address: subject.address,
+      claims: { ...claims, capabilities: [...subject.capabilities].sort() },
+      identity: { apiVersionsDigest: digest(canonical(apiVersions)), apiVersions },
+    },
+    environment: { os: platform(), arch: arch(), cpus: cpus().length, ci: Boolean(process.env.CI) },
+    invocation: { ...invocation, measuredRttMs: Math.round(measuredRttMs * 1000) / 1000 },
+    redactions: [],
+  };
+}

@@ -1,0 +1,176 @@
+/**
+ * Judges a case again from the record in its evidence, with the case as it is today.
+ *
+ * Shape   a new result, or the reason why there can be none.
+ */
+
+import type { CaseDefinition } from '../../../case.ts';
+import { rememberDefaults } from '../../../driver/defaults.ts';
+import { besideCrash, decide, hasFailed, isGone, isVoid } from '../../judging/attempts.ts';
+import { caseResult } from '../../judging/case-result.ts';
+import { isViolation } from '../../judging/checks.ts';
+import { isOfChecker, withDataChecks } from '../../judging/data-checks.ts';
+import type { AxisValues } from '../../plan.ts';
+import type { CaseResult, Evidence, Header } from '../../result.ts';
+import { evidenceOf, type FrameStore } from '../evidence.ts';
+import { type Executed, execute } from '../execute.ts';
+import type { JudgedRun } from '../run-options.ts';
+import { isOfTimeline } from '../timeline-evidence.ts';
+import { judgeExecution, type OpenReference } from '../unusable-answers.ts';
+import { BadHistory, Replay } from './replay.ts';
+
+/** What is known of the recorded run. */
+export interface RecordedCase {
+  readonly result: CaseResult;
+  readonly header: Header;
+  /** The stored bytes, by their path. */
+  readonly frames: ReadonlyMap<string, Uint8Array>;
+}
+
+/** A record is played at once, so only a case that waits for an answer that never came takes this long. */
+const limitMs = 5_000;
+
+/** Judges each attempt of the case that has a record, stores its evidence anew, and decides between them again. */
+export const recheck: typeof recheckAttempt = async (recorded, ...rest) => {
+  const shown = await recheckAttempt(recorded, ...rest);
+  if (typeof shown === 'string') return shown;
+  const { reason: _reason, ending: _ending, exchange: _exchange, knownFault: _fault, ...facts } = shown;
+  const attempts = [withBlameOf(recorded.result, shown)];
+  for (const attempt of recorded.result.otherAttempts ?? []) {
+    const result = { ...facts, ...attempt };
+    // Only the run knew why it ended a case.
+    const again = isVoid(result) ? result : await recheckAttempt({ ...recorded, result }, ...rest);
+    attempts.push(typeof again === 'string' ? result : withBlameOf(result, again));
+  }
+  const { readBack } = recorded.result;
+  return { ...decide(attempts.sort((a, b) => a.attempt - b.attempt)), ...(readBack && { readBack }) };
+};
+
+/** The record of one case does not show which case has ended the subject. */
+function withBlameOf({ ending }: CaseResult, again: CaseResult): CaseResult {
+  if (ending === undefined || !isGone(again)) return again;
+  return ending.cause === 'neighbour' ? besideCrash(again) : { ...again, ending };
+}
+
+async function recheckAttempt(
+  { result, header: ofRun, frames }: RecordedCase,
+  definition: CaseDefinition | undefined,
+  store: FrameStore,
+  openReference?: OpenReference,
+): Promise<CaseResult | string> {
+  const header = headerOfCase(ofRun, result);
+  if (definition === undefined) return 'this version of ktck has no such case';
+  if (result.surface !== 'wire') return 'only cases on brokers can be re-evaluated';
+  const evidence = result.evidence.find(({ kind }) => kind === 'history');
+  if (evidence === undefined) return hasRun(result) ? 'the report has no record of them' : 'they did not run';
+  const history = frames.get(evidence.path);
+  if (history === undefined) return 'a file of the evidence is missing';
+  try {
+    // Only one case of a cluster asks for the defaults of its topics; the record does not say which.
+    const known = await replayed({ result, header }, definition, history, true);
+    const { replay, executed } =
+      known.replay.missing === undefined
+        ? known
+        : await replayed({ result, header }, definition, history, false);
+    if (replay.missing !== undefined) return 'the case now sends something else';
+    const { claims } = header.subject;
+    const judged = {
+      definition,
+      axis: inOrder(result.axes, definition),
+      claims,
+      seed: header.invocation.seed,
+    };
+    const judgement = await judgeExecution(judged, executed, openReference);
+    // The record ends with the case, so the checks of the final read stay as they are.
+    const ofData = result.checks.filter(isOfChecker);
+    const own = resultOf({ result, header }, definition, { executed, judgement }, [
+      ...evidenceOf(executed, judgement, store, false),
+      // The record has neither times nor output.
+      ...(judgement.verdict === result.verdict || ofData.some(isViolation)
+        ? result.evidence.filter(isOfTimeline)
+        : []),
+      evidence,
+    ]);
+    if (result.ending?.cause === 'not-read' && !hasFailed(own)) return result;
+    const again = withDataChecks(own, ofData);
+    return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
+  } catch (error) {
+    if (error instanceof BadHistory) return 'the record cannot be read';
+    throw error;
+  }
+}
+
+function headerOfCase(header: RecordedCase['header'], { testedAs }: CaseResult): RecordedCase['header'] {
+  if (testedAs === undefined) return header;
+  const { address, release, mode } = testedAs;
+  const { subject } = header;
+  return { ...header, subject: { ...subject, address, claims: { ...subject.claims, release, mode } } };
+}
+
+type Recorded = Pick<RecordedCase, 'result' | 'header'>;
+
+async function replayed(
+  { result, header }: Recorded,
+  definition: CaseDefinition,
+  history: Uint8Array,
+  knowsDefaults: boolean,
+): Promise<{ replay: Replay; executed: Executed }> {
+  const replay = new Replay(history);
+  const { prefix, defaults } = replay.facts;
+  const session = replay.session(header.subject, header.subject.claims.release);
+  if (knowsDefaults && defaults) rememberDefaults(session, defaults);
+  const { seed } = header.invocation;
+  const axis = inOrder(result.axes, definition);
+  const { claims } = header.subject;
+  return {
+    replay,
+    executed: await execute({ definition, axis, session, seed, claims, prefix, tidy: false, limitMs }),
+  };
+}
+
+function resultOf(
+  { result, header }: Recorded,
+  definition: CaseDefinition,
+  { executed, judgement }: Pick<JudgedRun, 'executed' | 'judgement'>,
+  evidence: readonly Evidence[],
+): CaseResult {
+  const { subject, invocation } = header;
+  const { claims } = subject;
+  const { startedAt, durationMs, attempt } = result;
+  const known = result.knownFault && { knownAs: `apache-kafka@${subject.version}` };
+  return caseResult({
+    definition,
+    axis: inOrder(result.axes, definition),
+    judgement,
+    evidence,
+    timing: { startedAt, durationMs, attempt },
+    counters: executed.trace.counters,
+    leftOut: executed.trace.leftOut,
+    run: { subject: { ...subject, ...known }, seed: invocation.seed, claims },
+  });
+}
+
+/** Reports sort the axes; names of topics and random numbers come from their order in the case. */
+const inOrder = (axes: AxisValues, definition: CaseDefinition): AxisValues =>
+  Object.fromEntries(
+    Object.keys({ ...definition.axes, ...definition.optionalAxes }).flatMap((name) =>
+      name in axes ? [[name, axes[name]!]] : [],
+    ),
+  );
+
+const hasRun = ({ verdict, checks }: CaseResult): boolean =>
+  checks.length > 0 || (verdict !== 'untestable' && verdict !== 'inapplicable');
+
+/** The result of a case that cannot be judged again. */
+export function notRechecked(result: CaseResult, reason: string): CaseResult {
+  if (!hasRun(result)) return result;
+  const {
+    baselineRow: _row,
+    knownFault: _fault,
+    claimedNotExercised: _claimed,
+    ending: _ending,
+    ...rest
+  } = result;
+  const text = `it cannot be judged from the stored evidence: ${reason}`;
+  return { ...rest, verdict: 'untestable', attribution: 'environment', checks: [], reason: text };
+}

@@ -1,0 +1,136 @@
+/**
+ * Records everything that a case asks of its subject and gets back, so that it can be judged again without the subject.
+ *
+ * Shape   a line with the session, then one for each operation, as JSON; stored compressed.
+ * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept. Nor is the record of a case that has
+ *         sent or received a credential.
+ */
+import { gzipSync } from 'node:zlib';
+import { apisWithCredentials } from '../../../driver/credentials.ts';
+import { foundDefaults } from '../../../driver/defaults.ts';
+import type { Answer, ListenerChoice, OperationName, Subject } from '../../../driver/operations.ts';
+import { fromBase64 } from '../../../driver/perform.ts';
+import { apiNameOf } from '../../../driver/ranges.ts';
+import { bytesWithoutSecrets } from '../../../driver/secrets.ts';
+import type { Session } from '../../../driver/session.ts';
+
+const mostCharacters = 8 * 1024 * 1024;
+
+/** What a replay makes anew; the rest of a session is data. */
+const made = ['subject', 'advertised', 'common', 'deadlines', 'isStopped', 'release'] as const;
+type SessionData = Omit<Session, (typeof made)[number]>;
+
+/** The facts of the session that a case sees. */
+export interface RecordedSession {
+  readonly cluster: SessionData;
+  readonly advertised: readonly (readonly [string, { readonly min: number; readonly max: number }])[];
+  readonly capabilities: readonly string[];
+  readonly clock: Subject['clock'];
+  readonly waits?: Subject['waits'];
+  /** The configurations that topics of the cases need on this cluster, if any case has asked for them. */
+  readonly defaults?: Readonly<Record<string, string>> | undefined;
+  /** The prefix of the case's topics, and whether it deletes them. */
+  readonly prefix: string;
+  readonly tidy: boolean;
+}
+
+/** One operation. `done` is its place in the order of the answers; absent if none came before the case ended. */
+export interface RecordedCall {
+  readonly operation: OperationName;
+  readonly args: object;
+  answer?: Answer<OperationName>;
+  /** The adapter failed in place of an answer. */
+  fault?: string;
+  done?: number;
+}
+
+/** Records the operations of one case. */
+export class Recorder {
+  readonly session: Session;
+  readonly #facts: RecordedSession;
+  readonly #calls: RecordedCall[] = [];
+  #answers = 0;
+  #characters = 0;
+
+  constructor(session: Session, naming: Pick<RecordedSession, 'prefix' | 'tidy'>) {
+    const { subject, advertised } = session;
+    const { capabilities, clock, waits = {} } = subject;
+    this.#facts = {
+      cluster: { ...dataOf(session), learnt: { ...session.learnt } },
+      advertised: [...advertised],
+      capabilities: [...capabilities],
+      clock,
+      waits,
+      ...naming,
+    };
+    const call: Subject['call'] = async (operation, args) => {
+      const entry: RecordedCall = { operation, args };
+      this.#keep(entry, args);
+      try {
+        const answer = await subject.call(operation, args);
+        entry.answer = answer as Answer<OperationName>;
+        this.#characters += sizeOf(answer);
+        return answer;
+      } catch (error) {
+        entry.fault = (error as Error).message;
+        throw error;
+      } finally {
+        entry.done = this.#answers++;
+      }
+    };
+    const { name, version, address } = subject;
+    this.session = {
+      ...session,
+      subject: {
+        name,
+        version,
+        address,
+        capabilities,
+        clock,
+        waits,
+        call,
+        diagnostics: () => subject.diagnostics(),
+        stop: async () => await subject.stop(),
+      },
+    };
+  }
+
+  /** The compressed record, or nothing if the case exchanged too much, or a credential. */
+  history(): Uint8Array | undefined {
+    if (this.#characters > mostCharacters || this.#calls.some(hasCredential)) return undefined;
+    const facts = { ...this.#facts, defaults: foundDefaults(this.session) };
+    const lines = [facts, ...this.#calls].map((line) =>
+      JSON.stringify(line, (key, value) => (key === 'password' ? '' : value)),
+    );
+    return gzipSync(lines.join('\n'));
+  }
+
+  #keep(entry: RecordedCall, args: object): void {
+    this.#characters += sizeOf(args);
+    if (this.#characters > mostCharacters) this.#calls.length = 0;
+    else this.#calls.push(entry);
+  }
+}
+
+function hasCredential({ operation, args, answer }: RecordedCall): boolean {
+  const { bytes, listener } = args as { bytes?: string; listener?: ListenerChoice };
+  if (operation === 'wire.open') return listener?.protocol.startsWith('SASL') ?? false;
+  const ok = answer && 'ok' in answer ? answer.ok : {};
+  const data = fromBase64(
+    bytes ?? ('frame' in ok ? String(ok.frame) : 'bytes' in ok ? String(ok.bytes) : ''),
+  );
+  const api = operation === 'wire.send' && data[4] === 0 ? apiNameOf(data[5] ?? 0) : undefined;
+  return apisWithCredentials.has(api ?? '') || bytesWithoutSecrets(data) !== data;
+}
+
+const dataOf = (session: Session): SessionData =>
+  Object.fromEntries(
+    Object.entries(session).filter(([name]) => !(made as readonly string[]).includes(name)),
+  ) as unknown as SessionData;
+
+/** Only texts are long. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object' || value === null) return 8;
+  return Object.values(value).reduce<number>((sum, inner) => sum + sizeOf(inner), 0);
+}

@@ -1,0 +1,113 @@
+/**
+ * Plays the subject from a record: each operation gets the recorded answer, in the recorded order of answers.
+ *
+ * Shape   an operation is found by its arguments. A case that asks for something else than recorded gets no answer, and `missing` says what.
+ * Errors  `BadHistory` for a record that cannot be read.
+ */
+import { gunzipSync } from 'node:zlib';
+import { deadlinesOf } from '../../../driver/deadlines.ts';
+import { AdapterFault } from '../../../driver/library/subject.ts';
+import type { Capability, OperationName, Subject } from '../../../driver/operations.ts';
+import { usableRange } from '../../../driver/ranges.ts';
+import type { Session } from '../../../driver/session.ts';
+import type { RecordedCall, RecordedSession } from './recorder.ts';
+
+/** A record that cannot be read. */
+export class BadHistory extends Error {
+  override readonly name = 'BadHistory';
+}
+
+/** Turns of the event loop without progress after which the next answer is never asked for. */
+const patience = 20;
+
+/**
+ * The runner looks after a failed case whether the subject is there. A record of a case that passed has no answer to this; the subject was
+ * there, or the case would not have passed.
+ */
+const afterTheCase: Partial<Record<OperationName, object>> = {
+  'node.alive': { alive: true },
+  'wire.open': { connection: -1 },
+  'wire.close': {},
+};
+
+/** Plays one case. */
+export class Replay {
+  readonly facts: RecordedSession;
+  readonly #calls = new Map<string, RecordedCall[]>();
+  #next = 0;
+  #missing: string | undefined;
+
+  constructor(history: Uint8Array) {
+    try {
+      const [facts, ...calls] = gunzipSync(history)
+        .toString('utf8')
+        .split('\n')
+        .map((line) => JSON.parse(line) as unknown);
+      this.facts = facts as RecordedSession;
+      for (const call of calls as RecordedCall[]) {
+        const key = keyOf(call.operation, call.args);
+        this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
+      }
+    } catch (error) {
+      throw new BadHistory((error as Error).message);
+    }
+  }
+
+  /** The operation that the record does not have, if the case asked for one. */
+  get missing(): string | undefined {
+    return this.#missing;
+  }
+
+  /** The session as the case saw it. `release` is the one whose requirements are judged. */
+  session(subject: Pick<Subject, 'name' | 'version' | 'address'>, release: string): Session {
+    const { cluster, advertised, capabilities, clock, waits = {} } = this.facts;
+    const ranges = new Map(advertised);
+    return {
+      ...cluster,
+      subject: {
+        ...subject,
+        capabilities: new Set(capabilities as readonly Capability[]),
+        clock,
+        waits,
+        call: async (operation, args) => (await this.#answer(operation, args)) as never,
+        diagnostics: () => '',
+        stop: async () => undefined,
+      },
+      release,
+      deadlines: deadlinesOf(clock, 1, 0),
+      advertised: ranges,
+      common: (api) => usableRange(ranges, api, release, cluster.unserved),
+    };
+  }
+
+  async #answer(operation: OperationName, args: object): Promise<RecordedCall['answer']> {
+    const call = this.#calls.get(keyOf(operation, args))?.shift();
+    if (call === undefined && operation in afterTheCase) return { ok: afterTheCase[operation]! };
+    if (call === undefined || this.#missing !== undefined) return this.#refuse(operation);
+    // The record has no answer because the case ended first: it ends before this one too.
+    if (call.done === undefined) return await new Promise(() => undefined);
+    await this.#turnOf(call.done);
+    this.#next = Math.max(this.#next, call.done + 1);
+    if (call.fault !== undefined) throw new AdapterFault(call.fault);
+    return call.answer;
+  }
+
+  #refuse(operation: OperationName): never {
+    this.#missing ??= operation;
+    throw new BadHistory(`the record has no such ${operation}`);
+  }
+
+  async #turnOf(place: number): Promise<void> {
+    for (let idle = 0, seen = this.#next; this.#next < place && idle < patience; idle++) {
+      await new Promise((resolve) => setImmediate(resolve));
+      if (seen !== this.#next) [idle, seen] = [0, this.#next];
+    }
+  }
+}
+
+/** Waiting times are no part of what is asked. */
+function keyOf(operation: OperationName, args: object): string {
+  const { timeoutMs: _, ...rest } = args as { timeoutMs?: number };
+  const sorted = Object.entries(rest).sort(([a], [b]) => (a < b ? -1 : 1));
+  return `${operation} ${JSON.stringify(sorted)}`;
+}

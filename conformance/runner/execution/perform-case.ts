@@ -1,0 +1,115 @@
+/**
+ * Runs a library case once and returns its observations, with the requests and answers of the failed ones.
+ *
+ * Errors  a broken adapter is a `harness-fault`, an unexpected exception a `kit-fault`; neither counts against the library.
+ */
+
+import { CaseEnded, unexpected } from '../../driver/endings.ts';
+import { makeExpect, type Observation } from '../../driver/expectations.ts';
+import { checkedAnswer, shown } from '../../driver/library/check-answer.ts';
+import type {
+  LibraryAnswer,
+  LibraryArgs,
+  LibraryOk,
+  LibraryOperationName,
+  LibraryOutcome,
+} from '../../driver/library/operations.ts';
+import { AdapterFault, type LibrarySubject } from '../../driver/library/subject.ts';
+import type { LibraryCase, LibraryContext } from '../../library/library-case.ts';
+import { WireError } from '../../wire/wire-error.ts';
+import type { Trace } from '../judging/verdicts.ts';
+
+/** One request with its answer. */
+export interface Exchange {
+  readonly operation: LibraryOperationName;
+  readonly args: object;
+  readonly answer: unknown;
+}
+
+export interface Performed {
+  readonly trace: Trace;
+  /** The last exchange before each failed expectation, or before an early end. */
+  readonly exchanges: readonly Exchange[];
+}
+
+interface Execution {
+  readonly definition: LibraryCase;
+  readonly axis: Readonly<Record<string, string>>;
+  readonly subject: LibrarySubject;
+  readonly directory: string;
+}
+
+/** Runs the case. Never throws. */
+export async function performCase({ definition, axis, subject, directory }: Execution): Promise<Performed> {
+  const observations: Observation[] = [];
+  const exchanges = new Set<Exchange>();
+  let last: Exchange | undefined;
+  const keepLast = (): void => void (last && exchanges.add(last));
+  const ask = async <Name extends LibraryOperationName>(
+    operation: Name,
+    args: LibraryArgs<Name>,
+  ): Promise<LibraryOutcome<Name>> => {
+    last = { operation, args, answer: undefined };
+    const answer = await subject.call(operation, args);
+    last = { operation, args, answer };
+    return supported(checkedAnswer(operation, answer, subject.source));
+  };
+  const expect = makeExpect(definition.checks, (observation) => {
+    observations.push(observation);
+    if (!observation.passed) keepLast();
+  });
+  const call: LibraryContext['call'] = async (operation, args) =>
+    okOf(operation, args, await ask(operation, args));
+  const context: LibraryContext = {
+    call,
+    errorOf: async (operation, args) => {
+      const answer = await ask(operation, args);
+      return 'error' in answer ? answer.error.code : undefined;
+    },
+    answers: async (requirement, operation, args, expected) => {
+      const answer = await call(operation, args);
+      expect(requirement, answer, `the answer to ${operation}(${shown(args)})`).equals(expected);
+    },
+    expect,
+    axis,
+    directory,
+    kill: async () => await subject.kill!(),
+  };
+  const ended = await endingOf(definition.run(context));
+  if (ended.ending || ended.fault) keepLast();
+  return { trace: { observations, counters: {}, ...ended }, exchanges: [...exchanges] };
+}
+
+/** A part that the library does not have is not applicable. */
+function supported<Name extends LibraryOperationName>(answer: LibraryAnswer<Name>): LibraryOutcome<Name> {
+  if (!('unsupported' in answer)) return answer as LibraryOutcome<Name>;
+  const { feature, reason } = answer.unsupported;
+  throw new CaseEnded({ kind: 'inapplicable', reason: `the library does not support ${feature}: ${reason}` });
+}
+
+function okOf<Name extends LibraryOperationName>(
+  operation: Name,
+  args: LibraryArgs<Name>,
+  answer: LibraryOutcome<Name>,
+): LibraryOk<Name> {
+  if ('ok' in answer) return answer.ok;
+  const { code, message } = answer.error;
+  return unexpected('error-answer', `${operation}(${shown(args)}) answered the error ${code}: ${message}`);
+}
+
+async function endingOf(running: Promise<void>): Promise<Pick<Trace, 'ending' | 'fault'>> {
+  try {
+    await running;
+    return {};
+  } catch (error) {
+    if (error instanceof CaseEnded) return { ending: error.ending };
+    if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };
+    // Bytes of the library that cannot be decoded; without an offset it is the case that cannot encode.
+    if (error instanceof WireError && error.offset >= 0) {
+      const message = `bytes cannot be read: ${error.message}`;
+      return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };
+    }
+    const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return { fault: { of: 'kit', message: `the case threw: ${why.split('\n').slice(0, 4).join(' | ')}` } };
+  }
+}

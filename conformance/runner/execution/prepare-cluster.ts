@@ -1,0 +1,31 @@
+/** Starts the three brokers behind the proxy, and their coordinators, so that no case waits for an internal topic. */
+import { KafkaClient } from '../../driver/kafka-client.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import type { Session } from '../../driver/session.ts';
+import { Transcript } from '../../driver/transcript.ts';
+import { startCluster } from './cluster-host.ts';
+
+const brokers = 3;
+const config: Readonly<Record<string, string>> = {
+  'auto.create.topics.enable': 'false',
+  'group.initial.rebalance.delay.ms': '0',
+  'group.min.session.timeout.ms': '1000',
+  'offsets.topic.num.partitions': '3',
+  'offsets.topic.replication.factor': '1',
+  'transaction.state.log.num.partitions': '3',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+};
+
+export async function prepareCluster(subject: Subject, release: string): Promise<Session> {
+  if (subject.clock === 'virtual' || !subject.capabilities.has('config'))
+    throw new SubjectUnavailable(
+      'A client needs brokers that ktck starts on real sockets, such as apache-kafka@4.3.1 or reference-process.',
+    );
+  const session = await startCluster(subject, { config, brokers, release });
+  const client = new KafkaClient(session, new Transcript());
+  await client.coordinatorOf('group', 'first');
+  await client.coordinatorOf('transaction', 'first');
+  await client.dispose();
+  return session;
+}

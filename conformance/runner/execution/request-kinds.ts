@@ -1,0 +1,48 @@
+/**
+ * The kinds of requests that a subject has answered. When it ends while several cases run, a request of a kind that it never answered is
+ * the most likely cause.
+ *
+ * Shape   a kind is an API and its version; bytes that are no known request are a kind of their own, which is never answered.
+ */
+import type { TranscriptFrame } from '../../driver/transcript.ts';
+
+const lastShown = 6;
+
+/** The last kinds of requests that each cluster has answered, in the order in which their cases ended. */
+export class LastRequests {
+  readonly #byCluster = new WeakMap<object, readonly string[]>();
+
+  /** Records the frames of one case. Returns the list up to its first missing response. */
+  note(cluster: object, caseId: string, frames: readonly TranscriptFrame[]): readonly string[] {
+    const silence = frames.findIndex(({ what }) => what === 'timeout');
+    const answered = frames
+      .slice(0, silence < 0 ? undefined : silence)
+      .filter(
+        ({ direction, what, api }) =>
+          direction === 'received' && what === 'frame' && api && api !== 'ApiVersions',
+      )
+      .map(({ api, version }) => `${api} v${version} (${caseId})`);
+    const newestFirst = [...(this.#byCluster.get(cluster) ?? []), ...answered].reverse();
+    const last = [...new Set(newestFirst)].slice(0, lastShown).reverse();
+    this.#byCluster.set(cluster, last);
+    return last;
+  }
+}
+
+/** Remembers answered kinds over all cases of a run. */
+export class RequestKinds {
+  readonly #answered = new Set<string>();
+
+  /** Records the frames of one case. Returns whether it has an unanswered request of a kind that was never answered before. */
+  note(frames: readonly TranscriptFrame[]): boolean {
+    const open = new Map<number, string>();
+    for (const { direction, connection, what, api, version } of frames) {
+      if (direction === 'sent') open.set(connection, api === undefined ? 'unknown' : `${api} v${version}`);
+      else if (what === 'frame') {
+        if (api !== undefined) this.#answered.add(`${api} v${version}`);
+        open.delete(connection);
+      }
+    }
+    return [...open.values()].some((kind) => !this.#answered.has(kind));
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * The options of a run, and the listener that receives its events.
+ *
+ * Units   `roundTripMs` is real milliseconds; `timeoutScale` multiplies every deadline.
+ */
+
+import type { CaseDefinition } from '../../case.ts';
+import type { Subject } from '../../driver/operations.ts';
+import type { Session } from '../../driver/session.ts';
+import type { Observed } from '../../timeline/timeline.ts';
+import type { Claims } from '../claims.ts';
+import type { Durations } from '../durations.ts';
+import type { Judgement } from '../judging/verdicts.ts';
+import type { AxisValues } from '../plan.ts';
+import type { CaseResult, Evidence } from '../result.ts';
+import type { Debugging } from './case-run.ts';
+import type { ClusterHost } from './cluster-host.ts';
+import type { Executed } from './execute.ts';
+import type { Recorder } from './history/recorder.ts';
+import type { OpenReference } from './unusable-answers.ts';
+import type { VersionProbe } from './version-probe.ts';
+
+/** Receives the events of a run. */
+export interface RunListener {
+  /** Called once, when the first cluster answers. */
+  opened(session: Session, roundTripMs: number): void;
+  /** How many results the case will have, as soon as that is known. */
+  expanded?(caseId: string, results: number): void;
+  started(definition: CaseDefinition, axis: AxisValues): void;
+  /** It may run again before it is judged. */
+  ended?(definition: CaseDefinition, axis: AxisValues): void;
+  /** The attempt has failed, and gets its result only after a repetition, or the restart of its cluster. */
+  failing?(attempt: CaseResult): void;
+  judged(result: CaseResult): void;
+  note(line: string): void;
+  /** Stores the evidence of a failure and returns where it is. */
+  keepEvidence(run: JudgedRun): readonly Evidence[];
+}
+
+/** One run of a case, from which its evidence is taken. */
+export interface JudgedRun {
+  readonly executed: Pick<Executed, 'trace' | 'frames' | 'scenarios'>;
+  readonly judgement: Judgement;
+  /** Absent for the checks of acknowledged data. */
+  readonly recorder?: Recorder;
+  readonly observed: Observed;
+}
+
+/** One pass over cases. A run with a time limit has several. */
+export interface Pass {
+  readonly cases: readonly CaseDefinition[];
+  /** Only the best values of each case. */
+  readonly isBrief: boolean;
+}
+
+export interface RunOptions {
+  readonly subject: Subject;
+  /** The selected cases. `select` and `skip` are also needed, because their patterns can restrict axis values. */
+  readonly cases: readonly CaseDefinition[];
+  readonly select: readonly string[];
+  readonly skip?: readonly string[];
+  readonly claims: Claims;
+  readonly allowCrash: boolean;
+  readonly jobs: number;
+  /** Whether the machine can take more work at the moment; by default it cannot. */
+  readonly hasRoom?: () => boolean;
+  /** For the order of the cases. */
+  readonly durations?: Durations;
+  readonly seed: number;
+  readonly timeoutScale: number;
+  readonly failFast: boolean;
+  /** See failed-run.ts. */
+  readonly mayHurry?: boolean | undefined;
+  /** Work for the first cluster. The cases begin beside it, if the subject has several clusters. */
+  readonly firstWork?: ((host: ClusterHost) => Promise<void>) | undefined;
+  /** Shared clusters are discarded without the restarts of acknowledged/restarts.ts. */
+  readonly skipsRestarts?: boolean;
+  /** Empty topics, each for one case whose topic the subject does not create. */
+  readonly existingTopics?: readonly string[];
+  /** Puts the cases that can run into an order; by default they are one pass. */
+  readonly plan?: (cases: readonly CaseDefinition[]) => readonly Pass[];
+  /** Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is the reference. */
+  readonly openReference?: OpenReference | undefined;
+  /** Without one, every advertised version is taken to work. */
+  readonly probe?: VersionProbe | undefined;
+  /** Another shard reports what the probe finds. */
+  readonly isShard?: boolean;
+  /** May change an attempt before it counts. `startedMs` is its start by `performance.now()`. */
+  readonly review?: (result: CaseResult, startedMs: number) => CaseResult;
+  /** For the cases on the cluster of this subject. */
+  readonly debugging?: (subject: Subject) => Debugging;
+  readonly listener: RunListener;
+  /** Ends the run. A text as its reason says why; without one the run was interrupted. */
+  readonly signal?: AbortSignal;
+}

@@ -1,0 +1,68 @@
+/** The timeline of a case as evidence: its accounts with their pictures, and the output of the nodes. */
+
+import type { Observation } from '../../driver/expectations.ts';
+import { consequences } from '../../driver/meaning.ts';
+import type { Suspicion } from '../../timeline/focus.ts';
+import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
+import { grouped } from '../grouped.ts';
+import { checkedFrames } from '../judging/checked-field.ts';
+import { consequenceOfObservation, isCutShort } from '../judging/checks.ts';
+import type { Evidence, Verdict } from '../result.ts';
+import type { FrameStore } from './evidence.ts';
+import type { JudgedRun } from './run-options.ts';
+
+const calm: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
+
+/** None for a case that has not gone wrong, unless `everything` is set. */
+export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: boolean): Evidence[] {
+  const { verdict, ending } = run.judgement;
+  const isCalm = calm.includes(verdict) || ending?.cause === 'dismissed';
+  if (isCalm && !everything) return [];
+  return storedTimeline(timelineOf(run.observed, isCalm ? [{}] : suspicionsOf(run), everything), store);
+}
+
+export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStore): Evidence[] {
+  const stored = (text: string): Pick<Evidence, 'path' | 'sha256' | 'bytes'> => {
+    const bytes = new TextEncoder().encode(text);
+    return { ...store.store(bytes), bytes: bytes.length };
+  };
+  return [
+    ...accounts.map(
+      ({ account, picture }): Evidence => ({ kind: 'plot', ...stored(JSON.stringify(picture)), account }),
+    ),
+    ...outputs.map(
+      ({ name, text }): Evidence => ({
+        kind: 'stderr',
+        ...stored(text),
+        label: `output of ${name}`,
+        of: name,
+      }),
+    ),
+  ];
+}
+
+export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot' || of !== undefined;
+
+/** The worst failure of each requirement, the worst first, and then the early end of the case. */
+function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
+  const counts = ({ passed, requirement }: Observation): boolean =>
+    !passed && checks.some(({ req, verdict }) => req === requirement && !calm.includes(verdict));
+  const severityOf = (each: Observation): number => consequences.indexOf(consequenceOfObservation(each));
+  const failed = trace.observations.filter(counts).sort((a, b) => severityOf(a) - severityOf(b));
+  const ofChecks = [...grouped(failed, ({ requirement }) => requirement).values()].map(([worst]) =>
+    suspicionOf(worst!),
+  );
+  const { ending, after = [] } = trace;
+  if (ofChecks.length > 0 && (ending === undefined || ending.kind === 'stopped')) return ofChecks;
+  const cutShort = checks.find(isCutShort);
+  const exchanges = (ending?.kind === 'unexpected' && ending.after) || after;
+  return [...ofChecks, { requirement: cutShort?.req, consequence: cutShort?.consequence, exchanges }];
+}
+
+const suspicionOf = (observation: Observation): Suspicion => ({
+  requirement: observation.requirement,
+  consequence: consequenceOfObservation(observation),
+  difference: observation.difference,
+  partition: observation.partition,
+  exchanges: [checkedFrames(observation), ...(observation.after ?? [])],
+});

@@ -1,0 +1,88 @@
+/**
+ * Decides whether a case that has thrown, or has left a requirement unchecked, has a bug or got answers that it cannot use.
+ *
+ * Shape   the case runs once more, on the reference broker. If it goes wrong there too, it is a `kit-fault`. Otherwise the subject's answers
+ *         were the cause: the case fails if a check had failed or its last response lacks an entry, and is inconclusive if not.
+ */
+import type { CaseDefinition } from '../../case.ts';
+import type { Ending } from '../../driver/endings.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import type { Claims } from '../claims.ts';
+import { missingEntry } from '../judging/missing-entries.ts';
+import { type Judgement, judge } from '../judging/verdicts.ts';
+import { type AxisValues, isSecured } from '../plan.ts';
+import { ClusterHost } from './cluster-host.ts';
+import { type Executed, execute } from './execute.ts';
+
+/** Opens a broker whose answers are known to be right, for this release and mode. */
+export type OpenReference = (claims: Claims) => Promise<Subject>;
+
+/** How the reason of such a case begins. */
+export const unusableAnswers = 'the case cannot use the answers of the subject';
+
+const limitMs = 180_000;
+
+interface Judged {
+  readonly definition: CaseDefinition;
+  readonly axis: AxisValues;
+  readonly claims: Claims;
+  readonly seed: number;
+}
+
+/** The verdict of one run of a case. Without a reference every exception is a `kit-fault`. */
+export async function judgeExecution(
+  judged: Judged,
+  { trace }: Executed,
+  openReference: OpenReference | undefined,
+): Promise<Judgement> {
+  const { definition, claims } = judged;
+  const judgement = judge(definition, trace, claims);
+  if (judgement.verdict !== 'kit-fault' || !openReference) return judgement;
+  if (await isFaultyOnReference(judged, openReference)) return judgement;
+  const [exchange = []] = trace.after ?? [];
+  const last = exchange.at(-1);
+  const after = last?.api === undefined ? '' : `, the last of them to ${last.api} v${last.version}`;
+  const message = missingEntry(exchange);
+  const ending: Ending =
+    message === undefined
+      ? {
+          kind: 'inconclusive',
+          cause: 'unusable-answers',
+          reason: `${unusableAnswers}${after}: ${judgement.reason}`,
+        }
+      : { kind: 'unexpected', diagnosis: 'missing-entry', message };
+  const { fault: _fault, ...seen } = trace;
+  return judge(definition, { ...seen, ending }, claims);
+}
+
+async function isFaultyOnReference(judged: Judged, openReference: OpenReference): Promise<boolean> {
+  const { definition, axis, claims, seed } = judged;
+  const subject = await openReference(claims);
+  const host = new ClusterHost(subject, { timeoutScale: 1, claims });
+  try {
+    await host.start(
+      definition.config ?? {},
+      definition.nodes,
+      definition.controllers,
+      isSecured(definition),
+    );
+    const { session } = host;
+    const { trace } = await execute({
+      definition,
+      axis,
+      session,
+      seed,
+      prefix: 'ktck-',
+      tidy: false,
+      limitMs,
+    });
+    return judge(definition, trace, claims).verdict === 'kit-fault';
+  } catch (error) {
+    // Nothing shows then that the case is right.
+    if (error instanceof SubjectUnavailable) return true;
+    throw error;
+  } finally {
+    await host.stop();
+    await subject.stop();
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Finds out once which advertised versions get no readable response, so that no other case waits for them.
+ *
+ * Shape   it performs the case `metadata/usable-versions` without a result. If that fails, the run reports it by running the case
+ *         again. All hosts of a run share one probe.
+ */
+import type { CaseDefinition } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import { prefixOf } from '../../driver/operations.ts';
+import type { Learnt } from '../../driver/preconditions.ts';
+import { type UnservedVersions, usableRange } from '../../driver/ranges.ts';
+import type { Session } from '../../driver/session.ts';
+import type { AxisValues } from '../plan.ts';
+import { loadCases } from '../suite.ts';
+import { execute } from './execute.ts';
+
+export const probingCase = 'metadata/usable-versions';
+const limitMs = 180_000;
+
+/** Each API with unanswered versions takes some seconds, so a command can show it before the next one is tried. */
+export interface ProbeListener {
+  began?(session: Session): void;
+  found(line: string): void;
+}
+
+/** Apache Kafka and the built-in brokers serve what they advertise, except for the limited ones. */
+export const needsProbe = (address: string): boolean =>
+  !/^(apache-kafka@|reference-process|builtin:(?!limited))/.test(address);
+
+export class VersionProbe {
+  /** Sessions refer to this object, so they also see what is found after their start. */
+  readonly unserved: Record<string, readonly number[]> = {};
+  readonly failed: { readonly definition: CaseDefinition; readonly axis: AxisValues }[] = [];
+  readonly leftovers: string[] = [];
+  /** How the cluster has ended under the probe, if it has. */
+  loss: string | undefined;
+  readonly #open: string[];
+  readonly #listener: ProbeListener | undefined;
+
+  /** The APIs of coordinators are tried only if one of the cases needs them, because that creates internal topics. */
+  constructor(cases?: readonly Pick<CaseDefinition, 'apis'>[], listener?: ProbeListener) {
+    this.#listener = listener;
+    const hasCoordinators = cases?.some(({ apis = {} }) => 'FindCoordinator' in apis) ?? true;
+    this.#open = hasCoordinators ? ['topics', 'coordinators'] : ['topics'];
+  }
+
+  get isDone(): boolean {
+    return this.#open.length === 0;
+  }
+
+  async runOn(session: Session): Promise<void> {
+    this.#listener?.began?.(session);
+    const definition = (await loadCases([probingCase]))[0]!;
+    const { subject, advertised, release, deadlines } = session;
+    const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
+    for (const apis of this.#open.splice(0)) {
+      const common: Session['common'] = (api) => usableRange(advertised, api, release, learnt.unserved);
+      const learnt = watched(this.unserved, (unserved) => {
+        for (const line of unservedLines({ common, unserved })) this.#listener?.found(line);
+      });
+      const planned = { definition, axis: { apis } };
+      const { trace, leftovers } = await execute({
+        ...planned,
+        session: { ...session, learnt, common },
+        seed: 1,
+        prefix: `${prefixOf(subject.limits)}${digest(`probe${salt}`).slice(0, 8)}-`,
+        tidy: subject.keepsTopics ?? !subject.capabilities.has('lifecycle'),
+        limitMs: Math.max(limitMs, deadlines.scaled(limitMs)),
+      });
+      this.leftovers.push(...leftovers);
+      const hasFailed = trace.observations.some(({ passed, excusedBy }) => !passed && !excusedBy);
+      if (trace.ending?.kind === 'gone') this.loss = trace.ending.message;
+      if (hasFailed || this.loss) this.failed.push(planned);
+      if (this.loss) return;
+      if (hasFailed) Object.assign(this.unserved, learnt.unserved);
+    }
+  }
+}
+
+/** `added` gets the APIs whose unserved versions the case has just learnt. */
+function watched(first: UnservedVersions, added: (versions: UnservedVersions) => void): Learnt {
+  let known = first;
+  return {
+    get unserved(): UnservedVersions {
+      return known;
+    },
+    set unserved(now: UnservedVersions) {
+      const changed = Object.entries(now).filter(([api, versions]) => versions !== known[api]);
+      known = now;
+      added(Object.fromEntries(changed));
+    },
+  };
+}
+
+/** One line for each API, with what the cases use instead. */
+export const unservedLines = ({ common, unserved = {} }: Pick<Session, 'common' | 'unserved'>): string[] =>
+  Object.entries(unserved).map(([api, versions]) => {
+    const left = common(api);
+    const instead = left ? `use v${left.min} to v${left.max}` : 'do without this API';
+    return `${api} v${versions.join(', v')}: advertised, but without a readable response (META-002). The cases ${instead}.`;
+  });

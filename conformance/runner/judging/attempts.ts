@@ -1,0 +1,185 @@
+/**
+ * Decides which result counts when a case has run several times, and keeps the other attempts in it.
+ *
+ * Shape   pure functions. A later pass changes an attempt as follows:
+ *           wrong records or offsets, any wrong value under a rule about data, a crash   it still counts
+ *           another wrong value, which another case may have caused                      inconclusive
+ *           a missed deadline, a quota, a failed preparation, an end by the runner       pass
+ */
+import { errorCodes, errorRow, isErrorName } from '../../../spec/protocol/errors.ts';
+import type { Attempt, CaseResult, CheckResult, ReadBack } from '../result.ts';
+import { consequenceOfCheck, harmOf, isCutShort, showsWrongData } from './checks.ts';
+import { excusedChecks } from './excuses.ts';
+
+/** `void`: the attempt says nothing about the subject. */
+type Weight = 'counts' | 'doubtful' | 'excusable' | 'void';
+
+/** The result of these attempts of one case, which are in the order in which they ran. */
+export function decide(attempts: readonly CaseResult[]): CaseResult {
+  if (attempts.length === 1) return attempts[0]!;
+  const { shown, result } = outcomeOf(attempts);
+  const readBack = totalReadBack(attempts);
+  return {
+    ...result,
+    ...(readBack && { readBack }),
+    otherAttempts: attempts.filter((each) => each !== shown).map(attemptOf),
+  };
+}
+
+export function totalReadBack(results: readonly CaseResult[]): ReadBack | undefined {
+  const all = results.flatMap(({ readBack }) => readBack ?? []);
+  if (all.length === 0) return undefined;
+  const sum = (count: 'found' | 'lost' | 'unread'): number =>
+    all.reduce((total, each) => total + each[count], 0);
+  const faults = [...new Set(all.flatMap((each) => each.faults))].sort();
+  return { found: sum('found'), lost: sum('lost'), unread: sum('unread'), faults };
+}
+
+function outcomeOf(attempts: readonly CaseResult[]): Record<'shown' | 'result', CaseResult> {
+  const telling = attempts.filter((each) => !isVoid(each));
+  const last =
+    telling.findLast(({ attribution }) => attribution === 'subject') ?? telling.at(-1) ?? attempts.at(-1)!;
+  const counted = telling.filter((each) => weightOf(each) === 'counts' || (each === last && hasFailed(each)));
+  if (counted.length > 0) {
+    // Of equal ones the last, which has run alone.
+    const shown = counted.reduce((worst, each) => (rankOf(each) <= rankOf(worst) ? each : worst));
+    return { shown, result: withFailuresOf(shown, counted) };
+  }
+  const doubtful = last.attribution === 'subject' && telling.find((each) => weightOf(each) === 'doubtful');
+  return doubtful ? { shown: doubtful, result: notRepeated(doubtful) } : { shown: last, result: last };
+}
+
+export const isGone = ({ verdict }: Attempt): boolean => verdict === 'crash' || verdict === 'timeout';
+
+export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fail' || isGone(attempt);
+
+export const isVoid = (result: CaseResult): boolean => weightOf(result) === 'void';
+
+/** Whether a busy machine explains the failure. */
+export const isLate = (result: CaseResult): boolean =>
+  result.verdict === 'fail' && weightOf(result) === 'excusable';
+
+/** Whether other cases may have used up a limit or a quota that the case needs. */
+export const isCrowded = ({ verdict, ending }: CaseResult): boolean =>
+  verdict === 'untestable' && (ending?.cause === 'throttled' || ending?.cause === 'topic-limit');
+
+const failedChecks = ({ checks }: Attempt): CheckResult[] =>
+  checks.filter(({ verdict }) => verdict === 'fail');
+
+function weightOf(result: CaseResult): Weight {
+  const { verdict, ending, exchange, knownFault } = result;
+  const ofChecks = failedChecks(result).map(weightOfCheck);
+  if (verdict === 'crash' || ending?.isRace || knownFault) return 'counts';
+  if (hasFailed(result) && ofChecks.includes('counts')) return 'counts';
+  if (ofChecks.includes('doubtful') || verdict === 'kit-fault' || verdict === 'harness-fault')
+    return 'doubtful';
+  switch (verdict === 'fail' ? undefined : ending?.cause) {
+    case 'dismissed':
+    case 'neighbour':
+    case 'not-started':
+    case 'subject-gone':
+      return 'void';
+    case 'unusable-answers':
+    case 'not-read':
+      return 'doubtful';
+    case 'refused':
+    case 'not-reached':
+      return mayMeanLoss(exchange?.error) ? 'doubtful' : 'excusable';
+    default:
+      return 'excusable';
+  }
+}
+
+function weightOfCheck(check: CheckResult): Weight {
+  const { diag, difference, exchange } = check;
+  if (showsWrongData(check)) return 'counts';
+  if (isCutShort(check)) {
+    const isDeadline = diag === 'no-answer' || (diag === 'timed-out' && !mayMeanLoss(exchange?.error));
+    return isDeadline ? 'excusable' : 'doubtful';
+  }
+  const { kind, actual = '', isAbove } = difference ?? {};
+  if ((kind === 'duration' && isAbove) || (kind === 'reply' && actual === 'timeout')) return 'excusable';
+  const isRetriable = kind === 'error' && isErrorName(actual) && errorRow(errorCodes[actual])!.retriable;
+  return harmOf(check) === 'data' && (!isRetriable || mayMeanLoss(actual)) ? 'counts' : 'doubtful';
+}
+
+/** A broker that returns these is not slow: it lacks a topic or records. */
+export const mayMeanLoss = (error = ''): boolean =>
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID', 'OFFSET_OUT_OF_RANGE'].includes(error);
+
+/** Lower is worse. A known fault must not stand for another failure. */
+function rankOf(result: CaseResult): number {
+  if (result.knownFault) return 4;
+  if (isGone(result)) return result.verdict === 'crash' ? 0 : 1;
+  return result.checks.some(showsWrongData) ? 2 : 3;
+}
+
+/** Adds the failed checks that only other attempts have. */
+function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseResult {
+  const keyOf = (check: CheckResult): string => `${check.req} ${consequenceOfCheck(check)}`;
+  const own = new Set(failedChecks(shown).map(keyOf));
+  const added = others.flatMap(failedChecks).filter((check) => !own.has(keyOf(check)));
+  const violated = added.map(({ req }) => req);
+  const checks = shown.checks.filter(({ req, verdict }) => verdict !== 'pass' || !violated.includes(req));
+  return { ...shown, checks: [...checks, ...added], reqs: [...new Set([...shown.reqs, ...violated])] };
+}
+
+function notRepeated(result: CaseResult): CaseResult {
+  const seen = failedChecks(result)[0]?.message ?? result.reason;
+  return {
+    ...result,
+    verdict: 'inconclusive',
+    attribution: 'environment',
+    checks: excusedChecks(result.checks, 'neighbour'),
+    ending: { cause: 'not-repeated' },
+    reason: `the case went wrong beside other cases, and passed alone: ${seen}`,
+  };
+}
+
+/** A missed deadline that a repetition might have forgiven. */
+export const notRepeatedInTime = (result: CaseResult): CaseResult => ({
+  ...notRepeated(result),
+  reason: `the case missed a deadline, and the time ran out before its repetition: ${failedChecks(result)[0]?.message ?? result.reason}`,
+});
+
+/** The result of a case that has run again in a later run on the same subject. */
+export function decideAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {
+  const count = attemptsOf(earlier).at(-1)!.attempt;
+  const renumbered = <Any extends Attempt>(each: Any): Any => ({ ...each, attempt: count + each.attempt });
+  const result = decide([earlier, renumbered(later)]);
+  const others = [...(earlier.otherAttempts ?? []), ...(later.otherAttempts ?? []).map(renumbered)];
+  return { ...result, otherAttempts: [...result.otherAttempts!, ...others] };
+}
+
+/** The attempt of a case that was running when another case ended the subject. */
+export function besideCrash(result: CaseResult): CaseResult {
+  const checks = excusedChecks(result.checks, 'neighbour');
+  const verdict = checks.some(showsWrongData) ? 'fail' : 'inconclusive';
+  const attribution = verdict === 'fail' ? 'subject' : 'environment';
+  return { ...result, verdict, attribution, checks, ending: { cause: 'neighbour' } };
+}
+
+export function attemptOf(result: Attempt): Attempt {
+  const { attempt, verdict, attribution, startedAt, durationMs, checks, evidence, reason, ending, exchange } =
+    result;
+  return {
+    attempt,
+    verdict,
+    attribution,
+    startedAt,
+    durationMs,
+    checks,
+    evidence,
+    ...(reason !== undefined && { reason }),
+    ...(ending && { ending }),
+    ...(exchange && { exchange }),
+  };
+}
+
+/** All attempts of the result, in the order in which they ran. */
+export const attemptsOf = (result: CaseResult): Attempt[] =>
+  [result, ...(result.otherAttempts ?? [])].sort((a, b) => a.attempt - b.attempt);
+
+/** Whether the case has also passed. */
+export const isIntermittent = ({ verdict, otherAttempts = [] }: CaseResult): boolean =>
+  verdict !== 'pass' && otherAttempts.some((each) => each.verdict === 'pass');

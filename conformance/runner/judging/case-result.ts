@@ -1,0 +1,137 @@
+/** Builds the `CaseResult` of a case for the reports. */
+
+import type { CaseFacts } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import { withoutSecrets } from '../../driver/secrets.ts';
+import { originalOf } from '../case-needs.ts';
+import type { Claims } from '../claims.ts';
+import { quoted } from '../command-line.ts';
+import { type AxisValues, levelOf, type Refusal } from '../plan.ts';
+import type { CaseResult, CheckResult, Evidence } from '../result.ts';
+import { isOwnCase } from '../suite.ts';
+import { knownFaultOf } from './known-faults.ts';
+import type { Judgement } from './verdicts.ts';
+
+/** Everything that the result of one execution contains. */
+export interface Known {
+  readonly definition: CaseFacts;
+  readonly axis: AxisValues;
+  readonly judgement: Judgement;
+  readonly evidence: readonly Evidence[];
+  readonly timing: { readonly startedAt: number; readonly durationMs: number; readonly attempt: number };
+  readonly counters: Readonly<Record<string, number>>;
+  readonly leftOut?: readonly string[] | undefined;
+  readonly run: RunFacts;
+}
+
+/** What the command that repeats a case contains. */
+export interface RunFacts {
+  readonly seed: number;
+  readonly claims: Claims;
+  readonly subject: { readonly address: string; readonly knownAs?: string };
+}
+
+/** The result of a case that ran. */
+export function caseResult({
+  definition,
+  axis,
+  judgement,
+  evidence,
+  timing,
+  counters,
+  leftOut = [],
+  run,
+}: Known): CaseResult {
+  const { verdict, attribution, checks, reason, claimedNotExercised, exchange, ending, held } = judgement;
+  const { address, knownAs = address } = run.subject;
+  const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, knownAs);
+  const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
+  return {
+    caseId: definition.id,
+    caseDigest: caseDigest(definition),
+    reqs: [...new Set([...definition.checks, ...checks.map(({ req }) => req)])],
+    level: levelOf(definition),
+    surface: 'wire',
+    axes: axis,
+    verdict,
+    expectation: fine ? 'expected' : 'unexpected',
+    ...timing,
+    checks: checks.map((check) => (check.diag === 'held' ? check : checkWithoutSecrets(check))),
+    ...(held && { held }),
+    vacuity: { need: definition.minEvidence ?? {}, got: counters },
+    evidence,
+    repro: { command: reproCommand(definition, axis, run), env: {} },
+    attribution,
+    ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
+    ...(ending && { ending: { ...ending, ...(ending.exit && { exit: withoutSecrets(ending.exit) }) } }),
+    ...(definition.isDrawn && !isOwnCase(definition.id) && { isDrawn: true }),
+    ...(leftOut.length > 0 && { leftOut }),
+    ...(exchange && { exchange }),
+    ...(claimedNotExercised ? { claimedNotExercised } : {}),
+    ...(knownFault === undefined ? {} : { knownFault }),
+  };
+}
+
+export const checkWithoutSecrets = ({
+  message,
+  expected,
+  actual,
+  difference,
+  ...check
+}: CheckResult): CheckResult => ({
+  ...check,
+  message: withoutSecrets(message),
+  ...(expected !== undefined && { expected: withoutSecrets(expected) }),
+  ...(actual !== undefined && { actual: withoutSecrets(actual) }),
+  ...(difference && {
+    difference: {
+      ...difference,
+      actual: withoutSecrets(difference.actual),
+      expected: withoutSecrets(difference.expected),
+    },
+  }),
+});
+
+/** The result of a case that was not run, with the reason. */
+export function refusedResult(
+  definition: CaseFacts,
+  axis: AxisValues,
+  refusal: Refusal,
+  startedAt: number,
+  run: RunFacts,
+): CaseResult {
+  const { verdict, reason, cause } = refusal;
+  const judgement: Judgement = {
+    verdict,
+    attribution: 'environment',
+    checks: [],
+    reason,
+    ...(cause && { ending: { cause } }),
+    ...(cause === 'subject-gone' ? { claimedNotExercised: true } : {}),
+  };
+  const timing = { startedAt, durationMs: 0, attempt: 1 };
+  return caseResult({ definition, axis, judgement, evidence: [], timing, counters: {}, run });
+}
+
+/** A digest of the case's definition and code. */
+export const caseDigest = (definition: CaseFacts): string => {
+  const { run, ...data } = originalOf(definition);
+  return digest(JSON.stringify(data) + run.toString());
+};
+
+/** A case with its axis values, as a pattern: `produce/acks[version=9]`. The axes are sorted, as in a report. */
+export function caseName(caseId: string, axes: AxisValues): string {
+  const values = Object.entries(axes)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, value]) => `${name}=${value}`);
+  return values.length === 0 ? caseId : `${caseId}[${values.join(',')}]`;
+}
+
+/** The command that repeats the case with the same seed and claims. */
+function reproCommand(definition: CaseFacts, axis: AxisValues, run: RunFacts): string {
+  const { subject, seed, claims } = run;
+  const crash = definition.mayCrash ? ' --allow-crash' : '';
+  const profiles = claims.profiles.join(',');
+  const name = caseName(definition.id, axis);
+  return `ktck run ${quoted(subject.address)} --select '${name}' --seed ${seed} --profile ${profiles} --release ${claims.release}${crash}`;
+}

@@ -1,0 +1,192 @@
+/**
+ * Makes the checks of a result from the observations of a case, each failed one with what it means.
+ *
+ * Shape   pure functions. The readers at the end also take checks of earlier releases, which have only texts.
+ */
+import { clausesOf } from '../../../spec/requirements/clauses.ts';
+import type { Harm, Trigger } from '../../../spec/requirements/define.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseFacts } from '../../case.ts';
+import { consequenceOf, isAboutData } from '../../driver/consequences.ts';
+import type { Ending, Unexpected } from '../../driver/endings.ts';
+import type { Observation } from '../../driver/expectations.ts';
+import type { Consequence } from '../../driver/meaning.ts';
+import type { Awaited } from '../../driver/waits.ts';
+import { checkName } from '../check-names.ts';
+import { grouped } from '../grouped.ts';
+import type { CheckResult } from '../result.ts';
+import { exchangeOfEnding, sourceOf } from './exchanges.ts';
+
+/** One run of a case. */
+interface Checked {
+  readonly definition: CaseFacts;
+  readonly observations: readonly Observation[];
+  readonly ending: Ending | undefined;
+  readonly earlierEndings?: readonly Unexpected[] | undefined;
+  readonly isAfterFault: boolean | undefined;
+  /** Whether a violation counts against the subject. */
+  enforces(id: RequirementId): boolean;
+}
+
+const shownFailures = 20;
+
+/** One check for each failed observation, and one for each declared requirement without failures. */
+export function checksOf(checked: Checked): CheckResult[] {
+  const { definition, observations, ending, earlierEndings = [] } = checked;
+  const violated = observations.filter(({ passed }) => !passed).map(({ requirement }) => requirement);
+  const checks = [...new Set([...definition.checks, ...violated])].flatMap((id) => {
+    const mine = observations.filter(({ requirement }) => requirement === id);
+    const failed = mine.filter(({ passed }) => !passed);
+    if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine)] : [];
+    return shownOf(failed).map((observation, at) => failedCheck(checked, observation, at + 1));
+  });
+  const endings = ending?.kind === 'unexpected' ? [ending, ...earlierEndings] : earlierEndings;
+  return [...checks, ...endings.map((each) => unexpectedCheck(checked, each))];
+}
+
+export const consequenceOfObservation = ({
+  consequence,
+  difference,
+  requirement,
+}: Observation): Consequence => consequence ?? consequenceOf(difference, requirements[requirement].harm);
+
+/** The first twenty, and the first of each name and consequence among the others. */
+function shownOf(failed: readonly Observation[]): Observation[] {
+  const alike = grouped(
+    failed,
+    (each) => `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)} ${each.excusedBy}`,
+  );
+  const firsts = new Set([...alike.values()].map(([first]) => first));
+  return failed.filter((each, at) => at < shownFailures || firsts.has(each));
+}
+
+/** How often each check held. A promised state that is reached is such a check. */
+export function heldNames(
+  observations: readonly Observation[],
+  reached: readonly Awaited[],
+): Record<string, number> {
+  const names = [
+    ...observations
+      .filter(({ passed, excusedBy }) => passed && !excusedBy)
+      .map(({ requirement, at }) => checkName(requirement, at)),
+    ...reached.flatMap(({ promisedBy, what }) => (promisedBy ? checkName(promisedBy, what) : [])),
+  ];
+  return Object.fromEntries([...grouped(names, (name) => name)].map(([name, all]) => [name, all.length]));
+}
+
+function failedCheck(checked: Checked, observation: Observation, number: number): CheckResult {
+  const { requirement: id, diagnosis, expected, actual, at, ambiguity, difference, key } = observation;
+  const clause = observation.clause ?? impliedClause(id, difference?.errors);
+  const { exchange, definedBy } = sourceOf(observation);
+  return {
+    checkId: `${checked.definition.id}#${id}-${number}`,
+    req: id,
+    ...verdictOf(checked, observation),
+    diag: diagnosis,
+    message: `${at ?? 'the value'} is ${actual}, expected ${expected}${hiddenDifference(observation)}`,
+    expected,
+    actual,
+    ...(at !== undefined && { path: at }),
+    ...(ambiguity !== undefined && { ambiguity }),
+    ...(key !== undefined && { key }),
+    ...(observation.afterShortenedWait && { afterShortenedWait: true }),
+    ...(clause !== undefined && { clause }),
+    ...(difference && { difference }),
+    ...(exchange && { exchange }),
+    ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
+    consequence: consequenceOfObservation(observation),
+    trigger: observation.trigger ?? triggerIn(checked.definition, id, observation.isAfterFault),
+    specUrl: specUrlOf(id),
+  };
+}
+
+/** Longer values are hard to compare by eye, and may be cut before they differ. */
+const comparableLength = 100;
+
+function hiddenDifference({ difference, actual }: Observation): string {
+  if (difference?.path === undefined || actual.length <= comparableLength) return '';
+  return `; ${difference.path} is ${difference.actual}, expected ${difference.expected}`;
+}
+
+/** The only clause, or the only one that names an expected error. */
+function impliedClause(id: RequirementId, errors: readonly string[] = []): number | undefined {
+  const clauses = clausesOf(requirements[id]);
+  const fitting = clauses.filter(
+    (text) => clauses.length === 1 || errors.some((name) => text.includes(name)),
+  );
+  return fitting.length === 1 ? clauses.indexOf(fitting[0]!) + 1 : undefined;
+}
+
+/** A rule for ordinary traffic is also checked after faults, and in random histories, which have races. */
+export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, isAfterFault = false): Trigger {
+  const own = requirements[id].trigger;
+  if (trigger !== undefined || own !== 'ordinary') return trigger ?? own;
+  if (isDrawn) return 'fault';
+  return isAfterFault ? 'node-loss' : own;
+}
+
+function verdictOf(
+  { enforces }: Checked,
+  { requirement, passed, excusedBy }: Pick<Observation, 'requirement' | 'passed' | 'excusedBy'>,
+): Pick<CheckResult, 'verdict' | 'excusedBy'> {
+  if (!enforces(requirement)) return { verdict: 'inapplicable' };
+  if (excusedBy) return { verdict: 'inconclusive', excusedBy };
+  const byLevel = { MUST: 'fail', SHOULD: 'warn', MAY: 'inapplicable' } as const;
+  return { verdict: passed ? 'pass' : byLevel[requirements[requirement].level] };
+}
+
+const heldCheck = (checked: Checked, id: RequirementId, held: readonly Observation[]): CheckResult => ({
+  checkId: `${checked.definition.id}#${id}`,
+  req: id,
+  ...verdictOf(checked, held[0]!),
+  diag: 'held',
+  message: `held ${held.length === 1 ? 'once' : `${held.length} times`}`,
+  specUrl: specUrlOf(id),
+});
+
+/** An unexpected ending is a failure of the requirement that it names, or else of the first declared one that was not checked yet. */
+function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
+  const { definition, observations, enforces, isAfterFault } = checked;
+  const asserted = new Set(observations.map((observation) => observation.requirement));
+  const open = definition.checks.filter((id) => !asserted.has(id));
+  const candidates = open.length > 0 ? open : definition.checks;
+  const id = ending.requirement ?? candidates.find(enforces) ?? candidates[0]!;
+  const exchange = exchangeOfEnding(ending.diagnosis, ending.after);
+  // Consumers fetch again if a response lacks their partition.
+  const isTolerated = ending.diagnosis === 'missing-partition' && exchange?.api === 'Fetch';
+  return {
+    checkId: `${definition.id}#unexpected`,
+    req: id,
+    ...verdictOf(checked, { ...ending, requirement: id, passed: false }),
+    diag: ending.diagnosis,
+    message: ending.message,
+    expected: ending.requirement
+      ? 'this state within the timeout'
+      : 'a response with which the case can continue',
+    actual: ending.message,
+    ...(ending.awaited !== undefined && { path: ending.awaited }),
+    ...(exchange && { exchange }),
+    consequence: ending.consequence ?? (isTolerated ? 'detail' : 'stall'),
+    trigger: triggerIn(definition, id, isAfterFault),
+    specUrl: specUrlOf(id),
+  };
+}
+
+/** The link to the requirement in the report. */
+export const specUrlOf = (id: string): string => `#/requirements/${id}`;
+
+export const isViolation = ({ verdict }: CheckResult): boolean => verdict === 'fail' || verdict === 'warn';
+
+/** Whether the case ended for want of a usable response, whichever requirement it was about to check. Then `diag` is the cause. */
+export const isCutShort = ({ checkId }: CheckResult): boolean => checkId.endsWith('#unexpected');
+
+export const harmOf = ({ req }: CheckResult): Harm => requirements[req as RequirementId]?.harm ?? 'other';
+
+export const consequenceOfCheck = (check: CheckResult): Consequence =>
+  check.consequence ?? (isCutShort(check) ? 'stall' : consequenceOf(check.difference, harmOf(check)));
+
+export const triggerOfCheck = ({ trigger, req }: CheckResult): Trigger =>
+  trigger ?? requirements[req as RequirementId]?.trigger ?? 'fault';
+
+export const showsWrongData = (check: CheckResult): boolean =>
+  check.verdict === 'fail' && isAboutData(consequenceOfCheck(check));

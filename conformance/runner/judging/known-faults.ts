@@ -1,0 +1,77 @@
+/**
+ * Recorded faults of releases of Apache Kafka. A failure that such a fault explains keeps its verdict, but does not count for the exit code.
+ *
+ * Shape   pure functions. Only Apache Kafka itself has known faults, whatever release another subject claims.
+ * Source  spec/known-faults.json
+ */
+import { isDeepStrictEqual } from 'node:util';
+import recorded from '../../../spec/known-faults.json' with { type: 'json' };
+import { appliesTo } from '../../driver/releases.ts';
+import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
+
+export const knownFaults: readonly KnownFault[] = recorded;
+
+/** The fault that explains every failed check of the result, if the subject at this address has one. */
+export function knownFaultOf(
+  { caseId, verdict, checks }: Pick<CaseResult, 'caseId' | 'verdict' | 'checks'>,
+  address: string,
+  faults: readonly KnownFault[] = knownFaults,
+): KnownFault | undefined {
+  const release = releaseAt(address);
+  if (verdict !== 'fail' || release === undefined) return undefined;
+  const failed = checks.filter((check) => check.verdict === 'fail');
+  return faults.find(
+    (fault) =>
+      [fault.case, ...(fault.alsoIn ?? [])].includes(caseId) &&
+      appliesTo(release, fault.since, fault.until) &&
+      failed.every((check) => causes(fault, check)),
+  );
+}
+
+/** The result with the fault that explains it, which may have been recorded after the run. */
+export function withKnownFault(result: CaseResult, address: string): CaseResult {
+  const knownFault = knownFaultOf(result, address);
+  return knownFault === undefined ? result : { ...result, knownFault, expectation: 'expected' };
+}
+
+/** A mixed cluster also has nodes of the reference, whose failures must count. */
+const releaseAt = (address: string): string | undefined =>
+  address.includes('mode=mixed') ? undefined : /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(address)?.[1];
+
+/** A recorded difference leaves out the fields that vary from run to run. */
+const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
+  failures.some(
+    ({ req, key, difference }) =>
+      req === check.req &&
+      key === check.key &&
+      isDeepStrictEqual({ ...check.difference, ...difference }, check.difference),
+  );
+
+/** The requirements that the fault violates. */
+export const violatedBy = ({ failures }: KnownFault): string[] => [
+  ...new Set(failures.map(({ req }) => req)),
+];
+
+/** The faults that these results show, each once. */
+export const faultsIn = (results: readonly CaseResult[]): KnownFault[] => [
+  ...new Map(
+    results.flatMap(({ knownFault }) => (knownFault ? [[knownFault.id, knownFault] as const] : [])),
+  ).values(),
+];
+
+/** Whether the requirement is violated in these results, and only by known faults. */
+export function isViolatedByKnownFaults(id: string, results: readonly CaseResult[]): boolean {
+  const violating = results.filter(({ checks }) =>
+    checks.some(({ req, verdict }) => req === id && verdict === 'fail'),
+  );
+  return violating.length > 0 && violating.every(({ knownFault }) => knownFault !== undefined);
+}
+
+/** Its id and title in one line. */
+export const faultTitle = ({ id, title }: KnownFault): string => `${id}: ${title}`;
+
+/** One line for each piece of evidence, and one for the releases. */
+export const evidenceLines = ({ evidence, reproducedOn }: KnownFault): string[] => [
+  ...evidence.map(({ shows, source }) => `${shows} (${source})`),
+  `Reproduced on Apache Kafka ${reproducedOn.join(', ')}.`,
+];

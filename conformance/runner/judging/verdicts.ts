@@ -1,0 +1,224 @@
+/**
+ * Turns the observations of a case into a verdict, and the verdicts of a run into an exit code.
+ * Before that, excuses.ts marks the checks that do not count; afterwards attempts.ts decides between attempts.
+ *
+ * Shape   pure functions. A violated requirement counts only under a claimed profile and for a release that it applies to.
+ * Errors  a declared requirement that a complete case never checked is a `kit-fault`.
+ */
+
+import { ofAcknowledgedData } from '../../../spec/requirements/ack.ts';
+import { triggers } from '../../../spec/requirements/define.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseFacts } from '../../case.ts';
+import type { Ending, Unexpected } from '../../driver/endings.ts';
+import type { Observation } from '../../driver/expectations.ts';
+import { appliesTo } from '../../driver/releases.ts';
+import type { RecentExchanges } from '../../driver/transcript.ts';
+import type { Awaited } from '../../driver/waits.ts';
+import { type Claims, isEnforced } from '../claims.ts';
+import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from '../result.ts';
+import { checksOf, heldNames, showsWrongData, triggerIn } from './checks.ts';
+import { exchangeOfEnding } from './exchanges.ts';
+
+/** The observations of one run of a case, and how it ended. */
+export interface Trace {
+  readonly observations: readonly Observation[];
+  readonly counters: Readonly<Record<string, number>>;
+  /** The parts of the case that did not run. */
+  readonly leftOut?: readonly string[];
+  /** Declared requirements that the case could not check on this subject. */
+  readonly unchecked?: readonly RequirementId[];
+  /** The awaited states that came. */
+  readonly reached?: readonly Awaited[];
+  /** How the case ended early; absent if it ran to its end. */
+  readonly ending?: Ending;
+  /** Those that the ending of a circumstance has replaced. */
+  readonly earlierEndings?: readonly Unexpected[];
+  /** The last requests of the case. */
+  readonly after?: RecentExchanges;
+  /** The case has stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
+  /** An error of the case or of the adapter, not of the subject. */
+  readonly fault?: { readonly of: 'kit' | 'harness'; readonly message: string };
+}
+
+/** The verdict with its checks and reason. */
+export interface Judgement {
+  readonly verdict: Verdict;
+  readonly attribution: Attribution;
+  readonly checks: readonly CheckResult[];
+  readonly held?: CaseResult['held'];
+  readonly reason?: string;
+  readonly claimedNotExercised?: boolean;
+  readonly ending?: ResultEnding;
+  readonly exchange?: Exchange;
+}
+
+/** Decides the verdict of one run of a case. */
+export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
+  const judgement = verdictOf(definition, trace, claims);
+  if (judgement.verdict === 'pass') return judgement;
+  const held = heldNames(definition.isDrawn ? [] : trace.observations, trace.reached ?? []);
+  return Object.keys(held).length > 0 ? { ...judgement, held } : judgement;
+}
+
+function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
+  const { fault, observations, earlierEndings, isAfterFault } = trace;
+  const ending = enforcedEnding(trace, claims);
+  const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
+  const checks = checksOf({ definition, observations, ending, earlierEndings, isAfterFault, enforces });
+  // Records that were lost before an adapter failed or the case threw are still lost.
+  if (fault && checks.some(showsWrongData))
+    return { verdict: 'fail', attribution: 'subject', checks, reason: fault.message };
+  if (fault) {
+    const verdict = fault.of === 'kit' ? 'kit-fault' : 'harness-fault';
+    return { verdict, attribution: fault.of, checks, reason: fault.message };
+  }
+  const worst = worstOf(checks);
+  if (ending && ending.kind !== 'stopped' && ending.kind !== 'unexpected') {
+    // A violation that was found before the case ended early still counts.
+    if (worst === 'fail' && ending.kind !== 'gone')
+      return { verdict: 'fail', attribution: 'subject', checks };
+    return { ...endedEarly(definition, ending, trace), checks };
+  }
+  // After a failure, an early end or too little evidence the case may rightly have skipped its other checks.
+  const lacking = Object.entries(definition.minEvidence ?? {}).filter(
+    ([name, need]) => (trace.counters[name] ?? 0) < need,
+  );
+  const explained = ending !== undefined || worst === 'fail' || lacking.length > 0;
+  const unchecked = explained || definition.isDrawn ? undefined : neverChecked(definition, trace, claims);
+  if (unchecked) return { verdict: 'kit-fault', attribution: 'kit', checks, reason: unchecked };
+  if (worst === 'fail' || worst === 'warn') {
+    return { verdict: worst, attribution: 'subject', checks, ...reasonOf(ending) };
+  }
+  const anyEnforced = definition.checks.some((id) => isEnforced(requirements[id], claims));
+  if (lacking.length > 0 && (worst === 'pass' || (ending === undefined && anyEnforced))) {
+    return tooLittle(lacking, trace, checks);
+  }
+  return {
+    verdict: worst,
+    attribution: worst === 'pass' ? 'subject' : 'environment',
+    checks,
+    ...reasonOf(ending),
+  };
+}
+
+/** A case cannot go on without a state that the subject has not promised, and nothing is known about its remaining checks. */
+function enforcedEnding({ ending, after = [] }: Trace, claims: Claims): Ending | undefined {
+  if (ending?.kind !== 'unexpected') return ending;
+  if (ending.requirement === undefined || isEnforced(requirements[ending.requirement], claims))
+    return { after, ...ending };
+  const reason = `${ending.message}; the subject does not claim ${ending.requirement}, which promises this`;
+  return { kind: 'untestable', cause: 'declined', reason };
+}
+
+/** The judgement of a case that did not reach its minimum evidence: untestable. */
+function tooLittle(
+  lacking: readonly (readonly [string, number])[],
+  trace: Trace,
+  checks: readonly CheckResult[],
+): Judgement {
+  const named = lacking.map(([name, need]) => `${name} ${trace.counters[name] ?? 0} of ${need}`).join(', ');
+  const reason = `there is too little evidence for a verdict: ${named}`;
+  const ending = { cause: 'too-little-evidence' } as const;
+  return {
+    verdict: 'untestable',
+    attribution: 'environment',
+    checks,
+    reason,
+    ending,
+    claimedNotExercised: true,
+  };
+}
+
+const reasonOf = (ending: Ending | undefined): Pick<Judgement, 'reason' | 'ending'> =>
+  ending?.kind === 'unexpected' ? { reason: ending.message, ending: { cause: ending.diagnosis } } : {};
+
+function endedEarly(
+  definition: CaseFacts,
+  ending: Exclude<Ending, { kind: 'stopped' } | { kind: 'unexpected' }>,
+  { after, isAfterFault }: Trace,
+): Omit<Judgement, 'checks'> {
+  switch (ending.kind) {
+    case 'untestable': {
+      const { cause, reason } = ending;
+      const claimed = cause === 'evidence' || cause === 'throttled' || cause === 'subject-gone';
+      return {
+        verdict: 'untestable',
+        attribution: 'environment',
+        reason,
+        ending: { cause },
+        ...(claimed ? { claimedNotExercised: true } : {}),
+      };
+    }
+    case 'inapplicable':
+      return { verdict: 'inapplicable', attribution: 'environment', reason: ending.reason };
+    case 'inconclusive': {
+      const { cause, reason } = ending;
+      const exchange = exchangeOfEnding(cause, after);
+      return {
+        verdict: 'inconclusive',
+        attribution: 'environment',
+        reason,
+        ending: { cause },
+        ...(exchange && { exchange }),
+      };
+    }
+    case 'gone': {
+      const { how, cause = 'node-gone', message, exit } = ending;
+      // The least common request of the case is the most likely cause, unless the case is about lost nodes and has lost one.
+      const own = definition.checks.map((id) => triggerIn(definition, id, isAfterFault));
+      const isOfLoss =
+        isAfterFault && definition.checks.some((id) => requirements[id].trigger === 'node-loss');
+      const trigger = isOfLoss ? 'node-loss' : (triggers.findLast((each) => own.includes(each)) ?? 'fault');
+      return {
+        verdict: how,
+        attribution: 'subject',
+        reason: message,
+        ending: { cause, trigger, ...(exit && { exit }) },
+      };
+    }
+  }
+}
+
+/** A message about declared requirements that the case never checked, or `undefined`. */
+function neverChecked(definition: CaseFacts, trace: Trace, claims: Claims): string | undefined {
+  const asserted = new Set([
+    ...ofAcknowledgedData,
+    ...trace.observations.map(({ requirement }) => requirement),
+  ]);
+  const unchecked = definition.checks.filter((id) => {
+    const { since, until } = requirements[id].applies;
+    return !asserted.has(id) && !trace.unchecked?.includes(id) && appliesTo(claims.release, since, until);
+  });
+  return unchecked.length === 0
+    ? undefined
+    : `the case declares ${unchecked.join(', ')} but never checked it`;
+}
+
+const severity: readonly Verdict[] = ['inapplicable', 'pass', 'warn', 'fail'];
+
+function worstOf(checks: readonly CheckResult[]): Verdict {
+  return checks.reduce<Verdict>(
+    (worst, check) => (severity.indexOf(check.verdict) > severity.indexOf(worst) ? check.verdict : worst),
+    'inapplicable',
+  );
+}
+
+/** Whether the baseline of the run or a known fault of the release has exactly this failure, so that it does not count. */
+export const isKnownFailure = ({ expectation, baselineRow, knownFault }: CaseResult): boolean =>
+  knownFault !== undefined || (expectation === 'expected' && baselineRow !== undefined);
+
+/** The exit code of a run; see docs/verdicts.md. */
+export function exitCodeOf(all: readonly CaseResult[], strict: boolean): number {
+  const results = all.filter((result) => !isKnownFailure(result));
+  const has = (...wanted: readonly Verdict[]): boolean =>
+    results.some((result) => wanted.includes(result.verdict));
+  if (has('kit-fault')) return 70;
+  if (has('fail', 'crash', 'timeout')) return 1;
+  if (has('inconclusive', 'harness-fault')) return 2;
+  if (results.some((result) => result.claimedNotExercised)) return 2;
+  if (strict && results.some((result) => result.verdict === 'untestable' && result.level === 'MUST'))
+    return 2;
+  return results.some(({ expectation }) => expectation === 'stale') ? 3 : 0;
+}

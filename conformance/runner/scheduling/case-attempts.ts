@@ -1,0 +1,210 @@
+/** Runs one attempt of a case on a cluster, judges it with its acknowledged data, and gives it to the record. */
+import type { CaseDefinition } from '../../case.ts';
+import type { Ending } from '../../driver/endings.ts';
+import type { Session } from '../../driver/session.ts';
+import { answeredKinds } from '../../driver/stalls.ts';
+import { timeLimitOf } from '../background-work.ts';
+import { DataAttempt } from '../execution/acknowledged/data-attempt.ts';
+import type { ClusterHost } from '../execution/cluster-host.ts';
+import type { AttemptsUnderWay, CutOff } from '../execution/cut-off.ts';
+import { type Executed, execute } from '../execution/execute.ts';
+import { Recorder } from '../execution/history/recorder.ts';
+import { LastRequests, RequestKinds } from '../execution/request-kinds.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import { judgeExecution } from '../execution/unusable-answers.ts';
+import { caseName, caseResult } from '../judging/case-result.ts';
+import { isViolation, showsWrongData } from '../judging/checks.ts';
+import { isOutage, type Suspected } from '../judging/crashes.ts';
+import type { AxisValues } from '../plan.ts';
+import type { CaseResult } from '../result.ts';
+import { Job, type Jobs } from './jobs.ts';
+import type { RunRecord } from './run-record.ts';
+import type { Participant } from './shared-faults.ts';
+
+/** One case with one combination of axis values. */
+export interface Planned {
+  readonly definition: CaseDefinition;
+  readonly axis: AxisValues;
+  /** It has run beside other cases, which may have used up a limit or a quota. */
+  readonly isAlone?: boolean;
+  /** Its topics stay for the restart of the cluster. */
+  readonly isWorkload?: boolean;
+  /** See overdue-states.ts. */
+  readonly needsFullWaits?: boolean;
+}
+
+export interface FinishedAttempt extends Planned, Suspected {
+  /** Whether it had passed on its job. */
+  readonly hasWaited: boolean;
+  /** It has ended early after a fault, with whatever verdict. */
+  readonly leavesFault: boolean;
+  /** Present if it has kept its topics. */
+  readonly kept: DataAttempt | undefined;
+}
+
+/** Objects that all cases of a run share. */
+export interface RunParts {
+  readonly options: RunOptions;
+  readonly record: RunRecord;
+  /** Limits the cases that run at the same time, over all clusters. */
+  readonly jobs: Jobs;
+  readonly underWay: AttemptsUnderWay;
+  /** The prefix of all topic names of this run. */
+  readonly prefix: string;
+}
+
+type Given = Pick<Session, 'existingTopic' | 'overdue'>;
+
+interface Setting {
+  readonly place: Job | Participant;
+  readonly given: Given;
+  readonly cutOff: CutOff;
+}
+
+export class CaseAttempts {
+  readonly #parts: RunParts;
+  readonly #kinds = new RequestKinds();
+  readonly #lastRequests = new LastRequests();
+  /** How often each case has run with its axis values. */
+  readonly #attempts = new Map<string, number>();
+  /** Those that no case has used yet. */
+  readonly #existingTopics: string[];
+
+  constructor(parts: RunParts) {
+    this.#parts = parts;
+    this.#existingTopics = [...new Set(parts.options.existingTopics)];
+  }
+
+  async run(
+    host: ClusterHost,
+    planned: Planned,
+    place: Job | Participant,
+    given: Given = {},
+  ): Promise<FinishedAttempt> {
+    return await this.#parts.underWay.run((cutOff) => this.#attempt(host, planned, { place, given, cutOff }));
+  }
+
+  async #attempt(host: ClusterHost, planned: Planned, setting: Setting): Promise<FinishedAttempt> {
+    const { definition, axis } = planned;
+    const { place, given, cutOff } = setting;
+    const { options, record, underWay } = this.#parts;
+    const { seed, claims, listener } = options;
+    const name = caseName(definition.id, axis);
+    const attempt = (this.#attempts.get(name) ?? 0) + (given.existingTopic ? 0 : 1);
+    this.#attempts.set(name, attempt);
+    listener.started(definition, axis);
+    const startedAt = record.elapsedMs;
+    const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);
+    const { ending, counters, leftOut, isAfterFault } = executed.trace;
+    this.#noteEffects(host, definition, executed);
+    listener.ended?.(definition, axis);
+    // At the end of a run there is no time to collect evidence for attempts that have seen nothing.
+    if (!data.hasFindings && executed.trace.observations.every(({ passed }) => passed))
+      underWay.throwIfEnded();
+    const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(ending);
+    if (existingTopic) return await this.run(host, { definition, axis }, place, { existingTopic });
+    record.overdue.noteAttempt(name, definition, executed.waits ?? []);
+    const judgement = await judgeExecution(
+      { definition, axis, claims, seed },
+      executed,
+      options.openReference,
+    );
+    const evidence = listener.keepEvidence({ executed, judgement, recorder, observed: data.observed });
+    const timing = { startedAt, durationMs: record.elapsedMs - startedAt, attempt };
+    const own = caseResult({
+      definition,
+      axis,
+      judgement,
+      evidence,
+      timing,
+      counters,
+      leftOut,
+      run: options,
+    });
+    const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
+    const result = data.judge(
+      isOutage(own)
+        ? { ...own, reason: `${own.reason}; the last requests that it answered: ${before}` }
+        : own,
+    );
+    const hasWrongData = result.checks.some(showsWrongData);
+    if (hasWrongData || !cutOff.isDue) record.hold(result);
+    // No repetition disproves wrong data.
+    if (host.subject.clock === 'real' && !result.knownFault && hasWrongData) listener.failing?.(result);
+    return {
+      definition,
+      axis,
+      result,
+      askedNewKind: this.#kinds.note(executed.frames),
+      hasWaited: place instanceof Job && place.wasPassedOn,
+      leavesFault: ending !== undefined && isAfterFault === true,
+      needsFullWaits: executed.needsFullWaits ?? false,
+      kept: data.isKept ? data : undefined,
+    };
+  }
+
+  async #execute(
+    host: ClusterHost,
+    planned: Planned,
+    { place, given, cutOff }: Setting,
+    attempt: number,
+  ): Promise<{ executed: Executed; recorder: Recorder; data: DataAttempt }> {
+    const { definition, axis } = planned;
+    const { options, record } = this.#parts;
+    // The topics of earlier attempts may still exist.
+    const prefix = attempt === 1 ? this.#parts.prefix : `${this.#parts.prefix}${attempt}-`;
+    const naming = { prefix, tidy: host.keepsTopics };
+    const placed = place instanceof Job ? place.watching(host.subject) : place.subject;
+    const subject = record.failures.subjectFor(definition, placed);
+    const violated = definition.isDrawn && host.subject.clock === 'real' ? violatedIn(record.results) : [];
+    const recorder = new Recorder(
+      { ...host.session, subject, answered: [...host.answered], violated, ...given },
+      naming,
+    );
+    const data = new DataAttempt(host, planned, {
+      options,
+      prefix,
+      cutOff,
+      subject: place instanceof Job ? placed : host.subject,
+      awaitOthers: place instanceof Job ? undefined : place.awaitEnd,
+    });
+    const executed = await execute({
+      definition,
+      axis,
+      session: { ...recorder.session, journal: data.observed.journal },
+      seed: options.seed,
+      claims: options.claims,
+      ...naming,
+      loss: () => host.loss,
+      cutOff,
+      debugging: options.debugging?.(host.subject),
+      afterCase: data.afterCase,
+      limitMs: timeLimitOf(definition, host.subject, options.timeoutScale),
+    });
+    return { executed, recorder, data };
+  }
+
+  #noteEffects(host: ClusterHost, definition: CaseDefinition, executed: Executed): void {
+    const { ending } = executed.trace;
+    if (ending?.kind === 'gone' && !definition.destructive) host.loss ??= ending;
+    if (host.session.hasServed) for (const kind of answeredKinds(executed.frames)) host.answered.add(kind);
+    for (const topic of executed.leftovers) this.#parts.record.leftovers.add(topic);
+    host.leftovers += executed.leftovers.length;
+  }
+
+  /** One of the user's topics, if the case ended because the subject did not create one. */
+  #topicInPlaceOf(ending: Ending | undefined): Session['existingTopic'] {
+    if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined)
+      return undefined;
+    const name = this.#existingTopics.shift();
+    return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
+  }
+}
+
+const violatedIn = (results: readonly CaseResult[]): string[] => [
+  ...new Set(
+    results
+      .flatMap(({ checks, knownFault }) => (knownFault ? [] : checks.filter(isViolation)))
+      .map(({ req }) => req),
+  ),
+];

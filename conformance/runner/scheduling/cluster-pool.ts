@@ -1,0 +1,143 @@
+/**
+ * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
+ *
+ * Shape   the clusters together have as many nodes as the run has jobs. While there is room, further ones start one by one.
+ * Units   real milliseconds.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Subject } from '../../driver/operations.ts';
+import { ClusterHost } from '../execution/cluster-host.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+
+/** However much room there is: nodes that all wait may all resume. */
+const mostNodesPerJob = 6;
+/** Until the load of a new node shows. */
+const settleMs = 200;
+/** A cluster that waits for reuse takes processor time from the others: in this time about as much as a new start. */
+const longestIdleMs = 30_000;
+
+/** Work for one cluster. `run` returns `false` if it has done nothing, because the host cannot start a cluster beside the others. */
+export interface Task {
+  readonly nodes: number;
+  /** Whether other tasks have done its work meanwhile. */
+  isDone?(): boolean;
+  run(host: ClusterHost): Promise<boolean>;
+}
+
+export class ClusterPool {
+  readonly first: ClusterHost;
+  readonly #options: RunOptions;
+  readonly #jobs: number;
+  readonly #others = new Set<ClusterHost>();
+  readonly #idle: ClusterHost[];
+  readonly #idleSinceMs = new WeakMap<ClusterHost, number>();
+  readonly #running = new Set<Promise<void>>();
+  readonly #queue: Task[] = [];
+  #nodes = 0;
+  #openAnother: Subject['openAnother'];
+  #isClosed = false;
+  #settledAtMs = 0;
+
+  constructor(options: RunOptions, jobs: number) {
+    this.#options = options;
+    this.#jobs = jobs;
+    this.first = new ClusterHost(options.subject, options);
+    this.#idle = [this.first];
+    this.#openAnother = jobs > 1 ? options.subject.openAnother : undefined;
+  }
+
+  get hasSeveralClusters(): boolean {
+    return this.#openAnother !== undefined;
+  }
+
+  /** Adds a task during `runAll`, before those that have not started. */
+  runNext(task: Task): void {
+    this.#queue.unshift(task);
+  }
+
+  /** Adds a task during `runAll`, after all others. */
+  runLast(task: Task): void {
+    this.#queue.push(task);
+  }
+
+  /** Starts the tasks in their order, the first on the first host. */
+  async runAll(tasks: readonly Task[], mayGoOn: () => boolean): Promise<void> {
+    const queue = this.#queue;
+    queue.push(...tasks);
+    const hasNext = (): boolean => queue.length > 0 && mayGoOn();
+    while (hasNext() || this.#running.size > 0) {
+      while (queue[0]?.isDone?.()) queue.shift();
+      if (hasNext() && this.#admits(queue[0]!)) {
+        this.#start(queue.shift()!);
+        continue;
+      }
+      await this.#stopIdle(hasNext() ? longestIdleMs : 0);
+      if (this.#running.size > 0)
+        await Promise.race([...this.#running, ...(this.hasSeveralClusters ? [sleep(settleMs)] : [])]);
+    }
+  }
+
+  /** Stops the cluster of the first subject, which the caller opened, and all other subjects. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const host of [this.first, ...this.#others]) host.close();
+    await Promise.all([this.first.stop(), ...[...this.#others].map(async (host) => await this.#drop(host))]);
+  }
+
+  #admits({ nodes }: Task): boolean {
+    if (this.#running.size === 0) return true;
+    if (this.#idle.length === 0 && this.#openAnother === undefined) return false;
+    const total = this.#nodes + nodes;
+    if (total <= this.#jobs) return true;
+    const isSettled = performance.now() >= this.#settledAtMs;
+    return isSettled && total <= mostNodesPerJob * this.#jobs && (this.#options.hasRoom?.() ?? false);
+  }
+
+  /** A task that throws stays among the running ones, so that `runAll` throws too. */
+  #start(task: Task): void {
+    this.#nodes += task.nodes;
+    this.#settledAtMs = performance.now() + settleMs * task.nodes;
+    const running: Promise<void> = this.#run(task).then((isDone) => {
+      if (!isDone) this.runNext(task);
+      this.#nodes -= task.nodes;
+      this.#running.delete(running);
+    });
+    running.catch(() => undefined);
+    this.#running.add(running);
+  }
+
+  async #run(task: Task): Promise<boolean> {
+    // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
+    const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
+    const host = idle ?? (await this.#open());
+    if (await task.run(host)) {
+      await host.stop();
+      this.#idleSinceMs.set(host, performance.now());
+      this.#idle.push(host);
+      return true;
+    }
+    this.#openAnother = undefined;
+    await this.#drop(host);
+    return false;
+  }
+
+  async #open(): Promise<ClusterHost> {
+    const host = new ClusterHost(await this.#openAnother!(), this.#options);
+    this.#others.add(host);
+    if (this.#isClosed) await this.close();
+    return host;
+  }
+
+  /** A subject that reuses its cluster would keep it running. The first host stays for a task that comes back. */
+  async #stopIdle(afterMs: number): Promise<void> {
+    const hosts = this.#idle.filter(
+      (host) => host !== this.first && performance.now() - this.#idleSinceMs.get(host)! >= afterMs,
+    );
+    for (const host of hosts) this.#idle.splice(this.#idle.indexOf(host), 1);
+    await Promise.all(hosts.map(async (host) => await this.#drop(host)));
+  }
+
+  async #drop(host: ClusterHost): Promise<void> {
+    if (this.#others.delete(host)) await host.subject.stop();
+  }
+}

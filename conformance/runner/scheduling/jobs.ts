@@ -1,0 +1,108 @@
+/**
+ * Limits the cases that work at the same time. A case that only waits passes its job on, and goes on without one.
+ *
+ * Shape   a case waits while it sleeps, and while it makes no call.
+ * Units   real milliseconds.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Subject } from '../../driver/operations.ts';
+import { Permits } from '../../driver/permits.ts';
+
+const sampleMs = 100;
+const samplesOfWaiting = 3;
+const pauses: readonly string[] = ['time.advance', 'node.stop', 'node.start', 'wire.accept'];
+
+export class Jobs {
+  readonly #permits: Permits;
+  readonly #hasRoom: () => boolean;
+
+  constructor(count: number, hasRoom: () => boolean) {
+    this.#permits = new Permits(count);
+    this.#hasRoom = hasRoom;
+  }
+
+  /** One job, apart from these. */
+  single(): Jobs {
+    return new Jobs(1, this.#hasRoom);
+  }
+
+  async use<Result>(work: (job: Job) => Promise<Result>): Promise<Result> {
+    const job = await this.#take();
+    return await work(job).finally(() => job.release());
+  }
+
+  /** Starts the work with each job that gets free, as long as there is more, and so that at most `most` are under way without room. */
+  async repeat(
+    hasMore: () => boolean,
+    most: number,
+    work: (job: Job) => Promise<void>,
+    mostWithRoom = most,
+  ): Promise<void> {
+    const running = new Set<Promise<void>>();
+    while (hasMore()) {
+      const job = await this.#take();
+      // Work that throws stays in the set, so that this method throws too.
+      const started: Promise<void> = work(job)
+        .finally(() => job.release())
+        .then(() => void running.delete(started));
+      started.catch(() => undefined);
+      running.add(started);
+      while (running.size >= mostWithRoom) await Promise.race(running);
+      while (running.size >= most && hasMore() && !this.#hasRoom())
+        await Promise.race([...running, sleep(sampleMs)]);
+    }
+    await Promise.all(running);
+  }
+
+  async #take(): Promise<Job> {
+    return await new Promise((resolve) => {
+      void this.#permits.use(() => new Promise<void>((free) => resolve(new Job(free))));
+    });
+  }
+}
+
+export class Job {
+  /** Whether it was released because its case only waited. */
+  wasPassedOn = false;
+  readonly #free: () => void;
+  #timer: NodeJS.Timeout | undefined;
+  #isReleased = false;
+  #pausing = 0;
+  #hasCalled = false;
+  #waitedSamples = 0;
+
+  constructor(free: () => void) {
+    this.#free = free;
+  }
+
+  /** The subject for the case of this job. */
+  watching(subject: Subject): Subject {
+    if (subject.clock === 'virtual' || this.#isReleased) return subject;
+    this.#timer ??= setInterval(() => this.#sample(), sampleMs).unref();
+    const call: Subject['call'] = async (operation, args) => {
+      const pause = pauses.includes(operation) ? 1 : 0;
+      this.#hasCalled = true;
+      this.#pausing += pause;
+      try {
+        return await subject.call(operation, args);
+      } finally {
+        this.#pausing -= pause;
+      }
+    };
+    return { ...subject, call };
+  }
+
+  release(): void {
+    this.#isReleased = true;
+    clearInterval(this.#timer);
+    this.#free();
+  }
+
+  #sample(): void {
+    if (this.#pausing > 0 || !this.#hasCalled) this.#waitedSamples++;
+    this.#hasCalled = false;
+    if (this.#waitedSamples < samplesOfWaiting) return;
+    this.wasPassedOn = true;
+    this.release();
+  }
+}

@@ -1,0 +1,45 @@
+/** A run with a time limit: what it left out. */
+import type { CaseFacts } from '../../case.ts';
+import type { CaseResult, LeftOut, Verdict } from '../result.ts';
+import type { RunOutcome } from './run.ts';
+import { timeIsUp } from './run-record.ts';
+
+const without: readonly Verdict[] = ['inapplicable', 'untestable'];
+
+/**
+ * The outcome of a run that was to end in time: cases that did not run were left out, which is no fault. If none ran, the limit was too
+ * short and the outcome stays incomplete.
+ */
+export function endedInTime(
+  outcome: RunOutcome,
+  selected: readonly CaseFacts[],
+  limitMs: number,
+): RunOutcome {
+  const { notRun, stoppedEarly, ...rest } = outcome;
+  if (stoppedEarly !== timeIsUp || (notRun !== undefined && notRun.reason !== timeIsUp)) return outcome;
+  const leftOut = leftOutOf(outcome, selected, limitMs);
+  const isEmpty = outcome.results.every(({ verdict }) => without.includes(verdict));
+  if (isEmpty) return { ...outcome, notRun: { cases: leftOut.cases.length, reason: timeIsUp } };
+  return { ...rest, leftOut };
+}
+
+/** The requirements of the cases that ran. */
+export const testedRequirements = (results: readonly CaseResult[]): Set<string> =>
+  new Set(results.filter(({ verdict }) => !without.includes(verdict)).flatMap(({ reqs }) => reqs));
+
+function leftOutOf(
+  { results, partly = [] }: RunOutcome,
+  selected: readonly CaseFacts[],
+  limitMs: number,
+): LeftOut {
+  const ran = new Set(results.map(({ caseId }) => caseId));
+  const missing = selected.filter(({ id }) => !ran.has(id));
+  const checked = testedRequirements(results);
+  const requirements = new Set<string>(missing.flatMap(({ checks }) => checks));
+  return {
+    reason: `--budget ${limitMs / 1000}s`,
+    cases: missing.map(({ id }) => id),
+    partly: partly.filter((id) => ran.has(id)),
+    requirements: [...requirements].filter((id) => !checked.has(id)).sort(),
+  };
+}

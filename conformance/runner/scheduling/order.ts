@@ -1,0 +1,91 @@
+/**
+ * The order of a run: what finds most bugs in the least time comes first.
+ *
+ * Shape   pure functions. `finds.json` has, for each case or result, the number of known bugs and of mutants that it finds;
+ *         `npm run update` writes it. Cases that share a cluster are ranked together.
+ * Units   milliseconds.
+ */
+import type { CaseDefinition, CaseFacts } from '../../case.ts';
+import { grouped } from '../grouped.ts';
+import { type AxisValues, type Group, parsePatterns, sizeOf, wantsAxis } from '../plan.ts';
+import finds from './finds.json' with { type: 'json' };
+import { isOtherVersion } from './long-waits.ts';
+
+/** A mutant was written for its case, so it says less about unknown bugs than a bug that was written without one. */
+const mutantsPerBug = 10;
+/** What a node adds to the time of a group, by its start and its stop. */
+const nodeMs = 1_000;
+const rebalanceMs = 60_000;
+
+const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
+
+/** A restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first. */
+export const firstCases: readonly string[] = [
+  'guarantees/whole-restart',
+  'guarantees/killed-leader',
+  'guarantees/empty-disk',
+  'guarantees/paused-leader',
+  'guarantees/acknowledged-data',
+];
+
+export const isFirst = ({ id }: CaseFacts): boolean => firstCases.includes(id);
+
+export type TimeOf = (definition: CaseDefinition) => number;
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+function worthOf({ id }: CaseFacts): number {
+  const rows = findsByCase.get(id) ?? [];
+  return Math.max(1, sum(rows.map(([, { bugs, mutants }]) => mutantsPerBug * bugs + mutants)));
+}
+
+/** The results of the case that find known bugs, as patterns. */
+export const productiveResults = ({ id }: CaseFacts): string[] =>
+  (findsByCase.get(id) ?? []).map(([name]) => name).filter((name) => name !== id);
+
+/** The values that find known bugs, or else the first one in its newest version. */
+export function bestValues(definition: CaseDefinition, values: readonly AxisValues[]): AxisValues[] {
+  const patterns = parsePatterns(productiveResults(definition));
+  const productive = values.filter((axis) => wantsAxis(patterns, definition.id, axis));
+  if (productive.length > 0) return productive;
+  return values.filter((axis) => isOtherVersion(definition, values[0]!, axis)).slice(-1);
+}
+
+export function casesInOrder(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
+  return descending(cases, (each) => worthOf(each) / Math.max(1, msOf(each)));
+}
+
+/** Where waits overlap, a cluster ends with its longest case. A faulty coordinator keeps the members of a group waiting for their timeouts. */
+export function longestFirst(cases: readonly CaseDefinition[], msOf: TimeOf): CaseDefinition[] {
+  return descending(cases, (each) => msOf(each) + (each.apis?.JoinGroup === undefined ? 0 : rebalanceMs));
+}
+
+/** `jobs` cases of a shared cluster run at a time. */
+function timeOfGroup(group: Group, msOf: TimeOf, jobs: number): number {
+  const { cases, shared, sharesFaults } = group;
+  const times = cases.map(msOf);
+  return nodeMs * sizeOf(group) + Math.max(...times, sum(times) / (shared || sharesFaults ? jobs : 1));
+}
+
+const mayDamage = ({ cases }: Group): boolean => cases.some((each) => each.mayDamage);
+
+/** Cases that may damage their cluster come last. */
+export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
+  return descending(groups, (group) => {
+    const first = group.cases.find(isFirst);
+    if (first) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(first.id);
+    return mayDamage(group) ? 0 : sum(group.cases.map(worthOf)) / timeOfGroup(group, msOf, jobs);
+  });
+}
+
+/** For a whole run on several clusters: the less productive half starts with its longest groups, so that none of them runs alone at the end. */
+export function withShortEnd(ordered: readonly Group[], msOf: TimeOf, jobs: number): Group[] {
+  const half = Math.max(firstCases.length, Math.ceil(ordered.length / 2));
+  const rankOf = (group: Group): number => (mayDamage(group) ? 0 : timeOfGroup(group, msOf, jobs));
+  return [...ordered.slice(0, half), ...descending(ordered.slice(half), rankOf)];
+}
+
+function descending<Item>(items: readonly Item[], rankOf: (item: Item) => number): Item[] {
+  const ranks = new Map(items.map((item) => [item, rankOf(item)]));
+  return items.toSorted((a, b) => ranks.get(b)! - ranks.get(a)!);
+}

@@ -1,0 +1,55 @@
+/**
+ * Waits in full only once for the state that a requirement promises.
+ *
+ * Shape   a requirement is overdue when a case has violated it after a full wait, and that result is final. Later
+ *         cases wait less for it. A shortened wait can fail nothing but an overdue requirement: with any other
+ *         outcome the case runs again and waits in full.
+ * Units   real milliseconds.
+ */
+import type { CaseDefinition } from '../../case.ts';
+import type { Waits } from '../../driver/operations.ts';
+import type { EndedWait, Overdue } from '../../driver/waits.ts';
+import { caseName } from '../judging/case-result.ts';
+import { isViolation } from '../judging/checks.ts';
+import type { CaseResult } from '../result.ts';
+
+const leastMs = 15_000;
+
+/** The waits of one run. */
+export class OverdueStates {
+  readonly #leastMs: number;
+  readonly #overdue = new Set<string>();
+  /** By requirement, the longest time after which its state has come. */
+  readonly #longestMs = new Map<string, number>();
+  /** By case name, the requirements whose waits have timed out. */
+  readonly #missed = new Map<string, (string | undefined)[]>();
+
+  constructor(stated: Waits = {}) {
+    this.#leastMs = Math.max(leastMs, ...Object.values(stated).map((ms) => 2 * ms));
+  }
+
+  get limits(): Overdue {
+    const limitMsOf = (id: string): number => Math.max(this.#leastMs, 2 * (this.#longestMs.get(id) ?? 0));
+    return Object.fromEntries([...this.#overdue].map((id) => [id, limitMsOf(id)]));
+  }
+
+  noteAttempt(name: string, { checks }: CaseDefinition, waits: readonly EndedWait[]): void {
+    for (const { requirement, ms } of waits.filter(({ outcome }) => outcome === 'reached'))
+      for (const id of requirement ? [requirement] : checks)
+        this.#longestMs.set(id, Math.max(ms, this.#longestMs.get(id) ?? 0));
+    const missed = waits.filter(({ outcome, ms }) => outcome === 'timed-out' && ms > this.#leastMs);
+    this.#missed.set(
+      name,
+      missed.map(({ requirement }) => requirement),
+    );
+  }
+
+  noteResult({ caseId, axes, checks, knownFault }: CaseResult): void {
+    const missed = knownFault ? [] : (this.#missed.get(caseName(caseId, axes)) ?? []);
+    for (const { req } of checks.filter(isViolation)) if (missed.includes(req)) this.#overdue.add(req);
+  }
+}
+
+/** Whether the case has only failed what a full wait has shown before, so that it needs no repetition. */
+export const isOverdue = ({ verdict, checks }: CaseResult, overdue: Overdue): boolean =>
+  verdict === 'fail' && checks.filter(isViolation).every(({ req }) => req in overdue);

@@ -1,0 +1,78 @@
+/**
+ * The passes of a run that may end at any moment.
+ *
+ * Shape   pure functions. First each case runs with its best axis values, and the last pass has all other values. Quick cases have a pass
+ *         of their own, so that their cluster is restarted in time. Within a pass, order.ts decides.
+ * Units   milliseconds
+ */
+
+import type { Axis, CaseDefinition, CaseFacts } from '../../case.ts';
+import { specifiedRange } from '../../driver/ranges.ts';
+import type { Durations } from '../durations.ts';
+import type { Pass } from '../execution/run-options.ts';
+import { hasOnlyLowest } from '../plan.ts';
+import { isFirst, productiveResults } from './order.ts';
+
+const quickMs = 1_000;
+
+export function passesOf(
+  cases: readonly CaseDefinition[],
+  durations: Durations,
+  release: string,
+): readonly Pass[] {
+  const isEarly = (each: CaseDefinition): boolean =>
+    isFirst(each) || (!needsStart(each) && briefMsOf(each, durations, release) < quickMs);
+  // A case that may damage the cluster waits for the last pass.
+  const harmless = cases.filter(({ mayDamage }) => !mayDamage);
+  return [
+    { cases: harmless.filter(isEarly), isBrief: true },
+    { cases: harmless.filter((each) => !isEarly(each)), isBrief: true },
+    { cases, isBrief: false },
+  ];
+}
+
+/** The time of the case with its best values. */
+export const briefMsOf = (definition: CaseDefinition, durations: Durations, release: string): number =>
+  (durations.of(definition.id) * Math.max(1, productiveResults(definition).length)) /
+  valuesOf(definition, release);
+
+/** For libraries and clients: at each place the case that checks most new requirements for its time; when all are checked, the shortest. */
+export function mostRequirementsFirst<Case extends CaseFacts>(
+  cases: readonly Case[],
+  costOf: (definition: Case) => number,
+): Case[] {
+  const rest = new Set([...cases].sort((a, b) => costOf(a) - costOf(b) || (a.id < b.id ? -1 : 1)));
+  const checked = new Set<string>();
+  const ordered: Case[] = [];
+  while (rest.size > 0) {
+    let [best] = rest;
+    let most = 0;
+    for (const definition of rest) {
+      const gain = new Set(definition.checks.filter((id) => !checked.has(id))).size;
+      const value = gain / Math.max(1, costOf(definition));
+      if (value > most) [best, most] = [definition, value];
+    }
+    ordered.push(best!);
+    rest.delete(best!);
+    for (const id of best!.checks) checked.add(id);
+  }
+  return ordered;
+}
+
+const needsStart = ({ config, destructive, mayCrash, nodes = 1, controllers = 0 }: CaseDefinition): boolean =>
+  destructive === true ||
+  mayCrash === true ||
+  nodes + controllers > 1 ||
+  Object.keys(config ?? {}).length > 0;
+
+/** How often the case runs on a broker with all versions. */
+export const valuesOf = ({ axes = {} }: CaseDefinition, release: string): number =>
+  Object.values(axes).reduce((product, axis) => product * Math.max(1, lengthOf(axis, release)), 1);
+
+function lengthOf(axis: Axis, release: string): number {
+  if (!('api' in axis)) return axis.length;
+  const range = specifiedRange(axis.api, release);
+  if (range === undefined) return 0;
+  if (hasOnlyLowest(axis)) return 1;
+  return Math.min(range.max, axis.to ?? range.max) - Math.max(range.min, axis.from ?? range.min) + 1;
+}

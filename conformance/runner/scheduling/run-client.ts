@@ -1,0 +1,216 @@
+/**
+ * Runs the selected cases on a client library, several at a time on one cluster.
+ *
+ * Shape   a case whose operations or features the adapter does not offer is inapplicable. A result that a busy machine may have caused is
+ *         repeated alone, and `decide` chooses between the attempts. A pass needs
+ *         a client that works without faults.
+ * Units   real milliseconds.
+ */
+import type { ClientCase } from '../../client/client-case.ts';
+import { faultOfTheClient, sentenceIn } from '../../client/expect-none.ts';
+import { plainUsesFor } from '../../client/plain-use.ts';
+import type { ClientSubject } from '../../driver/client-adapter.ts';
+import { clientEvidence } from '../execution/client-evidence.ts';
+import {
+  type ClientExecuted,
+  type ClientSetting,
+  disturbed,
+  executeOnClient,
+  wrongDataIn,
+} from '../execution/client-execution.ts';
+import type { FrameStore } from '../execution/evidence.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import { decide } from '../judging/attempts.ts';
+import { caseName, caseResult } from '../judging/case-result.ts';
+import { judge, type Trace } from '../judging/verdicts.ts';
+import type { AxisValues } from '../plan.ts';
+import type { CaseResult, CheckResult } from '../result.ts';
+import type { RunOutcome } from './run.ts';
+import { type EachOptions, runEach } from './run-each.ts';
+
+/** After so many repetitions with the same verdict, only a violation is repeated, and only if the runner has delayed its case. */
+const mostConfirmed = 5;
+/** One answer that is this late can make the client's own timeouts expire; the shortest is 3 s. */
+const harmfulDelayMs = 2_000;
+
+export interface ClientRunOptions
+  extends EachOptions<ClientCase>,
+    Omit<ClientSetting, 'subject'>,
+    Pick<RunOptions, 'jobs'> {
+  readonly subject: ClientSubject;
+  readonly store: FrameStore;
+  readonly keepEveryFrame: boolean;
+  readonly note: (line: string) => void;
+  readonly keepScenario: (scenario: { readonly model: string }) => void;
+}
+
+export const lackingOperations = (
+  { operations, features = [] }: ClientCase,
+  subject: ClientSubject,
+): string[] => [
+  ...[...operations, 'events'].filter((operation) => !subject.operations.has(operation)),
+  ...features.filter((feature) => !subject.features.has(feature)).map((feature) => `the feature ${feature}`),
+];
+
+export async function runClient(options: ClientRunOptions): Promise<RunOutcome> {
+  const run = new ClientRun(options);
+  return await runEach(options, {
+    surface: 'client',
+    jobs: options.jobs,
+    refusalOf(definition) {
+      const lacking = lackingOperations(definition, options.subject);
+      const reason = `the adapter does not offer ${lacking.join(', ')}`;
+      return lacking.length > 0 ? { verdict: 'inapplicable', reason } : undefined;
+    },
+    resultOf: (definition, axis, elapsedMs) => run.resultOf({ definition, axis, elapsedMs }),
+  });
+}
+
+interface Planned {
+  readonly definition: ClientCase;
+  readonly axis: AxisValues;
+  readonly elapsedMs: () => number;
+}
+
+interface Attempt extends ClientExecuted {
+  readonly timing: Pick<CaseResult, 'startedAt' | 'durationMs' | 'attempt'>;
+  readonly wasAlone: boolean;
+}
+
+class ClientRun {
+  readonly #options: ClientRunOptions;
+  /** By the id of a plain use: why the client fails it. */
+  readonly #plainUses = new Map<string, Promise<string | undefined>>();
+  #begun = 0;
+  #running = 0;
+  #confirmed = 0;
+
+  constructor(options: ClientRunOptions) {
+    this.#options = options;
+  }
+
+  async resultOf(planned: Planned): Promise<CaseResult | (() => Promise<CaseResult>)> {
+    const first = await this.#attempt(planned);
+    const isFinal =
+      wrongDataIn(first.trace).length > 0 || !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
+    if (isFinal) return await this.#result(planned, first);
+    return async () => {
+      const { totalMs, isNoticeable } = first.testBed.delay;
+      const mayBeUnfair = isNoticeable && first.trace.observations.some(({ passed }) => !passed);
+      if (this.#confirmed >= mostConfirmed && !mayBeUnfair) return await this.#result(planned, first);
+      this.#options.note(
+        `Repeating ${caseName(planned.definition.id, planned.axis)} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
+      );
+      const again = await this.#attempt(planned, first);
+      if (dependsOnTime(again)) this.#confirmed += 1;
+      return decide([await this.#result(planned, withoutSilence(first)), await this.#result(planned, again)]);
+    };
+  }
+
+  async #attempt({ definition, axis, elapsedMs }: Planned, first?: Attempt): Promise<Attempt> {
+    const attempt = first === undefined ? 1 : 2;
+    const startedAt = elapsedMs();
+    const number = ++this.#begun;
+    const wasFirst = this.#running++ === 0;
+    const executed = await executeOnClient(
+      definition,
+      axis,
+      attempt,
+      this.#options,
+      first?.testBed.failedParts,
+    );
+    this.#running -= 1;
+    const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt };
+    return { ...executed, timing, wasAlone: wasFirst && number === this.#begun };
+  }
+
+  async #result({ definition, axis }: Planned, attempt: Attempt): Promise<CaseResult> {
+    const { claims, store, keepEveryFrame } = this.#options;
+    const { testBed, scenarios, timing } = attempt;
+    const client = testBed.shownClient;
+    const judged = judge(definition, await this.#fairTrace(definition, attempt), claims);
+    const judgement = { ...judged, checks: judged.checks.map(inPlainWords) };
+    const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
+    for (const scenario of isCalm ? [] : scenarios) this.#options.keepScenario(scenario);
+    const evidence = isCalm && !keepEveryFrame ? [] : clientEvidence(client, store, keepEveryFrame);
+    return caseResult({
+      definition,
+      axis,
+      judgement,
+      evidence,
+      timing,
+      counters: attempt.trace.counters,
+      run: this.#options,
+    });
+  }
+
+  /** Takes back a failure that the runner may have caused, and a pass of a client that does not work anyway. */
+  async #fairTrace(definition: ClientCase, attempt: Attempt): Promise<Trace> {
+    const { trace, testBed } = attempt;
+    if (dependsOnTime(attempt) && wasTooSlow(attempt)) {
+      const reason = `the runner itself kept the client waiting for ${seconds(testBed.delay.totalMs)}: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
+      return disturbed(trace, reason);
+    }
+    if (!trace.observations.some(({ passed }) => passed) || hasWorked(attempt)) return trace;
+    const whys = await Promise.all(plainUsesFor(definition).map((use) => this.#whyNoPlainUse(use)));
+    const why = whys.find((each) => each !== undefined);
+    if (why === undefined) return trace;
+    const observations = trace.observations.filter(({ passed }) => !passed);
+    return {
+      ...trace,
+      observations,
+      ending: {
+        kind: 'inconclusive',
+        cause: 'not-reached',
+        reason: `the client does not work without a fault either: ${why}`,
+      },
+    };
+  }
+
+  /** It runs once for all cases, and a second time if a timeout may have decided it. */
+  #whyNoPlainUse(use: ClientCase): Promise<string | undefined> {
+    const why = async (): Promise<string | undefined> => {
+      const first = await executeOnClient(use, {}, 1, this.#options);
+      const { trace } = dependsOnTime(first) ? await executeOnClient(use, {}, 2, this.#options) : first;
+      return trace.ending && 'reason' in trace.ending ? trace.ending.reason : trace.fault?.message;
+    };
+    if (!this.#plainUses.has(use.id)) this.#plainUses.set(use.id, why());
+    return this.#plainUses.get(use.id)!;
+  }
+}
+
+/** An adapter that has not responded on a busy machine has only missed a deadline. */
+function withoutSilence(attempt: Attempt): Attempt {
+  const { trace } = attempt;
+  return trace.fault ? { ...attempt, trace: disturbed(trace, trace.fault.message) } : attempt;
+}
+
+/** The client has delivered or stored a record, and has reported no error. */
+const hasWorked = ({ testBed: { clients } }: ClientExecuted): boolean =>
+  clients.some(({ events }) => events.some(({ event }) => event === 'record' || event === 'sent')) &&
+  !clients.some(({ hasComplained }) => hasComplained);
+
+/** The case has not passed, and a deadline of the runner or a timeout of the client may be the reason. */
+function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): boolean {
+  const hasPassed = !trace.ending && !trace.fault && trace.observations.every(({ passed }) => passed);
+  if (hasPassed || clients.some(({ adapterFailure }) => adapterFailure === 'crashed')) return false;
+  if (trace.fault)
+    return delay.isNoticeable && clients.some(({ adapterFailure }) => adapterFailure === 'silent');
+  return clients.some(
+    ({ deadline, hasComplained }) => deadline !== undefined || (delay.isNoticeable && hasComplained),
+  );
+}
+
+const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
+  delay.longestMs > harmfulDelayMs || clients.some(({ deadline }) => deadline === 'cut short');
+
+/** A stall is a missed deadline of the runner, and an error may be one of the client. */
+const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;
+
+function inPlainWords(check: CheckResult): CheckResult {
+  if (check.path !== faultOfTheClient) return check;
+  const isLate = check.consequence === 'stall' || check.consequence === 'error';
+  return { ...check, message: sentenceIn(check.actual), ...(isLate && { difference: missedDeadline }) };
+}
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;

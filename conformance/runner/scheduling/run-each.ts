@@ -1,0 +1,92 @@
+/** The loop of runs on libraries and clients: it selects axis values, refuses or runs each case, and stops early if asked to. */
+import type { CaseFacts } from '../../case.ts';
+import { Permits } from '../../driver/permits.ts';
+import type { RunOptions } from '../execution/run-options.ts';
+import { type RunFacts, refusedResult } from '../judging/case-result.ts';
+import { type Pattern, parsePattern, type Refusal, wantsAxis } from '../plan.ts';
+import type { CaseResult } from '../result.ts';
+import type { RunOutcome } from './run.ts';
+import { stopReason } from './run-record.ts';
+
+export type Axis = Readonly<Record<string, string>>;
+
+interface WithAxes {
+  readonly id: string;
+  readonly axes?: Readonly<Record<string, readonly string[]>>;
+}
+
+export interface EachOptions<Case>
+  extends RunFacts,
+    Pick<RunOptions, 'select' | 'skip' | 'failFast' | 'signal'> {
+  readonly cases: readonly Case[];
+  readonly started: (definition: Case, axis: Axis) => void;
+  readonly judged: (result: CaseResult) => void;
+}
+
+/** What differs between libraries and clients. */
+interface Surface<Case> {
+  readonly surface: CaseResult['surface'];
+  readonly jobs: number;
+  /** Whether one result stands for all axis values of the case. */
+  readonly skipsAxes?: (definition: Case) => boolean;
+  readonly refusalOf: (definition: Case, earlier: readonly CaseResult[]) => Refusal | undefined;
+  /** A function in place of a result is called when no other case runs any more. */
+  readonly resultOf: (
+    definition: Case,
+    axis: Axis,
+    elapsedMs: () => number,
+  ) => Promise<CaseResult | (() => Promise<CaseResult>)>;
+}
+
+export async function runEach<Case extends CaseFacts & WithAxes>(
+  options: EachOptions<Case>,
+  { surface, jobs, skipsAxes, refusalOf, resultOf }: Surface<Case>,
+): Promise<RunOutcome> {
+  const beganMs = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - beganMs);
+  const results: CaseResult[] = [];
+  let stoppedEarly: string | undefined;
+  const repetitions: (() => Promise<CaseResult>)[] = [];
+  const isStopped = (): boolean => {
+    if (options.signal?.aborted) stoppedEarly ??= stopReason(options.signal);
+    return stoppedEarly !== undefined;
+  };
+  const runOnce = async (definition: Case, axis: Axis): Promise<void> => {
+    if (isStopped()) return;
+    const refusal = refusalOf(definition, results);
+    if (!refusal) options.started(definition, axis);
+    const found = refusal
+      ? refusedResult(definition, axis, refusal, elapsedMs(), options)
+      : await resultOf(definition, axis, elapsedMs);
+    if (typeof found === 'function') repetitions.push(found);
+    else keep(found);
+  };
+  const keep = (found: CaseResult): void => {
+    const result = { ...found, surface };
+    results.push(result);
+    options.judged(result);
+    if (options.failFast && ['fail', 'harness-fault', 'kit-fault'].includes(result.verdict))
+      stoppedEarly = 'the first failure (--fail-fast)';
+  };
+  const permits = new Permits(jobs);
+  const patterns = options.select.map(parsePattern);
+  const skip = (options.skip ?? []).map(parsePattern);
+  await Promise.all(
+    options.cases.flatMap((definition) => {
+      const axes = skipsAxes?.(definition) ? [{}] : axesOf(definition, patterns);
+      return axes
+        .filter((axis) => !wantsAxis(skip, definition.id, axis))
+        .map((axis) => permits.use(() => runOnce(definition, axis)));
+    }),
+  );
+  for (const repeat of repetitions) if (!isStopped()) keep(await repeat());
+  return { results, leftovers: [], ...(stoppedEarly === undefined ? {} : { stoppedEarly }) };
+}
+
+/** All combinations of the axis values that the patterns select. */
+export function axesOf(definition: WithAxes, patterns: readonly Pattern[]): Axis[] {
+  let product: Axis[] = [{}];
+  for (const [name, values] of Object.entries(definition.axes ?? {}))
+    product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
+  return patterns.length === 0 ? product : product.filter((axis) => wantsAxis(patterns, definition.id, axis));
+}

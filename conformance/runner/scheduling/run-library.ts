@@ -1,0 +1,111 @@
+/**
+ * Runs the selected cases on a library, one after the other.
+ *
+ * Shape   a case whose operations the library does not offer is inapplicable, with the reason.
+ * Errors  after ten faults of the adapter the remaining cases are untestable.
+ */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LibrarySubject } from '../../driver/library/subject.ts';
+import { appliesTo } from '../../driver/releases.ts';
+import type { LibraryCase } from '../../library/library-case.ts';
+import { type Exchange, performCase } from '../execution/perform-case.ts';
+import { caseResult } from '../judging/case-result.ts';
+import { judge } from '../judging/verdicts.ts';
+import type { Refusal } from '../plan.ts';
+import type { CaseResult, Evidence } from '../result.ts';
+import type { RunOutcome } from './run.ts';
+import { type Axis, type EachOptions, runEach } from './run-each.ts';
+
+const mostFaults = 10;
+const shownExchanges = 5;
+
+export interface LibraryRunOptions extends EachOptions<LibraryCase> {
+  readonly subject: LibrarySubject;
+  readonly workDirectory: string;
+  readonly store: (bytes: Uint8Array) => { path: string; sha256: string };
+}
+
+export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome> =>
+  await runEach(options, {
+    surface: 'library',
+    jobs: 1,
+    skipsAxes: (definition) => lackingFor(definition, options.subject).length > 0,
+    refusalOf: (definition, earlier) => refusalOf(definition, options, earlier),
+    resultOf: (definition, axis, elapsedMs) => resultOf(definition, axis, options, elapsedMs),
+  });
+
+/** The operations of the case that the library does not offer. */
+export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject): string[] =>
+  operations.filter((operation) => !subject.operations.has(operation));
+
+/** Why the case cannot run on this library, or `undefined`. */
+function refusalOf(
+  definition: LibraryCase,
+  { subject, claims }: LibraryRunOptions,
+  earlier: readonly CaseResult[],
+): Refusal | undefined {
+  const lacking = lackingFor(definition, subject);
+  if (lacking.length > 0)
+    return { verdict: 'inapplicable', reason: `the library does not offer ${lacking.join(', ')}` };
+  const { since, until } = definition;
+  if (!appliesTo(claims.release, since, until)) {
+    const releases = until === undefined ? `since ${since}` : `before ${until}`;
+    const reason = `it applies to releases ${releases}, and the library is tested as ${claims.release}: name its release with --release`;
+    return { verdict: 'inapplicable', reason };
+  }
+  if (definition.kills && !subject.kill) {
+    const reason = `${subject.source} runs in the process of ktck, which cannot kill it`;
+    return { verdict: 'untestable', cause: 'capability', reason };
+  }
+  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < mostFaults) return undefined;
+  const reason = `${subject.source} broke the contract ${mostFaults} times`;
+  return { verdict: 'untestable', cause: 'subject-gone', reason };
+}
+
+async function resultOf(
+  definition: LibraryCase,
+  axis: Axis,
+  options: LibraryRunOptions,
+  elapsedMs: () => number,
+): Promise<CaseResult> {
+  const { subject, claims } = options;
+  const startedAt = elapsedMs();
+  const directory = join(options.workDirectory, 'case');
+  mkdirSync(directory, { recursive: true });
+  subject.diagnostics();
+  const { trace, exchanges } = await performCase({ definition, axis, subject, directory });
+  rmSync(directory, { recursive: true, force: true });
+  const judgement = judge(definition, trace, claims);
+  const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
+  const evidence = isCalm ? [] : evidenceOf(exchanges, subject.diagnostics(), options.store);
+  const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt: 1 };
+  return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: options });
+}
+
+/** The requests and answers as lines of text, and what the library wrote to standard error. */
+function evidenceOf(
+  exchanges: readonly Exchange[],
+  output: string,
+  store: LibraryRunOptions['store'],
+): Evidence[] {
+  const texts = exchanges.slice(0, shownExchanges).flatMap(({ operation, args, answer }) => [
+    { kind: 'log' as const, direction: 'sent' as const, label: operation, text: JSON.stringify(args) },
+    ...(answer === undefined
+      ? []
+      : [
+          {
+            kind: 'log' as const,
+            direction: 'received' as const,
+            label: 'answer',
+            text: JSON.stringify(answer),
+          },
+        ]),
+  ]);
+  const errors =
+    output.trim() === '' ? [] : [{ kind: 'stderr' as const, label: 'standard error', text: output }];
+  return [...texts, ...errors].map(({ text, ...facts }, at) => {
+    const bytes = Buffer.from(text);
+    return { ...facts, ...store(bytes), bytes: bytes.length, at };
+  });
+}

@@ -1,0 +1,320 @@
+/**
+ * Runs the selected cases: each group on its own cluster, several clusters at a time if the subject supports it.
+ *
+ * Shape   `new Run(options).go()`; `listener` receives every event, so that reports are written during the run.
+ * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
+ */
+
+import type { CaseDefinition } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import { prefixOf } from '../../driver/operations.ts';
+import { formFor } from '../case-needs.ts';
+import { recordedDurations } from '../durations.ts';
+import type { ClusterHost } from '../execution/cluster-host.ts';
+import { AttemptsUnderWay } from '../execution/cut-off.ts';
+import type { Pass, RunOptions } from '../execution/run-options.ts';
+import { unservedLines } from '../execution/version-probe.ts';
+import { grouped } from '../grouped.ts';
+import { caseName } from '../judging/case-result.ts';
+import {
+  type AxisValues,
+  expandAxes,
+  type Group,
+  groupCases,
+  parsePatterns,
+  type Refusal,
+  refusalOf,
+  selectedAxes,
+  sizeOf,
+  wantsAxis,
+} from '../plan.ts';
+import type { CaseResult, ClientCell, LeftOut, NotRun } from '../result.ts';
+import type { Planned } from './case-attempts.ts';
+import { ClusterPool, type Task } from './cluster-pool.ts';
+import { Jobs } from './jobs.ts';
+import {
+  bestValues,
+  casesInOrder,
+  groupsInOrder,
+  isFirst,
+  longestFirst,
+  type TimeOf,
+  withShortEnd,
+} from './order.ts';
+import { briefMsOf } from './passes.ts';
+import { CaseRunner, type HandOver } from './run-cases.ts';
+import { RunRecord } from './run-record.ts';
+
+/** The outcome of a run, from which the reports are made. */
+export interface RunOutcome {
+  readonly results: readonly CaseResult[];
+  readonly leftovers: readonly string[];
+  readonly stoppedEarly?: string;
+  readonly notRun?: NotRun;
+  /** Cases that ran with only some of their axis values, because the run was stopped. */
+  readonly partly?: readonly string[];
+  readonly leftOut?: LeftOut;
+  readonly clients?: readonly ClientCell[] | undefined;
+}
+
+/** A group of a pass. */
+interface PlannedGroup extends Group {
+  readonly isBrief: boolean;
+}
+
+const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
+  Object.keys(config).length === 0 && controllers === undefined && !secured;
+
+export class Run {
+  readonly #options: RunOptions;
+  readonly #record: RunRecord;
+  readonly #cases: CaseRunner;
+  readonly #jobs: number;
+  readonly #pool: ClusterPool;
+  readonly #underWay = new AttemptsUnderWay();
+  /** The selected values of each case that has begun. */
+  readonly #values = new Map<string, readonly AxisValues[]>();
+  /** Cases with their axis values. A later pass can begin on another cluster before they have a result. */
+  readonly #taken = new Set<string>();
+  /** Some subjects have several brokers even if one is asked for. */
+  #leastNodes = 1;
+
+  constructor(options: RunOptions) {
+    const { subject, seed } = options;
+    this.#options = options;
+    this.#jobs = subject.clock === 'virtual' ? 1 : Math.max(1, options.jobs);
+    this.#record = new RunRecord(options);
+    this.#pool = new ClusterPool(options, this.#jobs);
+    // A running broker may have topics of an earlier run, so names contain time and process id. On a simulated one only the seed counts.
+    const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
+    const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
+    const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false));
+    this.#cases = new CaseRunner({ options, record: this.#record, jobs, underWay: this.#underWay, prefix });
+  }
+
+  async go(): Promise<RunOutcome> {
+    const { subject, claims, allowCrash, cases } = this.#options;
+    const refused: [CaseDefinition, Refusal][] = [];
+    const forms = cases.map((definition) => formFor(definition, subject));
+    const admitted = forms.filter((definition) => {
+      const refusal = refusalOf(definition, subject, { ...claims, allowCrash });
+      if (refusal) refused.push([definition, refusal]);
+      return refusal === undefined;
+    });
+    for (const [{ id }] of refused) this.#options.listener.expanded?.(id, 0);
+    try {
+      const passes = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
+      await this.#runGroups(passes.flatMap((pass) => this.#groupsOf(pass)));
+      if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
+      for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
+      const { results, leftovers, stoppedEarly } = this.#record;
+      // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
+      const partly = this.#options.plan ? this.#partly() : [];
+      const notRun = this.#record.close();
+      return {
+        results,
+        leftovers: [...leftovers].sort(),
+        ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
+        ...(notRun === undefined ? {} : { notRun }),
+        ...(partly.length === 0 ? {} : { partly }),
+      };
+    } finally {
+      await this.#pool.close();
+    }
+  }
+
+  #partly(): string[] {
+    const lacking = [...this.#values].filter(([id, values]) =>
+      values.some((axis) => !this.#record.has(id, axis)),
+    );
+    return lacking.map(([id]) => id).sort();
+  }
+
+  /** A whole simulated run keeps the order of the suite, so that new records change no events of a seed. */
+  #groupsOf({ cases, isBrief }: Pass): PlannedGroup[] {
+    const { subject, plan, claims, durations = recordedDurations } = this.#options;
+    if (subject.clock === 'virtual' && !plan)
+      return groupCases(cases, subject).map((group) => ({ ...group, isBrief }));
+    const msOf: TimeOf = (each) =>
+      isBrief ? briefMsOf(each, durations, claims.release) : durations.of(each.id);
+    // On its only cluster, a run without a time limit is quicker if the first cases share their faults too.
+    const apart = plan || this.#pool.hasSeveralClusters ? cases.filter(isFirst) : [];
+    const others = cases.filter((each) => !apart.includes(each));
+    const ordered = this.#jobs > 1 && !plan ? longestFirst(others, msOf) : casesInOrder(others, msOf);
+    // Histories are long. On a cluster of their own, a crash in another case does not make them begin again.
+    const parts = grouped(ordered, ({ isDrawn }) =>
+      isDrawn && this.#pool.hasSeveralClusters ? 'drawn' : 'others',
+    );
+    const groups = [
+      ...groupCases(apart, subject),
+      ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
+    ];
+    const ranked = groupsInOrder(groups, msOf, this.#jobs);
+    const all = this.#pool.hasSeveralClusters && !plan ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
+    return all.map((group) => ({ ...group, isBrief }));
+  }
+
+  #widthOf({ shared, secured }: Group): number {
+    return shared && !secured ? this.#jobs : 1;
+  }
+
+  async #runGroups(groups: readonly PlannedGroup[]): Promise<void> {
+    const { first } = this.#pool;
+    const { probe, failFast, firstWork } = this.#options;
+    const smallest = groups.toSorted(
+      (a, b) => sizeOf(a) - sizeOf(b) || Number(isOrdinary(b)) - Number(isOrdinary(a)),
+    );
+    // The probe and the first work need an ordinary cluster.
+    const begin = smallest
+      .slice(0, firstWork ? 0 : 1)
+      .find((group) => (probe?.isDone ?? true) || isOrdinary(group));
+    // The subject is opened even if no case can run, because the report's header describes it.
+    const roundTripMs = await first.start(
+      begin?.config ?? {},
+      begin?.nodes,
+      begin?.controllers,
+      begin?.secured,
+    );
+    this.#options.listener.opened(first.session, roundTripMs);
+    if ((begin?.nodes ?? 1) === 1) this.#leastNodes = first.session.nodes.length;
+    const tasks = groups.map((group) => ({
+      ...this.#taskOf(group, async (host) => await this.#runGroup(host, group)),
+      isDone: () => group.cases.every(({ id }) => this.#isTaken(id)),
+    }));
+    if (tasks.length > 0) await this.#orInterrupted(first.probeVersions());
+    const ofProbe = this.#tasksOfProbe();
+    // A small fault must not end the run before the selected cases.
+    const all = failFast ? [...tasks, ...ofProbe] : [...tasks.slice(0, 1), ...ofProbe, ...tasks.slice(1)];
+    if (firstWork)
+      all.unshift({ nodes: this.#leastNodes, run: async (host) => await firstWork(host).then(() => true) });
+    await this.#orInterrupted(this.#pool.runAll(all, () => this.#record.mayGoOn()));
+  }
+
+  /** Reports what the probe has found, also if its case was not selected. */
+  #tasksOfProbe(): Task[] {
+    const { probe, isShard, cases, listener } = this.#options;
+    if (!probe) return [];
+    for (const topic of probe.leftovers) this.#record.leftovers.add(topic);
+    const definition = probe.failed[0]?.definition;
+    if (!definition || !this.#record.mayGoOn()) return [];
+    for (const line of unservedLines(this.#pool.first.session)) listener.note(line);
+    if (isShard || cases.some(({ id }) => id === definition.id)) return [];
+    listener.expanded?.(definition.id, probe.failed.length);
+    return this.#groupsOf({ cases: [definition], isBrief: false }).map((group) =>
+      this.#taskOf(group, async (host) => await this.#runPart(host, group, probe.failed)),
+    );
+  }
+
+  #taskOf(group: PlannedGroup, work: Task['run']): Task {
+    const run: Task['run'] = async (host) => {
+      const isDone = await work(host);
+      if (group.cases.some(({ mayDamage }) => mayDamage)) await host.discard();
+      return isDone;
+    };
+    return { nodes: Math.max(this.#leastNodes, sizeOf(group)), run };
+  }
+
+  #handOverOf(group: PlannedGroup): HandOver | undefined {
+    if (!this.#pool.hasSeveralClusters) return undefined;
+    return (planned) => {
+      if (planned.length > 0)
+        this.#pool.runNext(this.#taskOf(group, async (host) => await this.#runPart(host, group, planned)));
+    };
+  }
+
+  /** Cases that run one after the other are spread over further clusters when no other work is left. */
+  #share(group: PlannedGroup, queue: Planned[]): void {
+    if (!this.#pool.hasSeveralClusters || group.shared || queue.length < 2) return;
+    const work: Task['run'] = async (host) => {
+      const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
+      if (why !== undefined) return host.hasStarted;
+      const half = queue.splice(Math.floor(queue.length / 2));
+      if (queue.length > 0) this.#pool.runLast(task);
+      await this.#cases.runAll(host, half, 1, this.#handOverOf(group), (own) => this.#share(group, own));
+      return true;
+    };
+    const task: Task = { ...this.#taskOf(group, work), isDone: () => queue.length === 0 };
+    this.#pool.runLast(task);
+  }
+
+  /** Like `#runGroup`, for cases that another cluster has handed over. */
+  async #runPart(host: ClusterHost, group: PlannedGroup, planned: readonly Planned[]): Promise<boolean> {
+    await host.discard();
+    const why = await host.prepare(group.config, group.nodes, group.controllers, group.secured);
+    if (why !== undefined && !host.hasStarted) return false;
+    if (why !== undefined) this.#cases.leaveOut(host, planned, why);
+    else await this.#cases.runAll(host, planned, this.#widthOf(group), this.#handOverOf(group));
+    return true;
+  }
+
+  /** Returns `false` if another host has to run the group. */
+  async #runGroup(host: ClusterHost, group: PlannedGroup): Promise<boolean> {
+    const { cases, isBrief, config, nodes, controllers, secured } = group;
+    const open = cases.filter(({ id }) => !this.#isTaken(id));
+    if (open.length === 0) return true;
+    const gone = this.#record.goneReason;
+    if (gone !== undefined) {
+      for (const definition of open) this.#record.refuseAsGone(definition, {}, gone);
+      return true;
+    }
+    const why = await host.prepare(config, nodes, controllers, secured);
+    if (why !== undefined && !host.hasStarted) {
+      // The first cluster has started without settings. If this one cannot, the subject may have a fixed port or folder.
+      const hasSettings = Object.keys(config).length > 0;
+      if (!hasSettings || (await host.prepare({})) !== undefined) return false;
+    }
+    if (why !== undefined) {
+      for (const definition of open) this.#record.notStarted(definition, why);
+      return true;
+    }
+    const planned = open.flatMap((definition) => this.#expand(host, definition, isBrief));
+    const handOver = this.#handOverOf(group);
+    if (group.sharesFaults) await this.#cases.runWithSharedFaults(host, planned, handOver);
+    else
+      await this.#cases.runAll(host, planned, this.#widthOf(group), handOver, (queue) =>
+        this.#share(group, queue),
+      );
+    return true;
+  }
+
+  /** Whether an earlier pass has all values of the case. */
+  #isTaken(id: string): boolean {
+    return (
+      this.#values.get(id)?.every((axis) => this.#taken.has(caseName(id, axis))) ?? this.#record.has(id, {})
+    );
+  }
+
+  /** The values that are still to run; in a brief pass only the best. */
+  #expand(host: ClusterHost, definition: CaseDefinition, isBrief: boolean): Planned[] {
+    const values = expandAxes(definition, host.session);
+    if (!Array.isArray(values)) {
+      this.#options.listener.expanded?.(definition.id, 0);
+      if (!this.#record.has(definition.id, {})) this.#record.refuse(definition, {}, values as Refusal);
+      return [];
+    }
+    const skip = parsePatterns(this.#options.skip ?? [], 'result');
+    const wanted = selectedAxes(parsePatterns(this.#options.select), definition, values).filter(
+      (axis) => !wantsAxis(skip, definition.id, axis),
+    );
+    this.#options.listener.expanded?.(definition.id, wanted.length);
+    const isOpen = (axis: AxisValues): boolean => !this.#taken.has(caseName(definition.id, axis));
+    this.#values.set(definition.id, wanted);
+    const open = (isBrief ? bestValues(definition, wanted) : wanted).filter(isOpen);
+    for (const axis of open) this.#taken.add(caseName(definition.id, axis));
+    return open.map((axis) => ({ definition, axis }));
+  }
+
+  /** Waits for the work or for an interruption, after which the report is written at once. */
+  async #orInterrupted(working: Promise<unknown>): Promise<void> {
+    const { signal } = this.#options;
+    if (!signal) return void (await working);
+    let interrupted = (): void => undefined;
+    await new Promise<void>((resolve, reject) => {
+      interrupted = resolve;
+      signal.addEventListener('abort', interrupted, { once: true });
+      if (signal.aborted) resolve();
+      working.then(() => resolve(), reject);
+    }).finally(() => signal.removeEventListener('abort', interrupted));
+    this.#record.mayGoOn();
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * Divides the selected cases among several runs: `--shard 2/3`.
+ *
+ * Shape   pure functions. The longest case goes to the shard with the least to do so far, so that all shards take about the same time. Cases
+ *         that share faults count as one. The same cases and durations give the same shards everywhere.
+ */
+import type { CaseDefinition, CaseFacts } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import { type Durations, plannedMs } from '../durations.ts';
+import { grouped } from '../grouped.ts';
+import { clusterKeyOf } from '../plan.ts';
+
+/** `index` counts from 1. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+/** Reads `2/3`; `undefined` for anything else. */
+export function parseShard(text: string): Shard | undefined {
+  const [, index, count] = /^(\d{1,6})\/(\d{1,6})$/.exec(text)?.map(Number) ?? [];
+  return index !== undefined && count !== undefined && index >= 1 && index <= count
+    ? { index, count }
+    : undefined;
+}
+
+export const shardText = ({ index, count }: Shard): string => `${index}/${count}`;
+
+/** The cases of one shard, in their order. */
+export function casesOfShard<Case extends CaseFacts>(
+  cases: readonly Case[],
+  { index, count }: Shard,
+  durations: Durations,
+): Case[] {
+  const loads = Array.from({ length: count }, () => 0);
+  const mine = new Set<string>();
+  const longestFirst = [...grouped(cases, unitOf)]
+    .map(([unit, members]) => ({ unit, ms: Math.max(...members.map((each) => plannedMs(each, durations))) }))
+    .sort((a, b) => b.ms - a.ms || (a.unit < b.unit ? -1 : 1));
+  for (const { unit, ms } of longestFirst) {
+    const least = loads.indexOf(Math.min(...loads));
+    loads[least]! += ms;
+    if (least === index - 1) mine.add(unit);
+  }
+  return cases.filter((definition) => mine.has(unitOf(definition)));
+}
+
+const unitOf = (facts: CaseFacts): string =>
+  'sharesFaults' in facts && facts.sharesFaults ? clusterKeyOf(facts as CaseDefinition) : facts.id;
+
+/** The same for all shards that belong together. */
+export const planDigest = (cases: readonly CaseFacts[], durations: Durations): string =>
+  digest(JSON.stringify(cases.map((each) => [each.id, plannedMs(each, durations)]))).slice(0, 16);

@@ -1,0 +1,164 @@
+/**
+ * Lets cases that run at the same time on one cluster share their faults: each stop, start, pause or cut is a barrier, and is done once.
+ *
+ * Shape   a case sees exactly the faults that it has asked for, only later. When all cases have arrived, those that ask for something else
+ *         than most are dismissed: they end before the fault, and run again in another round. So are those that keep the others waiting.
+ * Units   real milliseconds.
+ */
+import { CaseEnded } from '../../driver/endings.ts';
+import type { OperationName, Subject } from '../../driver/operations.ts';
+import { grouped } from '../grouped.ts';
+
+/** Operations that every case on the cluster would notice, each with the one that undoes it. */
+const repairs: Partial<Record<OperationName, OperationName>> = {
+  'node.stop': 'node.start',
+  'node.pause': 'node.resume',
+  'disk.fail': 'disk.mend',
+};
+const lasting: readonly OperationName[] = ['node.wipe', 'node.isolate', 'link.set', 'remote.set'];
+const barriers: readonly string[] = [...Object.entries(repairs).flat(), ...lasting];
+
+/** An operation for which a case waits at the barrier. */
+interface PendingFault {
+  readonly key: string;
+  /** The key without the node. */
+  readonly kind: string;
+  readonly perform: () => Promise<unknown>;
+  readonly settle: (answer: Promise<unknown>) => void;
+}
+
+/** One case in a round. */
+export interface Participant {
+  readonly subject: Subject;
+  /** It was ended by the round. Only checks that had failed before count. */
+  isDismissed: boolean;
+  /** It needed the first fault of the others at another node. With new names it may get a leader or coordinator on theirs. */
+  mayRejoin?: boolean;
+  /** It has kept the others waiting, and would do so again. */
+  isLate?: boolean;
+  hasMetFault: boolean;
+  readonly pending: PendingFault[];
+  /** Leaves the round, and waits until all others have left it. */
+  awaitEnd(): Promise<void>;
+}
+
+const dismissal = (): CaseEnded =>
+  new CaseEnded({
+    kind: 'inconclusive',
+    cause: 'dismissed',
+    reason: 'the other cases of the round need another fault',
+  });
+
+export class FaultRound {
+  readonly #subject: Subject;
+  readonly #patienceMs: number;
+  readonly #present = new Set<Participant>();
+  readonly #late = new Set<Participant>();
+  /** The repairs that no case has asked for yet. */
+  readonly #due = new Set<string>();
+  #timer: NodeJS.Timeout | undefined;
+  #isPerforming = false;
+  readonly #awaitingEnd: (() => void)[] = [];
+
+  /** `patienceMs`: how long cases wait at the barrier for the others. */
+  constructor(subject: Subject, patienceMs: number) {
+    this.#subject = subject;
+    this.#patienceMs = patienceMs;
+  }
+
+  /** Whether the cases have undone their faults. */
+  get isRepaired(): boolean {
+    return this.#due.size === 0;
+  }
+
+  /** Cases join before the first fault. */
+  join(): Participant {
+    const call: Subject['call'] = async (operation, args) => {
+      const isBarrier = barriers.includes(operation);
+      // A late case ends at its next pause. It may pause again while it deletes its topics.
+      if (operation === 'time.advance' && this.#late.delete(participant)) throw dismissal();
+      if (isBarrier && participant.isDismissed) throw dismissal();
+      if (!isBarrier) return await this.#subject.call(operation, args);
+      const perform = async (): Promise<unknown> => {
+        this.#note(operation, args);
+        return await this.#subject.call(operation, args);
+      };
+      return (await new Promise<unknown>((settle) => {
+        const [key, kind] = [args, { ...args, node: 0 }].map((each) => JSON.stringify([operation, each]));
+        participant.pending.push({ key: key!, kind: kind!, perform, settle });
+        this.#advance();
+      })) as never;
+    };
+    const subject = { ...this.#subject, call };
+    const awaitEnd = async (): Promise<void> =>
+      await new Promise((resolve) => {
+        this.#awaitingEnd.push(resolve);
+        this.leave(participant);
+      });
+    const participant: Participant = {
+      subject,
+      awaitEnd,
+      isDismissed: false,
+      hasMetFault: false,
+      pending: [],
+    };
+    this.#present.add(participant);
+    return participant;
+  }
+
+  leave(participant: Participant): void {
+    this.#present.delete(participant);
+    if (this.#present.size === 0) for (const resolve of this.#awaitingEnd.splice(0)) resolve();
+    this.#advance();
+  }
+
+  #note(operation: OperationName, args: object): void {
+    const { node } = args as { readonly node?: number };
+    this.#due.delete(`${operation} ${node}`);
+    if (operation in repairs || lasting.includes(operation)) this.#due.add(`${repairs[operation]} ${node}`);
+  }
+
+  #advance(): void {
+    if (this.#isPerforming) return;
+    const waiting = [...this.#present].filter(({ pending }) => pending.length > 0);
+    const hasAll = waiting.length === this.#present.size;
+    if (waiting.length > 0 && !hasAll) {
+      this.#timer ??= setTimeout(() => this.#dismissLate(), this.#patienceMs).unref();
+      return;
+    }
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (waiting.length === 0) return;
+    const [most, ...others] = [...grouped(waiting, ({ pending }) => pending[0]!.key).values()].sort(
+      (a, b) => b.length - a.length,
+    );
+    if (others.length === 0) void this.#perform(most!);
+    for (const participant of others.flat()) {
+      participant.isDismissed = true;
+      participant.mayRejoin =
+        !participant.hasMetFault && participant.pending[0]!.kind === most![0]!.pending[0]!.kind;
+      for (const { settle } of participant.pending.splice(0)) settle(Promise.reject(dismissal()));
+    }
+  }
+
+  #dismissLate(): void {
+    for (const participant of this.#present) {
+      if (participant.pending.length > 0 || participant.isDismissed) continue;
+      participant.isDismissed = true;
+      participant.isLate = true;
+      this.#late.add(participant);
+    }
+  }
+
+  async #perform(participants: readonly Participant[]): Promise<void> {
+    this.#isPerforming = true;
+    const answer = participants[0]!.pending[0]!.perform();
+    await answer.catch(() => undefined);
+    for (const participant of participants) {
+      participant.hasMetFault = true;
+      participant.pending.shift()!.settle(answer);
+    }
+    this.#isPerforming = false;
+    this.#advance();
+  }
+}
