@@ -101,7 +101,7 @@ const usersFiles = [
   'evidence/notes.txt',
   'evidence/0123456789abcdef.bin',
   'timeline.html',
-].flatMap((name) => [`own/${name}`, `own-rest/${name}`]);
+].map((name) => `own/${name}`);
 
 // Each command finds the report of the one before it.
 test.each([
@@ -115,6 +115,15 @@ test.each([
   const { status, stderr } = sh(line);
   expect(status, stderr).toBe(0);
   expect(usersFiles.map(read)).toEqual(usersFiles.map(() => 'mine\n'));
+});
+
+test('--continue changes nothing outside its folder', () => {
+  sh('mkdir beside; cp -r report beside/nightly; cp -r report beside/nightly-rest');
+  const others = () => sh('find beside -path beside/nightly -prune -o -printf "%p %T@\\n"').stdout;
+  const before = others();
+  const { status, stderr } = sh('cd beside; ktck run builtin:reference --continue nightly --out nightly');
+  expect([status, others()], stderr).toEqual([0, before]);
+  expect(fs.existsSync(join(cwd, 'beside/nightly/.ktck-rest'))).toBe(false);
 });
 
 test('the evidence of the former report is removed', () => {

@@ -2,10 +2,12 @@
  * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass run now, and one report has the
  * results of both.
  *
- * Shape   the rest has a folder of its own until both are joined, so that a process that is killed leaves the earlier report as it was.
+ * Shape   the rest has a folder of its own, below the output folder, until both are joined. So a process that is killed leaves the
+ *         earlier report as it was.
  * Errors  `CommandError` 65 for the report of one shard, and for one of another subject; the folder of the rest then stays.
  */
 
+import { join } from 'node:path';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
@@ -68,7 +70,7 @@ export async function continuedRun(
     ...request,
     seed: invocation.seed,
     selection: { ...selection, skip: [...selection.skip, ...kept] },
-    out: `${out}-rest`,
+    out: join(out, '.ktck-rest'),
   });
   if (!rest.report) return rest;
   const other = subjectDifference(rest.report.header, earlier.header);
