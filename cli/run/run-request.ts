@@ -1,6 +1,8 @@
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import type { PlayOptions } from '../../conformance/played-clients/client-table.ts';
-import type { ClientCell } from '../../conformance/runner/result.ts';
+import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
+import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';
+import type { ClientCell, Evidence } from '../../conformance/runner/result.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import type { AnySubject } from '../subjects/subjects.ts';
 import type { DebugFlags } from './debug-flags.ts';
@@ -26,6 +28,8 @@ export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions,
   readonly budget?: number;
   /** Keep the frames of every case, not only of those that fail. */
   readonly keepEveryFrame?: boolean;
+  /** Further evidence of each attempt of a case on a broker. */
+  readonly moreEvidence?: (run: JudgedRun, store: FrameStore) => readonly Evidence[];
   /** `all`: keep what `ktck recheck` needs of cases that pass too. */
   readonly evidence?: 'failures' | 'all';
   /** Only the first value of each axis. */

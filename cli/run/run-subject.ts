@@ -233,6 +233,7 @@ function listenerOf(
         ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
         ...timelineEvidence(judged, report.folder, keepEveryFrame),
         ...historyOf(judged, report.folder, keepEveryFrame || evidence === 'all'),
+        ...(request.moreEvidence?.(judged, report.folder) ?? []),
       ];
     },
   };
