@@ -1,0 +1,47 @@
+/** Tests that every npm script works as the first command in a clone. A script takes the place of npm. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+const root = join(import.meta.dirname, '../..');
+
+const installingNpm = `const { mkdirSync, writeFileSync } = require('node:fs');
+mkdirSync('node_modules', { recursive: true });
+writeFileSync('node_modules/.package-lock.json', '{"packages":{"node_modules/a":{"version":"1"}}}');
+console.log('added 1 package');`;
+
+/** Returns a function that launches a program in a clone without dependencies. */
+function freshClone(npm, preload = '') {
+  const cwd = mkdtempSync(join(tmpdir(), 'ktck-launcher-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  cpSync(join(root, 'scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
+  writeFileSync(join(cwd, 'package-lock.json'), '{"packages":{"node_modules/a":{"version":"1"}}}');
+  writeFileSync(join(cwd, 'npm.cjs'), npm);
+  writeFileSync(join(cwd, 'preload.cjs'), preload);
+  writeFileSync(join(cwd, 'program.cjs'), 'console.log(process.argv.slice(2).join()); process.exitCode = 3;');
+  const env = { ...process.env, npm_execpath: join(cwd, 'npm.cjs') };
+  const args = ['-r', './preload.cjs', 'scripts/launch.cjs', 'program.cjs', '--help', 'a b'];
+  return () => spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
+}
+
+test('every script goes through the launcher, except the one that npm runs after installing', () => {
+  const { prepare: _, ...scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts;
+  expect(Object.values(scripts).filter((line) => !line.startsWith('node scripts/launch.cjs '))).toEqual([]);
+});
+
+test.each([
+  ['in its own process', ''],
+  ['as a child', 'delete process.execve'],
+])('installs once, and runs the program %s with its arguments, output and exit code', (_, preload) => {
+  const launch = freshClone(installingNpm, preload);
+  const ran = { status: 3, stdout: '--help,a b\n' };
+  expect(launch()).toMatchObject({ ...ran, stderr: expect.stringContaining('added 1 package') });
+  expect(launch()).toMatchObject({ ...ran, stderr: '' });
+});
+
+test('does not run the program after a failed installation', () => {
+  const launch = freshClone('process.exitCode = 1');
+  expect(launch()).toMatchObject({ status: 69, stdout: '', stderr: expect.stringContaining('Run npm ci') });
+});
