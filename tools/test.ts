@@ -1,6 +1,6 @@
 /**
- * `npm test`: the tests that need nothing but npm, then the names of the others and their commands. Arguments go to vitest; the long
- * tests run only if an argument names their files or their project.
+ * `npm test`: the unit and smoke tests, then the names of the others and their commands. Arguments go to vitest; the long
+ * tests run only if an argument names their files or their project. `vitest.config.ts` says which tests these are.
  * The last line is `N passed, N failed`, for programs.
  */
 import { spawnSync } from 'node:child_process';
@@ -16,13 +16,15 @@ const vitest = join(root, 'node_modules/vitest/vitest.mjs');
 const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${summaryPath}`];
 const given = process.argv.slice(2);
 const isChosen = given.some((word) => !word.startsWith('-') || word.startsWith('--project'));
-const args = [vitest, 'run', ...reporters, ...(isChosen ? [] : ['--project=!long']), ...given];
+const projects = isChosen ? [] : ['--project=smoke', '--project=unit'];
+const args = [vitest, 'run', ...reporters, ...projects, ...given];
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 
 const others = `
-Long cases ran in short forms. Not run here: their full forms, seeded campaigns, some mutants, the longer tests
-of commands and the packed package (npm run test:long); kcat, the librdkafka mock,
-Apache Kafka and the fixture generators (npm run test:external); all mutants (npm run mutants); the benchmarks (npm run bench).
+These were the unit tests, cases of the core mechanisms in both modes, and kafkajs on sockets. The other tests:
+  npm run test:long       every case with all versions, commands, guides, campaigns and the packed package
+  npm run test:external   Apache Kafka, other products and real clients
+  npm run mutants         all mutants
 `;
 if (!isChosen) process.stdout.write(others);
 if (existsSync(summaryPath)) {

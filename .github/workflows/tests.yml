@@ -16,7 +16,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [check, test, mutants -- --bugs known --own]
+        script:
+          - check
+          - test
+          # The long tests include every case with all its versions on the reference, in both modes.
+          - test:long -- --shard=1/4
+          - test:long -- --shard=2/4
+          - test:long -- --shard=3/4
+          - test:long -- --shard=4/4
+          - mutants -- --bugs known --own
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6

@@ -1,5 +1,5 @@
 /**
- * Imitations of S3 and of WebHDFS on loopback, so that `npm test` needs no server. They answer as rclone 1.73 and
+ * Imitations of S3 and of WebHDFS on loopback, so that the tests need no server. They answer as rclone 1.73 and
  * Hadoop 3.4 do in the external tests. Of a signature only the access key id is checked.
  */
 import { once } from 'node:events';

@@ -1,57 +1,57 @@
 /**
- * Runs every case on the reference: one that fails in the simulator alone is found here, before somebody starts the project. In ZooKeeper
- * mode a third of the cases for both modes run. Long cases have their short forms. With `KTCK_ALL_CASES=1` nothing is left out.
+ * Runs every case, with all its versions and the other values of its axes, on the simulated reference in both modes. The short forms
+ * that `npm start` uses run with the first value of each axis.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import { requirements } from '../../spec/requirements/index.ts';
-import { briefSuite, isThorough, lotOf } from '../support/sim-run.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import { seed } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
-const limits = { timeout: 400_000 };
+const limits = { timeout: 1_800_000 };
 const silent = { columns: 80, isTTY: false, colour: false, write() {} };
+const withShortForms = (await loadSuite()).filter(({ optionalAxes }) => optionalAxes?.form);
 
-/** The verdicts other than `pass` and `inapplicable`, with the command that repeats the case. */
-async function verdictsOf(address, select = []) {
-  const { report } = await runSubject({
-    address,
-    out,
-    briefly: true,
-    hasShortForms: !isThorough,
-    selection: { select, skip: [], reqs: [], levels: [] },
-    progress: new Progress(silent),
-    argv: ['run', address],
-  });
-  return report.cases
-    .filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable')
-    .map(({ verdict, reason, checks, repro }) => [
-      verdict,
-      reason ?? checks.find((check) => check.verdict !== 'pass')?.message,
-      repro.command,
-    ]);
-}
-
-test('in KRaft mode every case passes on the reference', limits, async () => {
-  const found = await verdictsOf('builtin:reference');
+describe.each([
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
-  const others = found.filter(([, reason]) => reason !== 'the subject offers no tls');
-  expect(others.map(([verdict, reason]) => [verdict, reason])).toEqual([
-    ['untestable', 'the case may crash the broker; it needs --allow-crash'],
-  ]);
-});
+  ['KRaft', 'builtin:reference', /^the subject offers no tls$/],
+  ['ZooKeeper', 'builtin:reference?mode=zk', /./],
+])('in %s mode', (_, address, mayBeUntestable) => {
+  /** Returns the number of passes. A failure names the command that repeats the case. */
+  async function expectPasses(select, options) {
+    const { report } = await runSubject({
+      address,
+      out,
+      seed,
+      allowCrash: true,
+      selection: { select, skip: [], reqs: [], levels: [] },
+      progress: new Progress(silent),
+      argv: ['run', address],
+      ...options,
+    });
+    const others = report.cases
+      .filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable')
+      .filter(({ verdict, reason }) => verdict !== 'untestable' || !mayBeUntestable.test(reason))
+      .map(({ verdict, reason, checks, repro }) => [
+        verdict,
+        reason ?? checks.find((check) => check.verdict !== 'pass')?.message,
+        repro.command,
+      ]);
+    expect(others).toEqual([]);
+    return report.cases.filter(({ verdict }) => verdict === 'pass').length;
+  }
 
-const isOfOlderReleases = ({ until, needs, checks }) =>
-  until || needs?.includes('zookeeper') || checks.some((id) => requirements[id].applies.until);
+  test('every case passes with every value of its axes', limits, async () => {
+    expect(await expectPasses([])).toBeGreaterThan(2_000);
+  });
 
-test('in ZooKeeper mode no case fails on the reference', limits, async () => {
-  const select = (await briefSuite())
-    .filter((each) => isThorough || isOfOlderReleases(each) || lotOf(each, 'mode', 3) === 0)
-    .map(({ id }) => id);
-  const found = await verdictsOf('builtin:reference?mode=zk', select);
-  expect(found.filter(([verdict]) => verdict !== 'untestable')).toEqual([]);
+  test('the short forms pass', limits, async () => {
+    const select = withShortForms.map(({ id }) => id);
+    expect(await expectPasses(select, { briefly: true, hasShortForms: true })).toBeGreaterThan(0);
+  });
 });
