@@ -82,6 +82,28 @@ test.each([
   expect(performance.now() - beganMs).toBeGreaterThanOrEqual(199);
 });
 
+test('does not connect to a node across a cut link', async () => {
+  const senders = [];
+  const server = createServer((socket) => {
+    const at = senders.push('?') - 1;
+    socket.once('data', (bytes) => senders.splice(at, 1, String(bytes))).on('error', () => undefined);
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const links = new Links('any protocol');
+  closes.push(
+    () => links.close(),
+    () => server.close(),
+  );
+  links.set(1, 2, { isCut: true });
+  for (const from of [1, 3]) {
+    const sender = connect({ port: await links.before(2, server.address().port, from), host: '127.0.0.1' });
+    await once(sender.end(String(from)), 'finish');
+  }
+  await vi.waitFor(() => expect(senders).toEqual(['3']));
+  links.open();
+  await vi.waitFor(() => expect(senders).toEqual(['3', '1']));
+});
+
 test('names a client id that shows no sender', async () => {
   const { links, sender } = await linked();
   sender.write(request('acme'));

@@ -5,9 +5,10 @@
  * Shape   a node advertises the port of its proxy to the other nodes. The client id of a connection's first request tells which node opened
  *         it, unless the proxy belongs to one node. Failing that, the replica id of its first Fetch does.
  * Units   delays are real milliseconds.
- * Errors  none: a connection to a node that does not listen is closed, as its own kernel would refuse it.
+ * Errors  none. Unlike a network, a proxy accepts every connection. It connects to its node only while the link to it is not cut, and
+ *         closes the connection if the node does not listen.
  */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, Socket } from 'node:net';
 import type { LinkFrame } from '../../conformance/driver/operations.ts';
 import { FrameSplitter } from '../../conformance/wire/frames.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
@@ -72,6 +73,7 @@ class Stream {
   readonly #pieces: Piece[] = [];
   #heldBytes = 0;
   #timer: NodeJS.Timeout | undefined;
+  #connect: (() => void) | undefined;
 
   constructor(link: Link, source: Socket, target: Socket, delivered: (bytes: Buffer) => void) {
     this.#link = link;
@@ -84,6 +86,12 @@ class Stream {
       clearTimeout(this.#timer);
       this.#link.streams.delete(this);
     });
+  }
+
+  /** Connects the target as soon as the link is not cut. */
+  connectTo(port: number): void {
+    this.#connect = () => this.#target.connect({ host, port }).setNoDelay();
+    this.deliver();
   }
 
   moveTo(link: Link): void {
@@ -100,6 +108,10 @@ class Stream {
   /** Forwards what is due, in order. */
   deliver(): void {
     clearTimeout(this.#timer);
+    if (!this.#link.isCut && !this.#target.destroyed) {
+      this.#connect?.();
+      this.#connect = undefined;
+    }
     while (this.#pieces.length > 0 && !this.#link.isCut && !this.#target.writableNeedDrain) {
       const { content, atMs } = this.#pieces[0]!;
       const leftMs = atMs + this.#link.delayMs - performance.now();
@@ -239,7 +251,7 @@ export class Links {
   /** Returns the stream from the sender to the node. */
   #join(named: number | undefined, node: number, port: number, socket: Socket): Stream {
     const connection = ++this.#connections;
-    const behind = connect({ host, port, noDelay: true, allowHalfOpen: true });
+    const behind = new Socket({ allowHalfOpen: true });
     this.#keep(behind);
     let sender = named;
     const attribute = (request: Buffer): void => {
@@ -267,6 +279,7 @@ export class Links {
       return stream;
     };
     const [responses, requests] = [pass(behind, socket), pass(socket, behind)];
+    requests.connectTo(port);
     return requests;
   }
 }
