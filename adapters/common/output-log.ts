@@ -5,10 +5,12 @@
  * Units   times are those of `performance.now()`.
  */
 import type { ChildProcess } from 'node:child_process';
+import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { OutputLine } from '../../conformance/driver/operations.ts';
 import { withoutSecrets } from '../../conformance/driver/secrets.ts';
+import type { OutputFile } from './output-file.ts';
 
 interface Chunk {
   readonly atMs: number;
@@ -24,14 +26,20 @@ const longestLine = 2_000;
 const exits = Symbol('exits');
 
 export class OutputLog {
+  /** Gets the whole output. */
+  file: OutputFile | undefined;
   readonly #chunks: Chunk[] = [];
   #characters = 0;
   /** The last chunk that was dropped, of each stream. */
   readonly #dropped = new Map<unknown, { readonly atMs: number; readonly endsLine: boolean }>();
 
   /** Keeps both outputs of the process, and how it ends if it is the node itself. */
-  follow(child: ChildProcess, isNode = true): void {
-    for (const output of [child.stdout, child.stderr]) {
+  follow(
+    child: ChildProcess,
+    isNode = true,
+    outputs: readonly (Readable | null)[] = [child.stdout, child.stderr],
+  ): void {
+    for (const output of outputs) {
       const decoder = new StringDecoder();
       output?.on('data', (bytes: Buffer) => this.add(decoder.write(bytes), decoder));
     }
@@ -43,6 +51,7 @@ export class OutputLog {
 
   add(text: string, stream?: unknown, atMs = performance.now()): void {
     if (text === '') return;
+    this.file?.add(stream === exits ? `[ktck: ${text.trimEnd()}]\n` : text, stream);
     this.#chunks.push({ atMs, text, stream });
     this.#characters += text.length + overhead;
     while (this.#characters > mostCharacters && this.#chunks.length > 1) {

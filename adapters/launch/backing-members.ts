@@ -8,14 +8,14 @@
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { isListening } from '../tcp/discover.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
-import { ClusterMember } from './cluster-member.ts';
+import { ClusterMember, type Surroundings } from './cluster-member.ts';
 import type { ClusterPlan, PlanRequest } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
 import type { Config } from './launch-options.ts';
 import { untilServing } from './readiness.ts';
 import { opensSessions, storeClusterId, untilIdIsFree } from './zookeeper-server.ts';
 
-type Request = PlanRequest & { readonly timeoutScale: number };
+type Request = PlanRequest & Surroundings;
 
 const isActive = ({ node, state, isIsolated }: ClusterMember): boolean =>
   node.isRunning && !isIsolated && state !== 'paused';

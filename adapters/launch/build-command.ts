@@ -5,6 +5,7 @@
  * Errors  `SubjectUnavailable` with the last output of the command.
  */
 import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { OutputFile } from '../common/output-file.ts';
 import type { NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { withOutput } from './own-node.ts';
@@ -16,18 +17,23 @@ const done = new Set<string>();
 
 export async function buildOnce(
   { build, cwd, env }: NodeSettings,
-  { progress }: AdapterOptions,
+  { progress, outputFile }: AdapterOptions,
 ): Promise<void> {
   const key = JSON.stringify([build, cwd, env]);
   if (build === undefined || done.has(key)) return;
   progress(`Building with ${build} …`);
   let output = '';
+  const file = new OutputFile(() => outputFile?.('build'));
   const onOutput = (text: string): void => {
     output = (output + text).slice(-keptOutput);
+    file.add(text);
   };
   const fault = await runInShell(build, { cwd, env: nodeEnvironment(env), timeoutMs, onOutput });
+  file.flush();
   const lastLines = (count: number): string[] => output.trimEnd().split('\n').slice(-count);
   if (fault !== undefined)
-    throw new SubjectUnavailable(withOutput(`The build command (${build}) ${fault}.`, { lastLines }));
+    throw new SubjectUnavailable(
+      withOutput(`The build command (${build}) ${fault}.`, { lastLines, log: { file } }),
+    );
   done.add(key);
 }

@@ -2,12 +2,14 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type {
+  AdapterOptions,
   NodeAddress,
   NodeDescription,
   Operations,
   PowerLoss,
 } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
+import { OutputFile } from '../common/output-file.ts';
 import { Refused } from '../common/subject.ts';
 import { contractOf, type NodePlan, withAbsolutePaths } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
@@ -20,7 +22,7 @@ import { removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 const defaultReadyTimeoutMs = 30_000;
 const defaultStopTimeoutMs = 10_000;
 
-interface Surroundings {
+export interface Surroundings extends Pick<AdapterOptions, 'outputFile'> {
   readonly options: LaunchOptions;
   readonly timeoutScale: number;
 }
@@ -45,7 +47,7 @@ export class ClusterMember {
   /** It was started, and has not stopped in good order since. */
   mayHaveSession = false;
 
-  constructor(plan: NodePlan, starter: Starter, { options, timeoutScale }: Surroundings) {
+  constructor(plan: NodePlan, starter: Starter, { options, timeoutScale, outputFile }: Surroundings) {
     const { readyTimeoutMs = defaultReadyTimeoutMs, stopTimeoutMs = defaultStopTimeoutMs } =
       settingsOf(starter);
     this.readyMs = readyTimeoutMs * Math.max(1, timeoutScale);
@@ -56,6 +58,7 @@ export class ClusterMember {
       'launch' in starter
         ? new NodeProcess(starter.launch)
         : new CommandedNode(starter.commands, contractOf(plan, {}, true), this.readyMs + this.stopMs);
+    if (outputFile) this.node.log.file = new OutputFile(() => outputFile(basename(plan.dataDir)));
     this.#options = options;
     this.address = { id: plan.nodeId, ...plan.listen };
   }
@@ -92,6 +95,7 @@ export class ClusterMember {
     const stopped = await this.node.stop(how, graceMs);
     if (wasRunning && !stopped.bySignal) this.mayHaveSession = false;
     this.state = 'stopped';
+    this.node.log.file?.flush();
     return stopped;
   }
 

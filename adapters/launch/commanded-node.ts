@@ -14,12 +14,14 @@ import type { NodeCommands, NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 import { ProcessGroup } from './process-group.ts';
-import { runInShell } from './shell-command.ts';
+import { runInShell, type ShellOptions } from './shell-command.ts';
 
 type Action = Exclude<keyof NodeCommands, keyof NodeSettings | 'logs'>;
 
 const keptOutput = 64 * 1024;
 const longestTimerMs = 2 ** 31 - 1;
+/** The exit code after SIGKILL. With it the stop command says that it had to kill the node. */
+const killedCode = 137;
 
 export class CommandedNode implements OwnNode {
   readonly name: string;
@@ -70,9 +72,14 @@ export class CommandedNode implements OwnNode {
   async stop(how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
     if (!this.isRunning) return { bySignal: false };
     const { stop, kill } = this.#commands;
-    const bySignal = stop === undefined || (how === 'kill' && kill !== undefined);
-    await this.#run(bySignal ? 'kill' : 'stop').finally(async () => await this.#endLogs());
-    this.log.ended(`was ended by the ${bySignal ? 'kill' : 'stop'} command`);
+    const action = stop === undefined || (how === 'kill' && kill !== undefined) ? 'kill' : 'stop';
+    let bySignal = action === 'kill';
+    const isSuccess = (code: number | null): boolean => {
+      bySignal ||= code === killedCode;
+      return code === 0 || (action === 'stop' && code === killedCode);
+    };
+    await this.#run(action, { isSuccess }).finally(async () => await this.#endLogs());
+    this.log.ended(`was ended by the ${action} command`);
     this.#isRunning = false;
     await this.#cancel('stop', 'kill', 'resume');
     return { bySignal };
@@ -146,7 +153,7 @@ export class CommandedNode implements OwnNode {
     this.#logsCommand = undefined;
   }
 
-  async #run(action: Action): Promise<void> {
+  async #run(action: Action, more: Pick<ShellOptions, 'isSuccess'> = {}): Promise<void> {
     const { [action]: command, cwd } = this.#commands;
     if (command === undefined) return;
     const onOutput = (text: string): void => {
@@ -154,7 +161,7 @@ export class CommandedNode implements OwnNode {
       if (action !== 'hasData') this.log.add(text, action);
     };
     const env = nodeEnvironment(this.#commands.env, this.#contract.variables);
-    const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput });
+    const fault = await runInShell(command, { cwd, env, timeoutMs: this.#timeoutMs, onOutput, ...more });
     if (fault === undefined) return await this.#cancel(action);
     const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
     const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;

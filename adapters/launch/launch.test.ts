@@ -11,8 +11,10 @@ import type { Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
 import { livingStates } from '../common/process-states.ts';
 import { freePorts } from '../common/processes.ts';
+import { CommandedNode } from './commanded-node.ts';
 import { launchAdapter } from './launch-adapter.ts';
 import type { Control } from './launch-options.ts';
+import { ProcessGroup } from './process-group.ts';
 
 const program = `
 const { createServer } = require('node:net');
@@ -99,12 +101,13 @@ test.each<[string, string[], string]>([
   await expect(open(argv)).rejects.toThrow(reason);
 });
 
-const openWith = async (starter) =>
+const openWith = async (starter, more = {}) =>
   await launchAdapter({ ...starter, control: [] }).open('file:a', {
     seed: 1,
     allowRemote: [],
     workDirectory: folder,
     progress: () => undefined,
+    ...more,
   });
 
 test.each([
@@ -196,4 +199,50 @@ test('a broker that already listens is not started a second time', async () => {
   expect(notes.at(-1)).toContain('the launch command is not used');
   expect(existsSync(join(folder, 'pids'))).toBe(false);
   server.close();
+});
+
+const failingWith = (script) => [
+  { launch: { argv: shell(script), cwd: folder } },
+  { commands: { start: script, stop: ':', cwd: folder } },
+];
+
+test.each(failingWith('echo a >>/dev/stdout && echo b >/dev/stderr; exit 3'))(
+  'a command can open /dev/stdout and /dev/stderr (%#)',
+  async (starter) => await expect(openWith(starter)).rejects.toThrow(/output:\n {2}[ab]\n {2}[ab]$/),
+);
+
+test('a character that is split between two chunks stays whole', async () => {
+  const script = String.raw`printf '\303'; head -n 2 /dev/stdin >/dev/null; printf '\244\n'`;
+  const lines = [];
+  const options = { cwd: folder, env: process.env, firstLine: '', onLine: (line) => lines.push(line) };
+  const group = new ProcessGroup(shell(script), options);
+  group.passOutputTo({ follow: (_child, _isNode, [stdout]) => stdout.once('data', () => group.write('')) });
+  await group.ended;
+  expect([group.lastLines(1), lines]).toEqual([['ä'], ['ä']]);
+});
+
+test.each(failingWith('echo "the cause: $MY_TOKEN"; seq 40000; exit 1'))(
+  'the whole output of a failed start is in a file, without secrets (%#)',
+  async (starter) => {
+    vi.stubEnv('MY_TOKEN', 'made-up-1');
+    const path = join(mkdtempSync(join(folder, 'output-')), 'node.log');
+    const { message } = await openWith(starter, { outputFile: () => path }).catch((error) => error);
+    expect(message).toContain(`  40000\nThe whole output is in ${path}`);
+    expect(message).not.toContain('daemon');
+    const numbers = Array.from({ length: 40_000 }, (_, at) => at + 1).join('\n');
+    expect(readFileSync(path, 'utf8').replace(/^\[ktck.*\n/m, '')).toBe(`the cause: *********\n${numbers}\n`);
+  },
+);
+
+test.each([
+  [0, false],
+  [137, true],
+])('a stop command that exits with %i has killed the node: %s', async (code, bySignal) => {
+  const node = new CommandedNode(
+    { start: ':', stop: `exit ${code}`, cwd: folder },
+    { variables: {} },
+    60_000,
+  );
+  await node.start({ variables: {} });
+  expect(await node.stop('clean')).toEqual({ bySignal });
 });

@@ -20,7 +20,7 @@ import { isListening, reachAll } from '../tcp/discover.ts';
 import { permittedAddresses } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
 import { allEnded, BackingMembers } from './backing-members.ts';
-import { ClusterMember } from './cluster-member.ts';
+import { ClusterMember, type Surroundings } from './cluster-member.ts';
 import { type ClusterPlan, type PlanRequest, planCluster, takeFreeId } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
 import { type Config, hasKafkaPeers, statedAddresses } from './launch-options.ts';
@@ -29,11 +29,10 @@ import { becomesHealthy, untilReady } from './readiness.ts';
 /** When all nodes stop at once, each may time out waiting for another one to take over. */
 const discardMs = 1_000;
 
-export interface ClusterRequest extends PlanRequest {
+export interface ClusterRequest extends PlanRequest, Surroundings {
   readonly config: Config;
   readonly allowRemote: readonly string[];
   readonly login: Login;
-  readonly timeoutScale: number;
 }
 
 export class LaunchedCluster {
@@ -162,6 +161,7 @@ export class LaunchedCluster {
       await this.#endAll(how).finally(async () => await this.backing.stopServices());
     } finally {
       this.links?.close();
+      for (const { node } of [...this.members, ...this.backing.all]) node.log.file?.flush();
       rmSync(this.request.directory, { recursive: true, force: true, maxRetries: 5 });
     }
   }

@@ -278,7 +278,8 @@ class Clusters {
   ): Promise<LaunchedCluster> {
     await this.stop();
     const { options, addresses } = this.#launch;
-    const { workDirectory, allowRemote, access, timeoutScale = 1 } = this.#adapterOptions;
+    const { workDirectory, allowRemote, access, timeoutScale = 1, outputFile } = this.#adapterOptions;
+    const number = ++Clusters.#started;
     this.#cluster = await LaunchedCluster.start({
       options,
       size,
@@ -286,10 +287,11 @@ class Clusters {
       config,
       addresses,
       directory: mkdtempSync(join(workDirectory, 'cluster-')),
-      runId: `${process.pid}-${++Clusters.#started}`,
+      runId: `${process.pid}-${number}`,
       allowRemote,
       login: access?.login ?? {},
       timeoutScale,
+      ...(outputFile && { outputFile: (name) => outputFile(`cluster-${number}-${name}`) }),
     });
     return this.#cluster;
   }

@@ -34,6 +34,10 @@ export class NodeProcess implements OwnNode {
     return this.#group?.pid;
   }
 
+  get hasExitedWithZero(): boolean {
+    return this.#group?.exitCode === 0;
+  }
+
   get isRunning(): boolean {
     return this.#group?.running ?? false;
   }

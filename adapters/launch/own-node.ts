@@ -13,6 +13,8 @@ export interface OwnNode {
   readonly log: OutputLog;
   /** Of its command and its process group, if it is a process of the runner. */
   readonly pid?: number | undefined;
+  /** Its command has returned without an error, as one does that starts a daemon. */
+  readonly hasExitedWithZero?: boolean;
   /** Returns before the node answers. */
   start(contract: NodeContract): Promise<void>;
   /** The address that it has chosen itself and printed, if it has. */
@@ -36,11 +38,19 @@ export interface OwnNode {
 
 const shownLines = 10;
 
-/** The sentence, followed by the end of the node's output. */
-export function withOutput(sentence: string, output: Pick<OwnNode, 'lastLines'>): string {
+/** The sentence, followed by the end of the node's output, and by the file with the rest. */
+export function withOutput(
+  sentence: string,
+  output: Pick<OwnNode, 'lastLines'> & { readonly log: Pick<OutputLog, 'file'> },
+): string {
   const lines = output.lastLines(shownLines).filter((line) => line.trim() !== '');
   if (lines.length === 0) return `${sentence} It printed nothing.`;
-  return `${sentence} Its last output:\n${lines.map((line) => `  ${withoutSecrets(line)}`).join('\n')}`;
+  const path = output.lastLines(shownLines + 1).length > shownLines ? output.log.file?.flush() : undefined;
+  return [
+    `${sentence} Its last output:`,
+    ...lines.map((line) => `  ${withoutSecrets(line)}`),
+    ...(path === undefined ? [] : [`The whole output is in ${path}`]),
+  ].join('\n');
 }
 
 /** How the node ended, with the line of its output that says why, or `undefined` while it runs. */

@@ -5,12 +5,14 @@
  * Errors  a command that cannot be started has ended at once: `end` says why.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Readable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CancelCleanup, cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import { livingStates, untilStopped } from '../common/process-states.ts';
+import { type PipedProcess, spawnPiped } from './piped-process.ts';
 import { exitText, scriptFault } from './script-fault.ts';
 
 const keptOutput = 64 * 1024;
@@ -34,6 +36,7 @@ export interface GroupOptions {
 
 /** The command and its children. */
 export class ProcessGroup {
+  readonly #process: PipedProcess;
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
   readonly #cancelCleanup: CancelCleanup | undefined;
@@ -47,21 +50,19 @@ export class ProcessGroup {
   #listing: Promise<void> | undefined;
 
   constructor(argv: readonly string[], { cwd, env, firstLine, onOutput, onLine }: GroupOptions) {
-    this.#child = spawn(argv[0]!, argv.slice(1), {
-      cwd,
-      env,
-      detached: true,
-      stdio: ['pipe', 'pipe', 'pipe'],
-    });
-    const { pid } = this.#child;
+    this.#process = spawnPiped(argv, { cwd, env });
+    const { child, stdin, stdout, stderr, closed } = this.#process;
+    const { pid } = child;
+    this.#child = child;
     this.#cancelCleanup = pid === undefined ? undefined : cleanUpAtExit({ pid: -pid, signal: 'SIGKILL' });
-    const keep = (chunk: Buffer): void => {
-      this.#output = (this.#output + chunk.toString('utf8')).slice(-keptOutput);
+    const keep = (text: string): void => {
+      this.#output = (this.#output + text).slice(-keptOutput);
     };
-    this.#child.stdout!.on('data', onOutput ?? keep);
-    this.#child.stderr!.on('data', keep);
-    if (onLine) for (const output of [this.#child.stdout!, this.#child.stderr!]) readLines(output, onLine);
-    this.#child.stdin!.on('error', () => undefined); // The command need not read it.
+    if (onOutput) stdout.on('data', onOutput);
+    else readText(stdout, keep);
+    readText(stderr, keep);
+    if (onLine) for (const output of [stdout, stderr]) readLines(output, onLine);
+    stdin.on('error', () => undefined); // The command need not read it.
     this.write(firstLine);
     this.#ended = new Promise((resolve) => {
       const end = (how: string): void => {
@@ -69,7 +70,7 @@ export class ProcessGroup {
         // A process that left the group may hold the pipes open for good.
         setTimeout(resolve, lastOutputMs).unref();
       };
-      this.#child.on('close', () => {
+      void closed.then(() => {
         this.#isOutputClosed = true;
         if (pid !== undefined && !hasMembers(pid)) void this.#cancelCleanup?.();
         resolve();
@@ -87,13 +88,17 @@ export class ProcessGroup {
     return this.#child.pid;
   }
 
+  get exitCode(): number | null {
+    return this.#child.exitCode;
+  }
+
   passOutputTo(log: OutputLog, isNode = true): void {
-    log.follow(this.#child, isNode);
+    log.follow(this.#child, isNode, [this.#process.stdout, this.#process.stderr]);
   }
 
   /** Writes one line to its standard input. */
   write(line: string): void {
-    this.#child.stdin!.write(`${line}\n`);
+    this.#process.stdin.write(`${line}\n`);
   }
 
   /** Resolves with how the command ended, after its output; its children may still run. */
@@ -156,7 +161,7 @@ export class ProcessGroup {
     const deadline = performance.now() + (how === 'kill' ? 0 : graceMs);
     if (how === 'clean') {
       this.signal('SIGTERM');
-      this.#child.stdin!.end();
+      this.#process.stdin.end();
     }
     while (this.running && performance.now() < deadline) await sleep(pollMs);
     const bySignal = this.running;
@@ -168,18 +173,24 @@ export class ProcessGroup {
     }
     if (!this.running) await this.#ended;
     // A process that has survived, or left the group, must not keep the runner from exiting.
-    for (const pipe of this.#child.stdio) pipe?.destroy();
+    for (const name of ['stdin', 'stdout', 'stderr'] as const) this.#process[name].destroy();
     this.#child.unref();
     await this.#cancelCleanup?.();
     return { bySignal };
   }
 }
 
+/** A character may be split between two chunks. */
+function readText(output: Readable, onText: (text: string) => void): void {
+  const decoder = new StringDecoder();
+  output.on('data', (chunk: Buffer) => onText(decoder.write(chunk)));
+}
+
 /** Unlike `readline`, it limits the memory for a line that never ends. */
 function readLines(output: Readable, onLine: (line: string) => void): void {
   let rest = '';
-  output.on('data', (chunk: Buffer) => {
-    const lines = (rest + chunk.toString('utf8')).split('\n');
+  readText(output, (text) => {
+    const lines = (rest + text).split('\n');
     rest = lines.pop()!.slice(0, keptOutput);
     for (const line of lines) onLine(line);
   });

@@ -57,8 +57,9 @@ async function requireRunning(node: OwnNode, where: string): Promise<void> {
   const how = await node.end();
   if (how === undefined) return;
   if (how.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
-  const left = 'If it has started a daemon, that process may be left running.';
-  const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground. ${left}`;
+  const ofDaemon =
+    ' It must stay in the foreground. If it has started a daemon, that process may be left running.';
+  const why = `${node.name} ${how} before ${where} answered.${node.hasExitedWithZero ? ofDaemon : ''}`;
   throw new Refused('START_REFUSED', withOutput(why, node));
 }
 

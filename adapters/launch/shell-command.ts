@@ -4,10 +4,9 @@
  * Units   times are real milliseconds.
  */
 
-import { spawn } from 'node:child_process';
-import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cleanUpAtExit } from '../../reference/hosts/node/launch/cleanup.ts';
+import { spawnPiped } from './piped-process.ts';
 import { exitText } from './script-fault.ts';
 
 /** The time to wait for remaining output of a command that has failed. */
@@ -19,18 +18,17 @@ export interface ShellOptions {
   readonly timeoutMs: number;
   /** Receives both outputs, also those of background processes. */
   readonly onOutput: (text: string) => void;
+  /** By default only the exit code 0 is. */
+  readonly isSuccess?: (code: number | null) => boolean;
 }
 
 /** Returns how the command failed, or `undefined`. */
 export async function runInShell(command: string, options: ShellOptions): Promise<string | undefined> {
-  const { cwd, env, timeoutMs, onOutput } = options;
-  const child = spawn('sh', ['-c', command], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const { cwd, env, timeoutMs, onOutput, isSuccess = (code) => code === 0 } = options;
+  const { child, stdin, stdout, stderr, closed } = spawnPiped(['sh', '-c', command], { cwd, env });
+  stdin.destroy();
   if (child.pid !== undefined) child.once('exit', cleanUpAtExit({ pid: -child.pid, signal: 'SIGKILL' }));
-  for (const output of [child.stdout, child.stderr]) {
-    output.setEncoding('utf8').on('data', onOutput);
-    (output as Socket).unref();
-  }
-  const closed = new Promise((resolve) => child.on('close', resolve));
+  for (const output of [stdout, stderr]) output.setEncoding('utf8').on('data', onOutput).unref();
   let timer: NodeJS.Timeout | undefined;
   const fault = await new Promise<string | undefined>((resolve) => {
     timer = setTimeout(() => {
@@ -42,7 +40,9 @@ export async function runInShell(command: string, options: ShellOptions): Promis
       resolve(`cannot be started in ${cwd} (${error.code})`),
     );
     child.on('exit', (code, signal) =>
-      resolve(code === 0 ? undefined : signal ? `ended by ${signal}` : exitText(code, child.spawnargs, cwd)),
+      resolve(
+        isSuccess(code) ? undefined : signal ? `ended by ${signal}` : exitText(code, child.spawnargs, cwd),
+      ),
     );
   });
   clearTimeout(timer);

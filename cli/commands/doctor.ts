@@ -29,6 +29,7 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { refuseLoginFor } from '../login/with-access.ts';
 import { watchingMachine } from '../run/machine-watch.ts';
+import { outputFilesIn } from '../run/node-outputs.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { reachLines } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
@@ -69,6 +70,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
     release: claimsOf(claimed).release,
     allowRemote: flags.allowRemote,
     workDirectory,
+    outputFile: outputFilesIn('.ktck/doctor'),
     progress: tell,
   };
   try {

@@ -14,7 +14,13 @@ import { readText } from '../io/text-input.ts';
 interface ComposeFile {
   readonly include?: unknown;
   readonly services?: Record<string, ServiceKeys | null>;
-  readonly volumes?: Record<string, { readonly name?: string; readonly external?: unknown } | null>;
+  readonly volumes?: Record<string, NamedVolumeKeys | null>;
+}
+
+interface NamedVolumeKeys {
+  readonly name?: string;
+  readonly external?: unknown;
+  readonly driver_opts?: { readonly device?: string; readonly type?: string };
 }
 
 type PortKeys =
@@ -29,6 +35,7 @@ type PortKeys =
 type VolumeKeys = string | { readonly source?: string; readonly read_only?: boolean };
 
 interface ServiceKeys {
+  readonly container_name?: string;
   readonly image?: string;
   readonly build?:
     | string
@@ -51,6 +58,8 @@ export interface Port {
 
 export interface Service {
   readonly name: string;
+  /** A fixed name, which is the same in all projects. */
+  readonly containerName: string | undefined;
   readonly image: string | undefined;
   /** Equal for services that are built from the same source, whatever their arguments. */
   readonly build: string | undefined;
@@ -69,6 +78,8 @@ export interface ComposeProject {
   readonly services: readonly Service[];
   readonly inactive: readonly Service[];
   readonly volumes: readonly string[];
+  /** For each volume whose files stay when it is removed, the directory that has them. */
+  readonly devices: ReadonlyMap<string, string>;
 }
 
 const usualNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
@@ -103,6 +114,12 @@ export function readComposeProject(
     services,
     inactive: all.filter((each) => !services.includes(each)),
     volumes: volumes.map(([key]) => key),
+    devices: new Map(
+      volumes.flatMap(([key, volume]) => {
+        const { device, type } = volume?.driver_opts ?? {};
+        return device && type !== 'tmpfs' ? [[key, device]] : [];
+      }),
+    ),
   };
 }
 
@@ -173,6 +190,7 @@ function serviceOf(name: string, keys: ServiceKeys): Service {
     : Object.entries(needed).map(([other, how]) => [other, how?.condition] as const);
   return {
     name,
+    containerName: keys.container_name,
     image,
     build: build && [build.context ?? '.', build.dockerfile ?? 'Dockerfile', build.target].join(),
     profiles,

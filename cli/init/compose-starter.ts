@@ -32,14 +32,19 @@ export function composeStarter(path: string | undefined, named: readonly string[
   const started = [...nodes, ...stages.flat()];
   const unused = services.filter((each) => !started.includes(each));
   const isOwnVolume = (mount: string): boolean =>
-    file.volumes.includes(mount) && started.filter(({ mounts }) => mounts.includes(mount)).length === 1;
+    file.volumes.includes(mount) &&
+    !file.devices.has(mount) &&
+    started.filter(({ mounts }) => mounts.includes(mount)).length === 1;
   const lasting = nodes.flatMap(({ mounts }) => mounts).find((mount) => !isOwnVolume(mount));
   const canWipe = lasting === undefined && brokers.length > 1;
+  const fixedNames = started.filter(({ containerName }) => containerName !== undefined);
   const advice = [
     `Check that these are the brokers, and that they advertise these addresses: ${brokers.map(({ service, address }) => `${service.name} at ${address}`).join(', ')}. --services names others.`,
     unused.length > 0 && `Not started, because they need a broker or seem to be one: ${namesOf(unused)}.`,
     lasting &&
-      `The tests write to ${lasting}, and do not empty it. With a named volume for each broker they can wipe disks.`,
+      `The tests write to ${file.devices.get(lasting) ?? lasting}, and do not empty it. With a named volume for each broker they can wipe disks.`,
+    fixedNames.length > 0 &&
+      `A container_name is the same in all projects, so the tests cannot start while your own container exists. Remove it from: ${namesOf(fixedNames)}.`,
     waitsAdvice,
   ];
   return {
@@ -154,7 +159,10 @@ case $1 in
   create)
     ${creation.join('\n    ')} ;;
   start) docker compose up --detach --no-deps "$KTCK_NODE_NAME" ;;
-  stop) docker compose stop --timeout 60 "$KTCK_NODE_NAME" ;;
+  stop)
+    docker compose stop --timeout 60 "$KTCK_NODE_NAME"
+    # 137 tells ktck that Compose had to kill the container.
+    [ "$(docker wait $(docker compose ps --all --quiet "$KTCK_NODE_NAME"))" != 137 ] || exit 137 ;;
   kill | pause) docker compose "$1" "$KTCK_NODE_NAME" ;;
   resume) docker compose unpause "$KTCK_NODE_NAME" ;;
   wipe)

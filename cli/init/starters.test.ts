@@ -46,6 +46,26 @@ test.each(['./a', 'b'])('offers no wipe if a broker keeps its data in %s', (sour
   expect([commands.wipe, advice]).toEqual([undefined, expect.stringContaining(`write to ${source},`)]);
 });
 
+test('a volume that is bound to a directory of the host cannot be wiped', () => {
+  const bound = 'a: { driver_opts: { type: none, o: bind, device: /srv/a } }';
+  const { commands, advice } = fromCompose(compose.replace('a: {}', bound));
+  expect([commands.wipe, advice]).toEqual([undefined, expect.stringContaining('write to /srv/a,')]);
+});
+
+test('warns about container_name', () =>
+  expect(fromCompose(compose.replace('image: etcd', 'image: etcd, container_name: e')).advice).toMatch(
+    /container_name .* from: etcd\./,
+  ));
+
+test.each([
+  ['0', 0],
+  ['143', 0],
+  ['137', 137],
+])('after a container has ended with %s, the stop command exits with %i', (CODE, status) => {
+  const env = { ...process.env, CODE };
+  expect(spawnSync('sh', ['-c', fromCompose(compose).script, 'sh', 'stop'], { env }).status).toBe(status);
+});
+
 test.each([
   ['your volume a', compose.replace('a: {}', 'a: { name: mine }')],
   ['"include"', 'include: [other.yaml]'],

@@ -22,6 +22,7 @@ import { type CaseResult, type Report, type Verdict, verdicts } from '../../conf
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readEvidence, readReportSoFar } from '../io/read-report.ts';
+import { outputFilesIn } from './node-outputs.ts';
 import { discardReport } from './report-folder.ts';
 import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
@@ -71,6 +72,7 @@ export async function continuedRun(
     seed: invocation.seed,
     selection: { ...selection, skip: [...selection.skip, ...kept] },
     out: join(out, '.ktck-rest'),
+    outputFile: outputFilesIn(out, true),
   });
   if (!rest.report) return rest;
   const other = subjectDifference(rest.report.header, earlier.header);

@@ -16,14 +16,14 @@ const locks = new Map<string, { release(): void }>();
 
 /** Opens the folder; makes it when it is missing. */
 export const openReportFolder = (path: string): ReportFolder =>
-  opening(path, () => new ReportFolder(claim(path)));
+  opening(path, () => new ReportFolder(claimFolder(path)));
 
 /** Writes a whole report. The former one, which may be its source, stays until the new one is complete. */
 export function replaceReport<Result>(
   path: string,
   write: (folder: ReportFolder) => Result,
 ): Result & { readonly folder: string } {
-  const folder = opening(path, () => claim(path));
+  const folder = opening(path, () => claimFolder(path));
   opening(path, () => refuseForeignReport(folder));
   const draft = opening(path, () => new ReportFolder(join(folder, '.ktck-draft')));
   try {
@@ -44,11 +44,12 @@ export function discardReport(path: string): void {
 }
 
 /** Locks the folder and returns it. In `.ktck`, where the default folders are, another one will do. */
-function claim(path: string): string {
+export function claimFolder(path: string): string {
   if (lock(resolve(path))) return path;
   if (dirname(path) !== '.ktck') throw new Error('another run of ktck is writing there');
   for (let number = 2; ; number++) {
     const other = join('.ktck', `${basename(path)}-${number}`);
+    if (locks.has(resolve(other))) return other;
     if (!lock(resolve(other))) continue;
     process.stderr.write(`Another run is writing to ${path}, so this report goes to ${other}.\n`);
     return other;

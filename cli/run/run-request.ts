@@ -1,4 +1,4 @@
-import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Adapter, AdapterOptions } from '../../conformance/driver/operations.ts';
 import type { PlayOptions } from '../../conformance/played-clients/client-table.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';
@@ -10,6 +10,8 @@ import type { ReportRequest } from './run-report.ts';
 
 /** Everything a run is asked for. */
 export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions, 'playsCell'> {
+  /** For a run that is one of several with one report. By default the files are beside its own report. */
+  readonly outputFile?: NonNullable<AdapterOptions['outputFile']>;
   /** Opens the subject in place of the adapter that belongs to the address. */
   readonly adapter?: Adapter<AnySubject>;
   readonly profiles?: readonly Profile[];

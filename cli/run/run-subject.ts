@@ -43,9 +43,10 @@ import { DebuggedRun } from './debugged-run.ts';
 import { defaultJobs } from './default-jobs.ts';
 import { resultDuring } from './machine-trouble.ts';
 import { diskIsFull, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
+import { outputFilesIn } from './node-outputs.ts';
 import { watchRoom } from './own-load.ts';
 import { runOnDirectory } from './run-directory.ts';
-import { RunReport, type SubjectRun } from './run-report.ts';
+import { RunReport, reportPath, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
 import { type WatchedRequest, withClients } from './run-with-clients.ts';
 import { type StopSignal, stopSignal } from './stop-signal.ts';
@@ -94,6 +95,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     allowRemote: request.allowRemote ?? [],
     timeoutScale: request.timeoutScale ?? 1,
     workDirectory,
+    outputFile: request.outputFile ?? outputFilesIn(reportPath(request)),
     progress: (line) => request.progress.note(line),
   };
   try {

@@ -379,6 +379,8 @@ export interface AdapterOptions {
   /** Multiplies the time limits of the adapter. */
   readonly timeoutScale?: number;
   readonly workDirectory: string;
+  /** Creates a file for the whole output of a node, a service or a command, and returns its path, if it can. */
+  readonly outputFile?: (name: string) => string | undefined;
   readonly progress: (line: string) => void;
 }
 

@@ -25,6 +25,7 @@ interface Project {
 
 export interface Container {
   readonly pid?: number | undefined;
+  readonly exitCode?: number;
   /** The name by which others reach it, in each of its networks. */
   readonly networks: Record<string, string | undefined>;
 }
@@ -97,9 +98,10 @@ async function end(service: string, graceSeconds: number): Promise<void> {
   const deadline = performance.now() + graceSeconds * 1000;
   if (graceSeconds > 0) process.kill(load(service).pid!, 'SIGTERM');
   while (performance.now() < deadline && (await isRunning(service))) await sleep(50);
-  if (await isRunning(service)) process.kill(load(service).pid!, 'SIGKILL');
+  const mustKill = await isRunning(service);
+  if (mustKill) process.kill(load(service).pid!, 'SIGKILL');
   while (await isRunning(service)) await sleep(50);
-  save(service, { ...load(service), pid: undefined });
+  save(service, { ...load(service), pid: undefined, exitCode: mustKill ? 137 : 0 });
 }
 
 function setAlias(network: string, service: string, alias: string | undefined): void {
@@ -150,4 +152,5 @@ const commands: Record<string, (first: string, second: string) => unknown> = {
 const [group, command, first, second] = positionals;
 // With --help the real program only parses the flags.
 if (group === 'compose') execFileSync('docker-compose', [command!, '--help', ...process.argv.slice(4)]);
-await commands[`${group} ${command}`]!(first!, second!);
+if (group === 'wait') process.stdout.write(`${load(command!).exitCode ?? 0}\n`);
+else await commands[`${group} ${command}`]!(first!, second!);

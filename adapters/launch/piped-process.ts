@@ -1,0 +1,69 @@
+/**
+ * Starts a process, in a group of its own, whose standard streams are pipes. Node.js would give it sockets, which Linux cannot open as
+ * /dev/stdout, /dev/stderr or /dev/stdin.
+ *
+ * Errors  none: on other systems, and where no named pipe can be made, the process gets the sockets.
+ */
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+export interface PipedProcess {
+  readonly child: ChildProcess;
+  readonly stdin: Socket;
+  readonly stdout: Socket;
+  readonly stderr: Socket;
+  /** The process has ended, and all processes have closed its outputs. */
+  readonly closed: Promise<unknown>;
+}
+
+/** File descriptors. */
+type Pipe = Record<'read' | 'write', number>;
+
+export function spawnPiped(
+  [program = '', ...args]: readonly string[],
+  options: Pick<SpawnOptions, 'cwd' | 'env'>,
+): PipedProcess {
+  const [input, output, errors] = process.platform === 'linux' ? openPipes() : [];
+  if (!input || !output || !errors) {
+    const child = spawn(program, args, { ...options, detached: true });
+    const [stdin, stdout, stderr] = child.stdio as unknown as [Socket, Socket, Socket];
+    return { child, stdin, stdout, stderr, closed: closeOf(child) };
+  }
+  const stdio = [input.read, output.write, errors.write];
+  const child = spawn(program, args, { ...options, detached: true, stdio });
+  for (const fd of stdio) closeSync(fd);
+  const stdin = new Socket({ fd: input.write, readable: false });
+  const stdout = new Socket({ fd: output.read, writable: false });
+  const stderr = new Socket({ fd: errors.read, writable: false });
+  child.once('exit', () => stdin.destroy()).once('error', () => stdin.destroy());
+  return { child, stdin, stdout, stderr, closed: Promise.all([child, stdout, stderr].map(closeOf)) };
+}
+
+const closeOf = (emitter: NodeJS.EventEmitter): Promise<unknown> =>
+  new Promise((resolve) => emitter.once('close', resolve));
+
+function openPipes(): Pipe[] {
+  let folder: string;
+  try {
+    folder = mkdtempSync(join(tmpdir(), 'ktck-pipes-'));
+  } catch {
+    return [];
+  }
+  try {
+    const paths = ['in', 'out', 'err'].map((name) => join(folder, name));
+    return spawnSync('mkfifo', paths, { stdio: 'ignore' }).status === 0 ? paths.map(openPipe) : [];
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function openPipe(path: string): Pipe {
+  // Opening one end waits until the other one is open.
+  const both = openSync(path, constants.O_RDWR);
+  const pipe = { read: openSync(path, constants.O_RDONLY), write: openSync(path, constants.O_WRONLY) };
+  closeSync(both);
+  return pipe;
+}

@@ -1,0 +1,48 @@
+/**
+ * The folder `output` beside a report, with a file for the whole output of each node and service that ktck starts.
+ *
+ * Shape   the first file of a run removes those of the run before it. They are recognised by their first line.
+ * Errors  none: a run whose folder cannot be written has no such files.
+ */
+import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+import { claimFolder, makeDirectories } from './report-folder.ts';
+
+const mark = '[ktck: the output of ';
+
+/** With `keepsFormer` the files are added to those that the folder has. */
+export function outputFilesIn(
+  reportFolder: string,
+  keepsFormer = false,
+): NonNullable<AdapterOptions['outputFile']> {
+  let folder: string | undefined;
+  return (name) => {
+    try {
+      folder ??= prepared(join(claimFolder(reportFolder), 'output'), keepsFormer);
+      let path = join(folder, `${name}.log`);
+      for (let number = 2; existsSync(path); number++) path = join(folder, `${name}.${number}.log`);
+      writeFileSync(path, `${mark}${name}]\n`);
+      return path;
+    } catch {
+      return undefined;
+    }
+  };
+}
+
+function prepared(folder: string, keepsFormer: boolean): string {
+  makeDirectories(folder);
+  for (const entry of keepsFormer ? [] : readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isFile() && entry.name.endsWith('.log') && isOwn(path)) rmSync(path);
+  }
+  return folder;
+}
+
+function isOwn(path: string): boolean {
+  const start = Buffer.alloc(mark.length);
+  const file = openSync(path, 'r');
+  readSync(file, start);
+  closeSync(file);
+  return start.toString() === mark;
+}
