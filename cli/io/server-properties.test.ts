@@ -73,6 +73,10 @@ test.each([
   ['node.id=one', /whole number/],
   ['process.roles=broker\nnode.id=1', /needs controller.quorum.voters/],
   [`${KRAFT}process.roles=broker\ncontroller.quorum.voters=1@localhost:9093`, /only then/],
+  ...['controller.listener.name=CONTROLLER', 'controller.listener.names=CONTROLER', ''].map((line) => [
+    `${KRAFT.replace('controller.listener.names=CONTROLLER', line)}process.roles=broker,controller\ncontroller.quorum.voters=1@localhost:9093`,
+    /in controller.listener.names/,
+  ]),
 ])('refuses %j', (text, reason) => {
   expect(() => read(text)).toThrow(reason);
 });

@@ -128,6 +128,8 @@ function controllerListener(settings: Settings): Listener | undefined {
   return all.find(({ name }) => names.includes(name));
 }
 
+const lacksListener = 'A controller needs one of its listeners in controller.listener.names.';
+
 interface Member {
   readonly roles: readonly string[];
   readonly nodeId: number | undefined;
@@ -142,6 +144,7 @@ function quorumOf(
   if (roles.length > 0 && nodeId === undefined) refuse('process.roles needs node.id.');
   const isController = roles.includes('controller');
   const combined = isController && roles.includes('broker');
+  if (combined && listener === undefined) refuse(lacksListener);
   const voters = settings.take('controller.quorum.voters');
   if (voters !== undefined) {
     const controller = votersIn(voters);
@@ -155,7 +158,7 @@ function quorumOf(
   const servers = itemsOf(settings.peek(BOOTSTRAP_SERVERS));
   if (servers.length === 0) refuse(`The file needs controller.quorum.voters or ${BOOTSTRAP_SERVERS}.`);
   if (!isController) return {};
-  if (listener === undefined) refuse('A controller needs one of its listeners in controller.listener.names.');
+  if (listener === undefined) refuse(lacksListener);
   // A controller that knows only its own address is the first voter, as after `kafka-storage format --standalone`.
   const standalone = servers.every((server) =>
     [listener.host, ...LOCAL_HOSTS].some((host) => server === `${host}:${listener.port}`),

@@ -11,6 +11,7 @@ import { type HostedNode, type HostedNodeOptions, startNode } from './start-node
 import { type End, NO_CONTROLLER_YET, readyLine, untilAsked } from './until-asked.ts';
 
 const NOTE_AFTER_MS = 2_000;
+const SLOW_STOP_MS = 5_000;
 
 export async function runNode(options: HostedNodeOptions, write: (line: string) => void): Promise<End> {
   keepYoungGenerationSmall();
@@ -24,8 +25,18 @@ export async function runNode(options: HostedNodeOptions, write: (line: string) 
     if (!options.isZk) write(readyLine(ready));
     else if (await knowsController(node, signal))
       write(readyLine({ ...ready, zookeeper: options.zookeeper }));
-    return node;
+    return { failed: node.failed, stop: async () => await stopWithNote(node, options) };
   });
+}
+
+/** A broker that cannot reach a controller waits for minutes. */
+async function stopWithNote(node: HostedNode, { isZk }: HostedNodeOptions): Promise<void> {
+  const awaited = isZk
+    ? 'the controller to move its partitions, which needs ZooKeeper'
+    : 'the active controller, which needs a majority of the quorum';
+  const line = `Note: node ${node.nodeId} is stopping, and waits for ${awaited}. SIGKILL ends process ${process.pid} at once.\n`;
+  const note = setTimeout(() => process.stderr.write(line), SLOW_STOP_MS);
+  await node.stop().finally(() => clearTimeout(note));
 }
 
 /** The controller may be a node that is down, so there is no time limit. False if the node fails or is asked to stop before. */
