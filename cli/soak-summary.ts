@@ -17,21 +17,24 @@ const listed = (what: string, lines: readonly string[]): string[] =>
     ? []
     : [`${lines.length} ${what}:`, ...lines.slice(0, shownProblems).map((line) => `  ${line}`)];
 
-export function soakSummary(result: SoakResult): string {
+function loadOf(result: SoakResult): string {
   const { acknowledged, read, repeatedBatches, commits, transactions, createdTopics } = result;
   const { beforeLastFault } = result;
   const exposed = beforeLastFault === undefined ? '' : ` (${number(beforeLastFault)} before the last fault)`;
-  const load = [
+  return [
     `${number(acknowledged)} records acknowledged${exposed}`,
     `${number(read)} read`,
     `${number(repeatedBatches)} batches sent again`,
     `${number(commits)} offsets committed`,
     `${number(transactions)} transactions ended`,
     `${number(createdTopics)} topics created`,
-  ];
+  ].join(', ');
+}
+
+export function soakSummary(result: SoakResult): string {
   return [
     '',
-    load.join(', '),
+    loadOf(result),
     faultsOf(result.counts),
     ...listed('known from the baseline', result.known),
     ...verdictOf(result),
@@ -39,6 +42,18 @@ export function soakSummary(result: SoakResult): string {
     durabilities[result.durability],
   ].join('\n');
 }
+
+/** Without a final read nothing is known about the records, unless a loss was seen. */
+export const interruptedSummary = (result: SoakResult): string =>
+  [
+    '',
+    'Interrupted before the final read. Until now:',
+    loadOf(result),
+    faultsOf(result.counts),
+    ...listed('known from the baseline', result.known),
+    ...(result.problems.length > 0 ? verdictOf(result) : ['No problem was seen.']),
+    durabilities[result.durability === 'lost' ? 'lost' : 'unknown'],
+  ].join('\n');
 
 function finalReadOf({ finalRead: { read, unread }, counts, durability }: SoakResult): string {
   const { kills, wipedDisks, restarts, pauses, isolations, cuts, slowLinks } = counts;

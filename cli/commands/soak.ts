@@ -6,6 +6,9 @@ import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
+import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
+import { canRestart } from '../../conformance/campaigns/soak/start-cluster.ts';
+import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { renderTimelinePage } from '../../conformance/reports/html/timeline-page.ts';
 import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
@@ -25,8 +28,9 @@ import {
   holdCluster,
   prepareDebugging,
 } from '../run/debug-flags.ts';
+import { outputFilesIn } from '../run/node-outputs.ts';
 import { claimsOf } from '../run/run-subject.ts';
-import { soakSummary } from '../soak-summary.ts';
+import { interruptedSummary, soakSummary } from '../soak-summary.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
@@ -96,7 +100,11 @@ export function soakCommand(): Command {
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--history <file>', 'write what the clients did and saw, for ktck history check')
-    .option('--out <dir>', 'folder for timeline.html, the page of a soak that does not pass', '.ktck/soak')
+    .option(
+      '--out <dir>',
+      'folder for the output of the nodes, and for timeline.html if the soak does not pass',
+      '.ktck/soak',
+    )
     .option('--baseline <file>', 'violations of its requirements do not count, unless records are lost')
     .addHelpText('after', helpText(examples))
     .action(soakAction);
@@ -132,8 +140,14 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     progress: say,
     isDebugged: flags.hold || flags.keepData !== undefined,
   };
-  const wanted = { address, adapter: ofBroker(adapter), allowRemote, ...common };
+  const { scheme, open } = ofBroker(adapter);
+  const outputFile = outputFilesIn(flags.out);
+  const keepingOutput: Adapter = { scheme, open: (at, options) => open(at, { ...options, outputFile }) };
+  const wanted = { address, adapter: keepingOutput, allowRemote, ...common };
+  let soFar: (() => SoakResult) | undefined;
+  process.once('exit', (code) => soFar && code === exitCodes.interrupted && say(interruptedSummary(soFar())));
   await withSubject(wanted, async (subject, _release, { excuseFor }) => {
+    requireFaults(subject);
     prepareDebugging(flags, subject);
     const claimsDisk = profiles.includes('disk');
     if (claimsDisk && !subject.capabilities.has('disk'))
@@ -150,8 +164,12 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
       claimsDisk,
       record,
       excuseFor,
+      began: (resultSoFar) => {
+        soFar = resultSoFar;
+      },
       ...common,
     });
+    soFar = undefined;
     const summary = soakSummary(result);
     say(summary);
     const name = choice.described?.file.name ?? subject.name;
@@ -164,6 +182,17 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     if (flags.keepData !== undefined) say(await copyData(subject, flags.keepData, 'the soak'));
     if (flags.hold) await holdCluster(subject, 'as the soak has left it.', say);
   });
+}
+
+/** Nobody else can disturb the nodes that ktck starts. */
+function requireFaults(subject: Subject): void {
+  const { name, capabilities } = subject;
+  const hasFault = (['crash', 'pause', 'links', 'isolate'] as const).some((each) => capabilities.has(each));
+  if (capabilities.has('lifecycle') && !hasFault && !canRestart(subject))
+    throw new CommandError(
+      exitCodes.usage,
+      `${name} offers no fault: add kill or restart to "control" in its subject file. For the load alone, start it yourself and name it as tcp:HOST:PORT.`,
+    );
 }
 
 /** Prints the first account, and writes the page. A failed write does not hide the verdict. */

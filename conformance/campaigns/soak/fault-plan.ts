@@ -13,6 +13,8 @@ export interface Offer {
   readonly capabilities: ReadonlySet<Capability>;
   /** The nodes have the files of Apache Kafka, and the runner can change them. */
   readonly hasKafkaFiles: boolean;
+  /** Nodes can be stopped cleanly and started again. */
+  readonly canRestart: boolean;
   /** Another node can take over from a lost one. */
   readonly canFailOver: boolean;
   readonly hasStandbyControllers: boolean;
@@ -31,7 +33,7 @@ const given = (isOffered: boolean, ...faults: Fault[]): Fault[] => (isOffered ? 
 function killsFor(number: number, { capabilities, canFailOver, ...offer }: Offer): Fault[] {
   const pauses = canFailOver && capabilities.has('pause');
   if (!capabilities.has('crash'))
-    return [pauses ? 'paused' : capabilities.has('lifecycle') ? 'restarted-cleanly' : 'rest'];
+    return [pauses ? 'paused' : offer.canRestart ? 'restarted-cleanly' : 'rest'];
   if (!canFailOver) return ['restarted'];
   if (number % 4 === 0 && pauses) return ['truncated-at-start'];
   if (number % 2 === 1 && offer.hasStandbyControllers) return ['new-controller'];

@@ -3,8 +3,10 @@
  *
  * Errors  `Stalled` when the cluster does not recover.
  */
+import type { OperationName } from '../../driver/operations.ts';
 import type { Situation } from '../../situations/scene.ts';
 import { situations } from '../../situations/situations.ts';
+import type { ClusterWatch } from '../../timeline/cluster-watch.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import { countFaults, type Fault, type FaultCounts } from './fault-plan.ts';
 import type { History } from './history.ts';
@@ -16,15 +18,19 @@ import { untilInSync } from './soak-topics.ts';
 export interface FaultParts {
   readonly client: EnduringClient;
   readonly history: History;
+  readonly watch: ClusterWatch;
   readonly driver: SoakSituations;
   /** The current topic of the load. */
   readonly topic: () => string;
   readonly random: (bound: number) => number;
 }
 
+const disturbing: readonly OperationName[] = ['node.stop', 'node.pause', 'node.isolate', 'link.set'];
+
 export class Faults {
   readonly #parts: FaultParts;
-  readonly #done: Fault[] = [];
+  readonly #begun: { readonly fault: Fault; isPerformed: boolean }[] = [];
+  #lastBeganMs = 0;
   #lostBytes = 0;
 
   constructor(parts: FaultParts) {
@@ -32,16 +38,20 @@ export class Faults {
   }
 
   get done(): number {
-    return this.#done.length;
+    return this.#begun.length;
   }
 
   get counts(): FaultCounts {
-    return countFaults(this.#done, this.#lostBytes);
+    this.#notePerformed();
+    const performed = this.#begun.filter(({ isPerformed }) => isPerformed).map(({ fault }) => fault);
+    return countFaults(performed, this.#lostBytes);
   }
 
   /** Injects one fault, ends it, and returns what happened. */
   async inject(fault: Fault): Promise<string> {
-    this.#done.push(fault);
+    this.#notePerformed();
+    this.#begun.push({ fault, isPerformed: fault === 'move' });
+    this.#lastBeganMs = this.#parts.watch.nowMs();
     if (fault === 'move') return await this.#moveLeader();
     const victim = await this.#parts.driver.play(this.#situationOf(fault));
     if (fault === 'rest') return 'no fault';
@@ -63,6 +73,16 @@ export class Faults {
     await client.until(
       'not every partition accepts records',
       async () => history.hasLoss || history.acknowledged.every(hasGrown) || undefined,
+    );
+  }
+
+  /** The subject may refuse a fault, and a situation may end before it. */
+  #notePerformed(): void {
+    const last = this.#begun.at(-1);
+    if (last === undefined) return;
+    last.isPerformed ||= this.#parts.watch.calls.some(
+      ({ operation, atMs, doneMs, error }) =>
+        atMs > this.#lastBeganMs && doneMs !== undefined && !error && disturbing.includes(operation),
     );
   }
 

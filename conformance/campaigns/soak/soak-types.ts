@@ -42,6 +42,8 @@ export interface LoadOptions {
   /** Faults in the place of those that the seed chooses. */
   readonly script?: (cluster: Cluster) => readonly ScriptedFault[];
   readonly progress: (line: string) => void;
+  /** Gets the function that returns what was done and seen so far. */
+  readonly began?: (soFar: () => SoakResult) => void;
   /** The trouble of the machine that explains a `crash`, or an ending with this diagnosis. */
   readonly excuseFor?: (symptom: string) => string | undefined;
   /** Takes what producers and readers did and saw. */

@@ -102,7 +102,8 @@ test('the seed chooses the faults, and at least every second kill hits a leader'
 
 test.each([
   [[], {}, ['rest']],
-  [['lifecycle'], {}, ['restarted-cleanly']],
+  [['lifecycle'], {}, ['rest']],
+  [['lifecycle'], { canRestart: true }, ['restarted-cleanly']],
   [['crash', 'pause', 'wipe', 'links'], { canFailOver: false }, ['restarted']],
   [['crash'], {}, ['killed', 'killed-with-controller', 'restarted']],
   [['crash', 'wipe'], { hasStandbyControllers: true }, ['killed', 'new-controller', 'wiped']],

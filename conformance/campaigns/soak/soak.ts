@@ -31,7 +31,7 @@ import { performScript } from './scripted-faults.ts';
 import { SoakSituations } from './soak-situations.ts';
 import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
 import type { LoadOptions, SoakResult } from './soak-types.ts';
-import { type StartOptions, startForSoak } from './start-cluster.ts';
+import { canRestart, type StartOptions, startForSoak } from './start-cluster.ts';
 
 export type SoakOptions = LoadOptions & StartOptions;
 
@@ -48,9 +48,10 @@ export async function soak(subject: Subject, options: SoakOptions): Promise<Soak
 /** Runs a soak on a cluster of `startForSoak`, which must not have the topic yet. */
 export async function soakCluster(session: Session, options: LoadOptions): Promise<SoakResult> {
   const journal = new Journal(new ClusterWatch(session.subject));
-  const running = new Soak({ ...session, subject: journal.watch.subject, journal }, options);
+  const running = new Soak({ ...session, subject: journal.watch.subject, journal }, options, journal.watch);
   /** Of the first problems, if their exchanges have been forgotten. */
   let earlier: Timeline | undefined;
+  options.began?.(() => running.result());
   const result = await running.run((findings) => {
     if (findings.length > 0) earlier ??= timelineOf({ journal, session }, findings, true);
     journal.forgetExchanges();
@@ -92,7 +93,7 @@ class Soak {
   #isHistoryFull = false;
   #beforeLastFault: number | undefined;
 
-  constructor(session: Session, options: LoadOptions) {
+  constructor(session: Session, options: LoadOptions, watch: ClusterWatch) {
     this.#session = session;
     this.#options = options;
     const { topic = 'soak', profiles = ['protocol'] } = options;
@@ -118,6 +119,7 @@ class Soak {
       topic: () => this.#topic,
       client: this.#newClient(),
       driver: this.#driver,
+      watch,
     });
   }
 
@@ -137,7 +139,7 @@ class Soak {
     if (this.#undecided !== undefined && this.#outlivesSoak)
       this.#tell(`topics that begin with ${this.#stem} may be left behind`);
     for (const client of [this.#driver, ...this.#clients]) await client.close().catch(() => undefined);
-    return this.#result();
+    return this.result();
   }
 
   /** The faults until the history is full, and the final read of their topics. */
@@ -162,7 +164,7 @@ class Soak {
     return !isLoss(finding) && (this.#options.knownRequirements ?? []).includes(finding.requirement ?? '');
   }
 
-  #result(): SoakResult {
+  result(): SoakResult {
     const history = this.#history;
     const all = [...history.anomalies(), ...history.findings].sort(
       (a, b) => Number(isLoss(b)) - Number(isLoss(a)),
@@ -362,6 +364,7 @@ class Soak {
       hasStandbyControllers: this.#hasStandbyControllers,
       capabilities: this.#session.subject.capabilities,
       hasKafkaFiles: this.#hasKafkaFiles,
+      canRestart: canRestart(this.#session.subject),
       canFailOver: canFailOver(this.#session),
     };
     const plan = planFaults(this.#options, offer, chanceOf(seed, 'faults'));

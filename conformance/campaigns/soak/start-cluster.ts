@@ -27,6 +27,9 @@ const brokerConfig = {
   'leader.imbalance.check.interval.seconds': '10',
 };
 
+export const canRestart = ({ capabilities, refusesRestart }: Subject): boolean =>
+  capabilities.has('lifecycle') && !refusesRestart;
+
 export async function startForSoak(
   subject: Subject,
   { brokers, release, config, timeoutScale, progress }: StartOptions,
