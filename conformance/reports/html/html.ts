@@ -9,7 +9,7 @@ import { renderToString } from 'preact-render-to-string';
 import type { Report } from '../../runner/result.ts';
 import { withEscapes } from '../../wire/harmless.ts';
 import { caseList, casePages } from './case-pages.ts';
-import { h } from './element.ts';
+import { type Attributes, h } from './element.ts';
 import { caseViews } from './model.ts';
 import { overview } from './overview.ts';
 import { requirementList, requirementPages } from './requirement-pages.ts';
@@ -30,7 +30,6 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
   const { subject, tool } = report.header;
   const cases = caseViews(report);
   const pages: VNode[] = [
-    overview(report),
     requirementList(report),
     caseList(cases),
     runPage(report),
@@ -45,12 +44,16 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
       {},
       h('div', { class: 'wrap' }, [h('p', {}, 'Conformance report'), h('h1', {}, title), navigation()]),
     ),
-    h('main', { id: 'main', class: 'wrap' }, pages),
+    h('main', { id: 'main', class: 'wrap' }, [overview(report), ...pages.map(deferred)]),
     h('footer', {}, h('div', { class: 'wrap' }, footerText(tool.version))),
     h('script', { dangerouslySetInnerHTML: { __html: script + timelineScript } }),
   ]);
   return documentOf(title, body);
 }
+
+/** A browser that runs scripts reads this element as plain text, so that a page costs nothing until it is shown. */
+const deferred = (page: VNode): VNode =>
+  h('noscript', { 'data-route': (page.props as Attributes)['data-route'] }, page);
 
 export function documentOf(title: string, body: VNode): string {
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escaped(title)}</title><style>${style}${timelineStyle}</style>`;

@@ -1,11 +1,20 @@
 /** The report's own script: routes by the hash, filters lists, copies commands. Without it every page is simply shown below the other. */
 export const script = `
-const pages = [...document.querySelectorAll('.page')];
+const main = document.querySelector('main');
 const base = document.title;
+function parsed(page) {
+  if (page.tagName !== 'NOSCRIPT') return page;
+  page.insertAdjacentHTML('afterend', page.textContent);
+  const section = page.nextElementSibling;
+  page.remove();
+  section.hidden = true;
+  for (const box of section.querySelectorAll('.filters')) addFilters(box);
+  return section;
+}
 function route() {
   const [path, search] = decodeURI(location.hash.slice(1) || '/').split('?');
-  const found = pages.find((page) => page.dataset.route === path) || pages[0];
-  for (const page of pages) page.hidden = page !== found;
+  const found = parsed([...main.children].find((page) => page.dataset.route === path) || main.children[0]);
+  for (const page of main.querySelectorAll('.page')) page.hidden = page !== found;
   const top = '/' + (found.dataset.route.split('/')[1] || '');
   for (const link of document.querySelectorAll('nav a')) {
     if (link.getAttribute('href') === '#' + top) link.setAttribute('aria-current', 'page');
@@ -21,7 +30,7 @@ function route() {
   routed = true;
 }
 let routed = false;
-for (const box of document.querySelectorAll('.filters')) {
+function addFilters(box) {
   const rows = [...box.parentElement.querySelectorAll('table.filtered tbody tr')];
   const field = box.querySelector('input'), found = box.querySelector('.found');
   const buttons = [...box.querySelectorAll('button')];
@@ -52,9 +61,10 @@ document.addEventListener('click', async (event) => {
 });
 document.addEventListener('keydown', (event) => {
   if (event.key !== '/' || /INPUT|TEXTAREA/.test(event.target.tagName)) return;
-  const field = pages.find((page) => !page.hidden).querySelector('input');
+  const field = main.querySelector('.page:not([hidden]) input');
   if (field) { event.preventDefault(); field.focus(); }
 });
 addEventListener('hashchange', route);
+addEventListener('beforeprint', () => [...main.children].forEach(parsed));
 route();
 `;
