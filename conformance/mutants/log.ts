@@ -164,6 +164,15 @@ export const logMutants: readonly Mutant[] = [
     killedBy: 'log/damaged-tails',
   },
   {
+    // A segment without a valid batch keeps its bytes, and the next batch is appended behind them.
+    id: 'RCV-037-a',
+    requirement: 'RCV-037',
+    file: recovery,
+    from: 'if (truncated) segment.truncateFile(validBytes);',
+    to: 'if (truncated && validBytes > 0) segment.truncateFile(validBytes);',
+    killedBy: 'log/written-after-recovery',
+  },
+  {
     id: 'RCV-003-a',
     requirement: 'RCV-003',
     file: recovery,

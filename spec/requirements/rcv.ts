@@ -452,4 +452,16 @@ export const rcv = area('RCV', {
     seenBy: ['disk', 'lifecycle'],
     source: [`${loader}#load`],
   }),
+  'RCV-037': must({
+    title: 'Records written after a recovery survive the next restart',
+    text: `After a crash has left an incomplete batch or zeros at the end of a log, the broker MUST serve each record that it acknowledges
+      afterwards at its offset, also after a clean stop and another start.`,
+    why: 'A broker that appends behind the damage serves these records from memory, and loses them when it reads the log again.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'node-loss',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${loader}#recoverLog`],
+  }),
 });

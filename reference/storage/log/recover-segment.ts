@@ -60,7 +60,7 @@ export function recoverSegment(
     validBytes = position + sizeBytes;
     next = lastOffset + 1;
   }
-  // RCV-002, RCV-006: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown format.
+  // RCV-002, RCV-006, RCV-037: a torn or zero-filled tail is not a batch. OLD-027: neither is an unknown format.
   const truncated = validBytes < segment.sizeBytes;
   if (truncated) segment.truncateFile(validBytes);
   return { endOffset: offset(next), truncated, overflow: undefined };
