@@ -170,12 +170,19 @@ module.exports = {
     {
       name: 'adapters-see-the-driver-and-what-they-adapt',
       severity: 'error',
-      from: { path: '^adapters/', pathNot: test },
+      from: { path: '^adapters/', pathNot: `${test}|^adapters/reference-library/` },
       to: {
         path: '^(conformance|reference|cli|tools|bench|docs|tests)/',
         pathNot:
           '^(conformance/(driver|wire|self|mutants|client/example)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
       },
+    },
+    {
+      name: 'the-reference-library-answers-with-its-own-code',
+      comment: 'It knows the operations, but neither the cases nor the codec of the runner.',
+      severity: 'error',
+      from: { path: '^adapters/reference-library/', pathNot: test },
+      to: { pathNot: '^(adapters/reference-library|conformance/driver|reference)/' },
     },
     {
       name: 'cli-holds-only-ktck',

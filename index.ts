@@ -55,6 +55,7 @@ export {
   type LibraryDefinition,
   LibraryError,
   type LibraryFunctions,
+  LibraryUnsupported,
   type PlugIn,
 } from './conformance/driver/plug-in.ts';
 export * as retriableErrors from './conformance/driver/retriable-errors.ts';

@@ -65,7 +65,9 @@ interface Described {
 }
 
 function librarySection(name: string, { does, args, ok }: Described, example: Example | undefined): string {
-  const users = libraryCases.filter(({ operations }) => operations.includes(name as LibraryOperationName));
+  const users = libraryCases.filter(({ operations, anyOperations = [] }) =>
+    [...operations, ...anyOperations].includes(name as LibraryOperationName),
+  );
   const used = users.length === 0 ? [] : [`Cases: ${users.map(({ id }) => `\`${id}\``).join(', ')}.`];
   const schemas = block('json', compact(shortened({ args: args.schema, ok: ok.schema })));
   return [`### ${name}`, does, ...used, ...(example ? [exampleText(name, example)] : []), schemas].join(
@@ -137,7 +139,7 @@ ${block('json', compact({ $defs: common }))}`;
 
 /** The page. */
 export async function operationsPage(root: string): Promise<string> {
-  const examples = await exampleRequests(libraryCases);
+  const examples = await exampleRequests(libraryCases.filter(({ isDrawn }) => !isDrawn));
   const greeting = {
     args: { protocol: libraryProtocol },
     ok: { protocol: libraryProtocol, name: 'my-index', version: '0.1.0', operations: ['offsetIndex.lookup'] },
@@ -185,7 +187,7 @@ const withoutExamples = /^(log|message|index|assignor|transactions)\./;
 /** The examples of cases for libraries, one on each line. */
 export async function libraryExamples(): Promise<string> {
   const cases = libraryCases.filter(
-    ({ operations }) => !operations.some((name) => withoutExamples.test(name)),
+    ({ operations, isDrawn }) => !isDrawn && !operations.some((name) => withoutExamples.test(name)),
   );
   const examples = await recordedExamples(cases);
   return examples.map((example) => `${JSON.stringify(example)}\n`).join('');

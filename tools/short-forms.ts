@@ -1,17 +1,21 @@
 /**
- * The campaigns of storage in their short forms, for `npm start`: what takes hours elsewhere, in a few seconds.
+ * The campaigns of storage and the cases for libraries in their short forms, for `npm start`: what takes hours elsewhere, in a few seconds.
  *
  * Shape   each form is a title and a function that answers with a sentence, or throws with what is wrong. Their whole campaigns:
- *         `npm run crash-points`, `npm run exchange`, `npm run crash-images`.
+ *         `npm run crash-points`, `npm run exchange`, `npm run crash-images`, `ktck run builtin:library`.
  * Units   in the sentences.
  * Errors  what a form throws is a broken promise; its message says which, and how it is repeated.
  */
 
+import { referenceLibrary } from '../adapters/reference-library/reference-library.ts';
 import { Exchange } from '../cli/exchange/exchange.ts';
 import { findingsOf } from '../cli/exchange/report.ts';
 import { imageFiles, imageReleases, images } from '../conformance/inspect/archive.ts';
 import { inspectDirectory } from '../conformance/inspect/check-directory.ts';
 import { memoryTree } from '../conformance/inspect/source.ts';
+import { libraryCases } from '../conformance/library/library-cases.ts';
+import { runLibrary } from '../conformance/runner/scheduling/run-library.ts';
+import { temporaryDirectory } from '../reference/hosts/node/launch/temporary-directory.ts';
 import { campaign, pointsOf } from '../tests/crash/crash-points.ts';
 
 /** One campaign, shortened. */
@@ -62,5 +66,55 @@ const directories: ShortForm = {
   },
 };
 
+const mechanisms: ShortForm = {
+  title: 'mechanisms alone',
+  async run() {
+    const { path: workDirectory, remove } = temporaryDirectory('ktck-');
+    const ignore = (): void => undefined;
+    const subject = await referenceLibrary.open('builtin:library', {
+      seed: 1,
+      allowRemote: [],
+      workDirectory,
+      progress: ignore,
+    });
+    const listener = {
+      started: ignore,
+      judged: ignore,
+      keepScenario: ignore,
+      store: () => ({ path: '', sha256: '' }),
+    };
+    let passed = 0;
+    try {
+      for (const definition of libraryCases) {
+        const release = definition.until ? '3.9.2' : '4.3.1';
+        const axes = Object.entries(definition.axes ?? {}).map(([name, values]) => [
+          name,
+          values.slice(0, 1),
+        ]);
+        const { results } = await runLibrary({
+          ...listener,
+          subject,
+          cases: [{ ...definition, axes: Object.fromEntries(axes) }],
+          select: [],
+          claims: { profiles: ['protocol', 'disk', 'apache'], release },
+          seed: 1,
+          failFast: false,
+          workDirectory,
+        });
+        const { verdict, caseId } = results[0]!;
+        if (verdict === 'pass') passed += 1;
+        else if (verdict !== 'inapplicable')
+          throw new Error(
+            `${verdict} ${caseId}: npm run ktck -- run builtin:library --select ${caseId} --release ${release} --seed 1`,
+          );
+      }
+    } finally {
+      await subject.stop();
+      await remove();
+    }
+    return `${passed} cases pass on logs, indexes, cleaners, controllers and replicas without a broker`;
+  },
+};
+
 /** In the order in which they are shown. */
-export const shortForms: readonly ShortForm[] = [directories, exchange, crashPoints];
+export const shortForms: readonly ShortForm[] = [directories, exchange, crashPoints, mechanisms];

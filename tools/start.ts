@@ -1,4 +1,4 @@
-/** `npm start`: tests the reference broker in the simulator, with a thread for each processor, and runs short forms of the storage campaigns. */
+/** `npm start`: tests the reference broker in the simulator, with a thread for each processor, then its mechanisms as a library, and runs short forms of the storage campaigns. */
 
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { withCompileCache } from './compile-cache.ts';
 import { flagsOf } from './flags.ts';
 import type { ShardNews, ShardOrder } from './start-shard.ts';
 
-const help = `Tests the reference broker, then its storage with short forms of the longer campaigns.
+const help = `Tests the reference broker, then its storage and its single mechanisms with short forms of the longer campaigns.
 
   npm start
   npm run ktck -- run --help        how to test any other broker
@@ -64,7 +64,7 @@ function joinShards(): SubjectRun {
 }
 
 /** Runs the short forms; returns a line for each. */
-async function storage(): Promise<{ readonly isBroken: boolean; readonly line: string }[]> {
+async function shortFormLines(): Promise<{ readonly isBroken: boolean; readonly line: string }[]> {
   const lines = [];
   for (const { title, run } of (await import('./short-forms.ts')).shortForms) {
     if (interruption.signal.aborted) break;
@@ -78,13 +78,15 @@ async function storage(): Promise<{ readonly isBroken: boolean; readonly line: s
 }
 
 try {
-  const [forms] = await Promise.all([storage(), ...orders.map(runShard)]);
+  const [forms] = await Promise.all([shortFormLines(), ...orders.map(runShard)]);
   progress.end();
   const outcome = joinShards();
   if (interruption.signal.aborted) process.exit(outcome.exitCode);
   const { folder, summary } = outcome;
   screen.write(`\n${mechanismTable(summary, screen)}\n`);
-  screen.write('\nStorage, short forms (in full: npm run crash-points, exchange, crash-images):\n');
+  screen.write(
+    '\nShort forms (in full: npm run crash-points, exchange, crash-images, ktck -- run builtin:library):\n',
+  );
   screen.write(`${forms.map(({ line }) => line).join('')}\n`);
   screen.write(
     `Reports: ${folder}/report.html (open it in a browser), ${folder}/report.json, ${folder}/events.ndjson\n`,

@@ -69,7 +69,9 @@ const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubjec
 function watchedLibrary(file: string, subject: LibrarySubject, scale: number): LibrarySubject {
   const call: LibrarySubject['call'] = async (operation, args) =>
     await guarded(file, operation, callLimitMs * scale, async () => await subject.call(operation, args));
-  return { ...subject, call };
+  const kill = async (): Promise<void> =>
+    await guarded(file, 'kill', callLimitMs * scale, async () => await subject.kill!());
+  return { ...subject, call, ...(subject.kill && { kill }) };
 }
 
 /** Answers of a library are checked where its cases use them. */

@@ -9,7 +9,7 @@ import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { fuzzRounds } from '../run/fuzz-rounds.ts';
 import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
-import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 import {
@@ -42,12 +42,15 @@ the subject, brokers are also killed and paused while requests are in flight. Th
 ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
 report for ktck run --cases FILE.
 
+On a library the steps are its operations: sequences on a log, or the decisions of a small cluster whose messages are delayed, repeated and dropped.
+
 On client:COMMAND a round is the case clients/mixed-faults: producers and a group under a mix of leader changes, errors and lost connections.
 
 Examples:
   ktck fuzz --subject ktck.subject.yaml --budget 10m
   ktck fuzz tcp:127.0.0.1:9092 --select 'properties/transactions'
   ktck fuzz tcp:127.0.0.1:9092 --seed "$BUILD_NUMBER"000 --shard 2/4
+  ktck fuzz 'stdio:python3 adapter.py' --budget 5m
   ktck fuzz 'client:python3 client_adapter.py' --budget 10m
 
 Exit codes are those of ktck run; 2 also if no selected case can run.`;
@@ -78,10 +81,10 @@ const clientToFuzz = (address: string, { cluster }: FuzzFlags): Fuzzed => ({
   ...(cluster === undefined ? {} : { cluster }),
 });
 
-async function brokerToFuzz(named: string | undefined, flags: FuzzFlags): Promise<Fuzzed> {
+async function subjectToFuzz(named: string | undefined, flags: FuzzFlags): Promise<Fuzzed> {
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
-  return { ...choice.described?.file.claims, address, adapter: ofBroker(adapter) };
+  return { ...choice.described?.file.claims, address, adapter };
 }
 
 async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<void> {
@@ -91,7 +94,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
   const select =
     flags.select.length > 0 ? flags.select : [isClient ? 'clients/mixed-faults' : 'properties/*'];
   const request = {
-    ...(isClient ? clientToFuzz(named!, flags) : await brokerToFuzz(named, flags)),
+    ...(isClient ? clientToFuzz(named!, flags) : await subjectToFuzz(named, flags)),
     ...claimsIn(flags),
     ...(flags.jobs === undefined ? {} : { jobs: flags.jobs }),
     ...(baseline === undefined ? {} : { known: { path: baseline, baseline: readBaseline(baseline) } }),

@@ -64,14 +64,17 @@ async function listCases(flags: ListFlags): Promise<void> {
 }
 
 function listWithOperations(
-  cases: readonly (CaseFacts & { readonly operations: readonly string[] })[],
+  cases: readonly (CaseFacts & {
+    readonly operations: readonly string[];
+    readonly anyOperations?: readonly string[];
+  })[],
   flags: ListFlags,
 ): void {
   const rows = selectCases(cases, selectionOf(flags)).map((definition) => ({
     id: definition.id,
     level: levelOf(definition),
     checks: definition.checks,
-    operations: definition.operations,
+    operations: [...definition.operations, ...(definition.anyOperations ?? [])],
     why: definition.why,
   }));
   if (flags.json) return void process.stdout.write(`${JSON.stringify(rows, null, 2)}\n`);

@@ -15,16 +15,21 @@ import { savedClientCase } from '../../conformance/client/fuzz/mixed-faults.ts';
 import { clientScenario, type Step, scenarioModel } from '../../conformance/client/fuzz/steps.ts';
 import { capabilityNamed, nameOfCapability } from '../../conformance/driver/capability-names.ts';
 import { capabilities } from '../../conformance/driver/operations.ts';
+import { savedLibraryCase } from '../../conformance/library/cases/model-cases.ts';
+import type { LibraryCase } from '../../conformance/library/library-case.ts';
+import { addOwnLibraryCases, libraryCases } from '../../conformance/library/library-cases.ts';
+import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
 import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
-import { addOwnCases, isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
+import { addOwnCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import ownCasesSchema from '../../spec/schemas/own-cases.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
+import { ownCaseKinds, requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
 import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
 
@@ -55,12 +60,8 @@ function filesAt(path: string): string[] {
 
 /** Cases for brokers do not run on a client, nor the other way round. */
 export async function requireOwnCasesFor(isClient: boolean): Promise<void> {
-  const cases: readonly { readonly id: string }[] = isClient ? clientCases : await loadSuite();
-  if (!cases.some(({ id }) => isOwnCase(id)))
-    throw new CommandError(
-      exitCodes.usage,
-      `--cases has only cases for ${isClient ? 'brokers' : 'clients'}: name ${isClient ? 'a broker' : 'client:COMMAND'} as the subject, or leave it out.`,
-    );
+  if (isClient) requireOwnCasesOf('clients');
+  else requireOwnCasesOf('brokers', 'libraries');
 }
 
 const isForClient = (definition: CaseFacts): definition is ClientCase => 'operations' in definition;
@@ -72,12 +73,18 @@ async function addCasesOf(file: string): Promise<void> {
   const own = file.endsWith('.json')
     ? scenarioIn(file)
     : casesIn(await defaultExportOf(file, badData), refuse);
+  const ids = new Set([...(await loadSuite()), ...clientCases, ...libraryCases].map(({ id }) => id));
+  if ('run' in own) {
+    if (ids.has(own.id)) throw refuse(`${own.id} is defined twice`);
+    ownCaseKinds.add('libraries');
+    return addOwnLibraryCases([own]);
+  }
+  ownCaseKinds.add(own.cases.some(isForClient) ? 'clients' : 'brokers');
   const taken = Object.keys(own.requirements ?? {}).find((id) => id in requirements);
   if (taken !== undefined) throw refuse(`an earlier file has the requirement ${taken} too`);
   addOwnRequirements(own.requirements ?? {}, own.cases.some(isForClient) ? 'client' : 'protocol');
   if (own.cases.some(isForClient) && !own.cases.every(isForClient))
     throw refuse('it has cases for brokers and for clients, which need a file each');
-  const ids = new Set([...(await loadSuite()), ...clientCases].map(({ id }) => id));
   for (const definition of own.cases) {
     const fault = ids.has(definition.id) ? 'is defined twice' : faultOf(definition);
     if (fault !== undefined) throw refuse(`${definition.id} ${fault}`);
@@ -93,7 +100,7 @@ function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCa
 }
 
 /** The scenario as one case, which has the name of its file. */
-function scenarioIn(file: string): OwnCases {
+function scenarioIn(file: string): OwnCases | LibraryCase {
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is not a scenario: ${why}.`);
   const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
@@ -109,6 +116,8 @@ function scenarioIn(file: string): OwnCases {
       .match(/[a-z0-9]+/g)
       ?.join('-') ?? model;
   if (isOfClient) return { cases: [savedClientCase(`own/${name}`, steps as readonly Step[])] };
+  const ofLibrary = libraryModels.find((each) => each.name === model);
+  if (ofLibrary) return savedLibraryCase(`own/${name}`, ofLibrary, steps);
   return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 

@@ -35,6 +35,7 @@ import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
+import { requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
 import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
@@ -104,6 +105,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     const subject = await adapter.open(request.address, options);
     const { name = subject.name, version = subject.version } = request;
     try {
+      requireOwnCasesOf('operations' in subject ? 'libraries' : 'brokers');
       prepareDebugging(request, 'operations' in subject ? undefined : subject);
       if ('operations' in subject) return await runOnLibrary(request, { ...subject, name, version }, options);
       return await watchingMachine(subject, options.progress, (machine) =>
@@ -252,7 +254,9 @@ async function runOnLibrary(
   const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
   const stop = stopSignal(request.signal, budget);
   const { cases: selected, facts } = chosenCases(libraryCases, request);
-  const quick = selected.filter((each) => !each.kills && lackingFor(each, subject).length === 0);
+  const quick = selected.filter(
+    (each) => !each.kills && !each.isDrawn && lackingFor(each, subject).length === 0,
+  );
   const all = request.few ? quick.slice(0, request.few.length) : selected;
   const cases = budget ? mostRequirementsFirst(all, ({ id }) => durations.of(id)) : all;
   const report = new RunReport(request);
@@ -274,6 +278,10 @@ async function runOnLibrary(
     },
     judged: report.judged,
     store: (bytes) => report.folder.store(bytes),
+    keepScenario: (scenario) =>
+      progress.note(
+        `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
+      ),
   });
   return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
 }

@@ -14,7 +14,7 @@ import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
-import { type AnySubject, anyAdapterFor } from './subjects.ts';
+import { type AnySubject, anyAdapterFor, isLibraryAddress } from './subjects.ts';
 
 /** A subject file, with its path. */
 export interface Described {
@@ -87,7 +87,7 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
       unused: ['commands'],
     };
   if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
-  if (address.startsWith('stdio:')) return { address, adapter, unused: ofBrokers };
+  if (isLibraryAddress(address)) return { address, adapter, unused: ofBrokers };
   return {
     address,
     adapter,

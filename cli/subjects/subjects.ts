@@ -20,11 +20,12 @@ const addressForms: Readonly<Record<string, string>> = {
   'tcp:<host>:<port>': 'a running broker, or a bootstrap list with commas',
   'exec:<command>': 'a broker that ktck starts, for example exec:./my-broker',
   'file:<path>': 'a broker or cluster that its subject file starts',
-  'stdio:<command>': 'a codec, index or log in any language, without a broker',
+  'stdio:<command>': 'a codec, log or controller in any language, without a broker',
   'client:<command>': 'a client library in any language, against the reference',
   'dir:<path>': 'a data directory, without a broker',
   'builtin:reference':
     'the reference broker, in a simulator; ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers, ?brokers=3 that many brokers',
+  'builtin:library': 'the mechanisms of the reference as a library, without a broker',
   'reference-process': 'the same as processes with sockets and files; with ?mode=zk or ?controllers=3',
   'apache-kafka@<release>':
     'Apache Kafka; needs JDK 17 and Maven. ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers',
@@ -82,10 +83,13 @@ export const referenceFor = (address: string): OpenReference | undefined =>
 /** A broker, or a library that is tested without one. */
 export type AnySubject = Subject | LibrarySubject;
 
+export const isLibraryAddress = (address: string): boolean =>
+  address.startsWith('stdio:') || address === 'builtin:library';
+
 /** The adapter of a broker's address. */
 export async function adapterFor(address: string): Promise<Adapter> {
   if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
-  if (/^(stdio|dir):/.test(address) || isClientAddress(address))
+  if (address.startsWith('dir:') || isLibraryAddress(address) || isClientAddress(address))
     throw new CommandError(exitCodes.usage, `${address} is not a broker, and this command needs one.`);
   const fault = addressFault(address);
   if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
@@ -94,6 +98,8 @@ export async function adapterFor(address: string): Promise<Adapter> {
 
 /** The adapter of any address. */
 export async function anyAdapterFor(address: string): Promise<Adapter<AnySubject>> {
+  if (address === 'builtin:library')
+    return (await import('../../adapters/reference-library/reference-library.ts')).referenceLibrary;
   if (!address.startsWith('stdio:')) return await adapterFor(address);
   if (address.slice('stdio:'.length).trim() === '')
     throw new CommandError(

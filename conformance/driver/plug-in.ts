@@ -51,11 +51,24 @@ export class LibraryError extends Error {
   }
 }
 
+/** The library does not have a part of the operation, for example a codec. */
+export class LibraryUnsupported extends Error {
+  override readonly name = 'LibraryUnsupported';
+  readonly feature: string;
+
+  constructor(feature: string, reason: string) {
+    super(reason);
+    this.feature = feature;
+  }
+}
+
 /** What a library is called, and what it can do. */
 export interface LibraryDefinition {
   readonly name: string;
   readonly version: string;
   readonly operations: LibraryFunctions;
+  /** Abandons the open log as a killed process does, without flushing it or marking it as clean. Cases of recovery need it. */
+  readonly kill?: () => void | Promise<void>;
 }
 
 /**
@@ -71,9 +84,9 @@ export interface LibraryDefinition {
  * ```
  */
 export function defineLibrary(definition: LibraryDefinition): PlugIn {
-  const { name, version, operations } = definition;
+  const { name, version, operations, kill } = definition;
   const unknown =
-    unknownOption('defineLibrary', definition, ['name', 'version', 'operations']) ??
+    unknownOption('defineLibrary', definition, ['name', 'version', 'operations', 'kill']) ??
     unknownOperation('operations', operations, Object.keys(libraryOperations));
   if (unknown !== undefined) throw new TypeError(unknown);
   const call = async <Name extends LibraryOperationName>(
@@ -83,6 +96,8 @@ export function defineLibrary(definition: LibraryDefinition): PlugIn {
     try {
       return { ok: await operations[operation]!(args) };
     } catch (error) {
+      if (error instanceof LibraryUnsupported)
+        return { unsupported: { feature: error.feature, reason: error.message } };
       if (!(error instanceof LibraryError)) throw error;
       return { error: { code: error.code, message: error.message } };
     }
@@ -97,6 +112,7 @@ export function defineLibrary(definition: LibraryDefinition): PlugIn {
       source: name,
       operations: new Set(Object.keys(operations) as LibraryOperationName[]),
       call,
+      ...(kill && { kill: async () => await kill() }),
       diagnostics: () => '',
       stop: async () => undefined,
     }),

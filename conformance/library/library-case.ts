@@ -4,13 +4,15 @@
  * Rules   every declared requirement is checked at least once for every axis value, as in `case.ts`.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { CaseFacts } from '../case.ts';
+import type { CaseContext, CaseFacts } from '../case.ts';
 import type { Expect } from '../driver/expect.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../driver/library/operations.ts';
 
 export interface LibraryCase extends CaseFacts {
   /** The operations that the library must offer. */
   readonly operations: readonly LibraryOperationName[];
+  /** The case uses those of them that the library offers, and needs at least one. */
+  readonly anyOperations?: readonly LibraryOperationName[];
   readonly axes?: Readonly<Record<string, readonly string[]>>;
   /** The case kills the process of the library. */
   readonly kills?: boolean;
@@ -40,6 +42,15 @@ export interface LibraryContext {
   readonly directory: string;
   /** Ends the process of the library by SIGKILL. */
   kill(): Promise<void>;
+}
+
+/** What the runner adds for the case of a model. */
+export interface ModelContext
+  extends LibraryContext,
+    Pick<CaseContext, 'random' | 'enforces' | 'keepScenario' | 'leaveOut'> {
+  offers(operation: LibraryOperationName): boolean;
+  /** The returned function makes the last request so far the evidence of the next failed check. */
+  markExchange(): () => void;
 }
 
 export const defineLibraryCase = (definition: LibraryCase): LibraryCase => definition;

@@ -6,11 +6,12 @@ import { hashCases } from './cases/hash-cases.ts';
 import { indexCases } from './cases/index-cases.ts';
 import { logCases } from './cases/log-cases.ts';
 import { messageCases } from './cases/message-cases.ts';
+import { modelCases } from './cases/model-cases.ts';
 import { recordCases } from './cases/record-cases.ts';
 import { segmentCases } from './cases/segment-cases.ts';
 import type { LibraryCase } from './library-case.ts';
 
-export const libraryCases: readonly LibraryCase[] = [
+const all: LibraryCase[] = [
   ...assignorCases,
   ...compactionCases,
   ...decisionCases,
@@ -18,6 +19,12 @@ export const libraryCases: readonly LibraryCase[] = [
   ...indexCases,
   ...logCases,
   ...messageCases,
+  ...modelCases,
   ...recordCases,
   ...segmentCases,
 ].sort((a, b) => (a.id < b.id ? -1 : 1));
+
+export const libraryCases: readonly LibraryCase[] = all;
+
+/** Makes the saved scenarios of a user part of the cases of this process. */
+export const addOwnLibraryCases = (cases: readonly LibraryCase[]): void => void all.push(...cases);

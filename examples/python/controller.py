@@ -24,6 +24,8 @@ def expire_session(config, state, request):
         return {}
     active = {broker["id"] for broker in state["brokers"] if broker["state"] == "UNFENCED"}
     # The last replica stays in the ISR: it alone has all records.
+    if partition["isr"] == [lost] and partition["leader"] != lost:
+        return {}
     partition["isr"] = [replica for replica in partition["isr"] if replica != lost] or [lost]
     partition["partitionEpoch"] += 1
     if partition["leader"] == lost:

@@ -23,7 +23,7 @@ interface Example {
   readonly bug: readonly [code: string, instead: string, found: string];
 }
 
-const lookups = ['index/offset-lookup', 'index/time-lookup', 'records/checksum'];
+const lookups = ['index/offset-lookup', 'index/time-lookup', 'properties/indexes', 'records/checksum'];
 const logs = [
   'append-and-read',
   'flipped-bit',
@@ -44,7 +44,13 @@ const examples: readonly Example[] = [
   {
     file: 'python/controller.py',
     tool: ['python3', '--version'],
-    passes: ['decisions/election-after-loss', 'decisions/session-expiry', 'decisions/votes'],
+    passes: [
+      'decisions/election-after-loss',
+      'decisions/session-expiry',
+      'decisions/votes',
+      'properties/cluster',
+      'properties/quorum',
+    ],
     bug: [
       'log_end >= (config["lastEpoch"], int(config["logEndOffset"]))',
       'log_end[1] >= int(config["logEndOffset"])',
@@ -54,7 +60,12 @@ const examples: readonly Example[] = [
   {
     file: 'go/adapter.go',
     tool: ['go', 'version'],
-    passes: [...logs.map((name) => `log/${name}`), 'records/checksum'],
+    passes: [
+      ...logs.map((name) => `log/${name}`),
+      'properties/log',
+      'properties/log-with-faults',
+      'records/checksum',
+    ],
     bug: ['size > len(rest) || ', 'size > len(rest) || false && ', 'log/flipped-bit'],
   },
   {
@@ -85,15 +96,18 @@ function run(example: Example, text: string): Report {
   return JSON.parse(readFileSync(join(folder, 'report/report.json'), 'utf8')) as Report;
 }
 
-const idsWith = ({ cases }: Report, verdict: string): string[] =>
-  cases.filter((each) => each.verdict === verdict).map(({ caseId }) => caseId);
+const idsWith = ({ cases }: Report, verdict: string): string[] => [
+  ...new Set(cases.filter((each) => each.verdict === verdict).map(({ caseId }) => caseId)),
+];
 
 /** What is wrong with the example, or nothing. */
 function faultOf(example: Example): string | undefined {
   const text = readFileSync(join(root, 'examples', example.file), 'utf8');
   const lines = text.trimEnd().split('\n').length;
   if (lines > longest) return `it has ${lines} lines, more than ${longest}`;
-  const passed = idsWith(run(example, text), 'pass').join(' ');
+  const report = run(example, text);
+  if (report.summary.exitCode !== 0) return `these cases fail: ${idsWith(report, 'fail').join(' ')}`;
+  const passed = idsWith(report, 'pass').join(' ');
   if (passed !== [...example.passes].sort().join(' ')) return `these cases pass: ${passed}`;
   const [code, instead, found] = example.bug;
   if (!text.includes(code)) return `it has no "${code}", in whose place the bug is planted`;

@@ -8,5 +8,5 @@ import { type Replacement, replaceWhenLoaded } from '../../adapters/reference/re
 
 for (const mutant of workerData as Replacement[]) replaceWhenLoaded(mutant);
 const { violatedRequirements } = await import('./play-decisions.ts');
-const { decisions } = await import('../support/library/decisions.ts');
+const { decisions } = await import('../../adapters/reference-library/decisions.ts');
 parentPort!.postMessage(await violatedRequirements(decisions));

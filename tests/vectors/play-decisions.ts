@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Replacement } from '../../adapters/reference/replace-when-loaded.ts';
 import { makeExpect } from '../../conformance/driver/expectations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
 import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
 import type { LibraryContext } from '../../conformance/library/library-case.ts';
-import type { Handlers } from '../support/library/serve.ts';
 
 /** The requirements that these answers violate. An exception, such as that of a broken invariant, is listed by its case. */
-export async function violatedRequirements(handlers: Handlers): Promise<string[]> {
+export async function violatedRequirements(handlers: LibraryFunctions): Promise<string[]> {
   const violated = new Set<string>();
   const call: LibraryContext['call'] = async (operation, args) =>
     handlers[operation]!(args as never) as never;

@@ -16,7 +16,7 @@ export interface LibrarySubject {
     operation: Name,
     args: LibraryArgs<Name>,
   ): Promise<LibraryAnswer<Name>>;
-  /** Ends the process with SIGKILL; the next call starts a new one. Absent if the library runs in the process of ktck. */
+  /** Ends the process with SIGKILL; the next call starts a new one. A library in the process of ktck may imitate that. */
   readonly kill?: () => Promise<void>;
   /** The standard error output since the last call. */
   diagnostics(): string;

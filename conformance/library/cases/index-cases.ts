@@ -1,7 +1,6 @@
 /** Lookups in an offset index and a time index. */
-import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { offsetEntries } from '../../inspect/index-entries.ts';
-import { memoryTree } from '../../inspect/source.ts';
+import { indexFaults } from '../../properties/library/indexes.ts';
 import { specJson } from '../../wire/fixtures.ts';
 import { defineLibraryCase, type LibraryCase } from '../library-case.ts';
 
@@ -44,22 +43,10 @@ const built = defineLibraryCase({
       const args = { baseOffset, log: log.toString('base64'), indexIntervalBytes };
       const { offsetIndex, timeIndex } = await call('index.build', args);
       const index = Buffer.from(offsetIndex, 'base64');
-      const name = baseOffset.padStart(20, '0');
-      const files = new Map<string, Uint8Array>([
-        [`${name}.log`, log],
-        [`${name}.index`, index],
-        [`${name}.timeindex`, Buffer.from(timeIndex, 'base64')],
-      ]);
-      const { findings } = inspectDirectory(memoryTree(files), { name: 't-0', stop: 'clean' });
+      const faults = indexFaults(baseOffset, log, index, Buffer.from(timeIndex, 'base64'));
       const at = `of the segment at offset ${baseOffset} with ${log.length} bytes`;
-      for (const requirement of ['IDX-001', 'IDX-003'] as const) {
-        const mine = findings.filter((each) => each.requirement === requirement && each.severity !== 'note');
-        expect(
-          requirement,
-          mine.map(({ message }) => message),
-          `what is wrong with the indexes ${at}`,
-        ).equals([]);
-      }
+      for (const requirement of ['IDX-001', 'IDX-003'] as const)
+        expect(requirement, faults(requirement), `what is wrong with the indexes ${at}`).equals([]);
       const positions = offsetEntries(index).map(({ position }) => position);
       const isSparse = positions.every(
         (each, nth) => nth === 0 || each - positions[nth - 1]! > indexIntervalBytes,

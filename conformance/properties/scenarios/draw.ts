@@ -5,7 +5,7 @@
  */
 import { shrink } from '../shrink.ts';
 import type { FastCheck } from './fields.ts';
-import { kindsOf, type Model, type Step, stepField } from './model.ts';
+import { type AnyModel, kindsOf, type Step, stepField } from './model.ts';
 
 const loadFastCheck = async (): Promise<FastCheck> => await import('fast-check');
 
@@ -13,9 +13,9 @@ const loadFastCheck = async (): Promise<FastCheck> => await import('fast-check')
 const places = 999_999;
 
 /** Every kind as often as it says, in random order. Faults come in the later two thirds, when there is something to lose. */
-export async function drawSteps(model: Model, seed: number, withFaults: boolean): Promise<Step[]> {
+export async function drawSteps(model: AnyModel, seed: number, withFaults: boolean): Promise<Step[]> {
   const fc = await loadFastCheck();
-  const placed = (kinds: Model['steps'], earliest: number) =>
+  const placed = (kinds: AnyModel['steps'], earliest: number) =>
     Object.entries(kinds).flatMap(([name, kind]) => {
       const step = fc.tuple(fc.integer({ min: earliest, max: places }), stepField(name, kind).arbitrary(fc));
       return Array.from({ length: kind.count }, () => step);
@@ -30,7 +30,7 @@ type StillFails = (steps: readonly Step[]) => Promise<boolean>;
 
 /** Leaves out steps first, because that saves most requests, and then simplifies the values of the others. */
 export async function shrinkSteps(
-  model: Model,
+  model: AnyModel,
   failing: readonly Step[],
   stillFails: StillFails,
   budget: number,

@@ -12,12 +12,16 @@ import type { Compared, Meaning } from '../../driver/meaning.ts';
 import type { Check } from '../../situations/workload/judge.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
-/** The context of one play. A model uses `check` in place of `expect`, and its steps in place of `random`. */
-export interface Stage extends CaseContext {
+/** What a model uses in place of `expect`. */
+export interface Checks {
   /** Ends the play if the two differ, unless both are errors that refuse the request. */
   readonly check: Check;
   /** For a SHOULD, or an answer that does not change the state: the play goes on, so that it hides no other failure. */
   readonly advise: Check;
+}
+
+/** The context of one play on a broker. A model uses its steps in place of `random`. */
+export interface Stage extends CaseContext, Checks {
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;
   /** Reads until `isDone` accepts the value, and returns the last one for a check. */
@@ -77,6 +81,12 @@ export interface Model<State = unknown>
   discard?(state: State): Promise<unknown>;
 }
 
+/** What is needed to draw, play, shrink and save steps, on a broker or on a library. */
+export type AnyModel<State = unknown> = Pick<
+  Model<State>,
+  'name' | 'steps' | 'faults' | 'limits' | 'end' | 'restore' | 'discard'
+>;
+
 export const stepKind = <State, Of extends Fields>(
   count: number,
   fields: Of,
@@ -95,15 +105,15 @@ export interface Scenario {
   readonly steps: readonly Step[];
 }
 
-export const scenarioOf = ({ name }: Model, steps: readonly Step[]): Scenario => ({
+export const scenarioOf = ({ name }: AnyModel, steps: readonly Step[]): Scenario => ({
   schemaVersion: 1,
   model: name,
   steps,
 });
 
-export const kindsOf = ({ steps, faults }: Model): Model['steps'] => ({ ...steps, ...faults?.steps });
+export const kindsOf = ({ steps, faults }: AnyModel): Model['steps'] => ({ ...steps, ...faults?.steps });
 
-export const hasFaults = (model: Model, steps: readonly Step[]): boolean =>
+export const hasFaults = (model: AnyModel, steps: readonly Step[]): boolean =>
   steps.some((step) => !Object.hasOwn(model.steps, step.do));
 
 export const isKill = (step: Step): boolean => step.do.startsWith('kill') || step.how === 'kill';

@@ -1,5 +1,6 @@
-/** All models, and the schema of a scenario for any of them. */
+/** The models for brokers, and the schema of a scenario for any model. */
 
+import { libraryModels } from '../library/library-models.ts';
 import { classicGroups } from '../models/classic-groups.ts';
 import { committedOffsets } from '../models/committed-offsets.ts';
 import { compactedTransactions } from '../models/compacted-transactions.ts';
@@ -17,7 +18,7 @@ import { tieredPartition } from '../models/tiered-partition.ts';
 import { tieredReplicas } from '../models/tiered-replicas.ts';
 import { topics } from '../models/topics.ts';
 import { transactions } from '../models/transactions.ts';
-import { kindsOf, type Model, stepField } from './model.ts';
+import { type AnyModel, kindsOf, type Model, stepField } from './model.ts';
 
 export const models: readonly Model[] = [
   topics,
@@ -40,6 +41,8 @@ export const models: readonly Model[] = [
   majorities,
 ];
 
+const allModels: readonly AnyModel[] = [...models, ...libraryModels];
+
 /** Far more than a shortened scenario has. */
 const mostSteps = 1_000;
 
@@ -50,7 +53,7 @@ const where = (field: string, value: string, schema: object): object => ({
   then: schema,
 });
 
-function stepSchema(model: Model): object {
+function stepSchema(model: AnyModel): object {
   const kinds = Object.entries(kindsOf(model));
   return {
     type: 'object',
@@ -68,12 +71,12 @@ export const scenarioSchema = (): object => ({
   type: 'object',
   properties: {
     schemaVersion: { const: 1 },
-    model: { enum: models.map(({ name }) => name) },
+    model: { enum: allModels.map(({ name }) => name) },
     steps: { type: 'array', maxItems: mostSteps },
   },
   required: ['schemaVersion', 'model', 'steps'],
   additionalProperties: false,
-  allOf: models.map((model) =>
+  allOf: allModels.map((model) =>
     where('model', model.name, {
       type: 'object',
       properties: { steps: { type: 'array', items: stepSchema(model) } },

@@ -16,7 +16,16 @@ import { type Difference, differenceOf } from '../../driver/difference.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { type Consequence, type Meaning, meaningOf } from '../../driver/meaning.ts';
 import type { RecentExchanges } from '../../driver/transcript.ts';
-import { hasFaults, isKill, kindsOf, type Model, type Stage, type Step } from './model.ts';
+import {
+  type AnyModel,
+  type Checks,
+  hasFaults,
+  isKill,
+  kindsOf,
+  type Model,
+  type Stage,
+  type Step,
+} from './model.ts';
 
 /** An answer that the model does not allow. */
 export class Violation extends Error {
@@ -54,8 +63,8 @@ export interface Failure {
   readonly isDoubtful: boolean;
 }
 
-export interface Play {
-  readonly model: Model;
+export interface Play<Of extends AnyModel = Model> {
+  readonly model: Of;
   readonly steps: readonly Step[];
   readonly attempt: number;
   /** Waits only briefly for what a broker may do with a delay. */
@@ -122,7 +131,15 @@ const isFailure = (error: unknown): error is Failure['error'] =>
   error instanceof Violation ||
   (error instanceof CaseEnded && (error.ending.kind === 'unexpected' || error.ending.kind === 'gone'));
 
-export async function playSteps(context: CaseContext, play: Play): Promise<Played> {
+export const playSteps = async (context: CaseContext, play: Play): Promise<Played> =>
+  await playFrom(context, play, async (observer) => await play.model.begin(stageOf(context, play, observer)));
+
+/** Plays the steps from the state that `begin` makes. */
+export async function playFrom(
+  context: Pick<CaseContext, 'recentExchanges' | 'leaveOut'>,
+  play: Play<AnyModel>,
+  begin: (observer: Observer) => Promise<unknown>,
+): Promise<Played> {
   const { model, steps, beforeStep } = play;
   const kinds = kindsOf(model);
   const held: RequirementId[] = [];
@@ -140,9 +157,13 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
   const timedOut = (): void => {
     hasTimedOut = true;
   };
-  const stage = stageOf(context, play, { held, note, timedOut });
+  const holds = (requirement: RequirementId): void => void held.push(requirement);
+  const check = comparing((violation) => {
+    note(violation);
+    if (!play.isCompared && !isOtherRefusal(violation)) throw violation;
+  }, holds);
   try {
-    state = await model.begin(stage);
+    state = await begin({ check, advise: comparing(note, holds), timedOut });
     for (const step of steps) {
       if (await play.isTimeUp?.()) {
         context.leaveOut(`${shareText(model, steps.slice(begun), steps)}, for lack of time`);
@@ -163,13 +184,13 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
     const goesOn = begun > 0 && (error instanceof Violation || causeOf({ error }) === 'closed');
     return { held, failures, hasTimedOut, rest: goesOn ? steps.slice(begun) : [] };
   } finally {
-    const isReadLater = stage.hasFaults && !play.isImpatient;
+    const isReadLater = hasFaults(model, steps) && !play.isImpatient;
     if (state !== undefined && !isReadLater) await model.discard?.(state).catch(() => undefined);
   }
 }
 
 /** As in `31 of 63 steps with 8 of 11 faults`. */
-function shareText(model: Model, some: readonly Step[], all: readonly Step[]): string {
+function shareText(model: AnyModel, some: readonly Step[], all: readonly Step[]): string {
   const faultsIn = (steps: readonly Step[]): number =>
     steps.filter((step) => hasFaults(model, [step])).length;
   const faults = faultsIn(all) > 0 ? ` with ${faultsIn(some)} of ${faultsIn(all)} faults` : '';
@@ -177,19 +198,12 @@ function shareText(model: Model, some: readonly Step[], all: readonly Step[]): s
 }
 
 /** Where a stage reports to its play. */
-interface Observer {
-  readonly held: RequirementId[];
-  note(violation: Violation): void;
+interface Observer extends Checks {
   timedOut(): void;
 }
 
-function stageOf(context: CaseContext, play: Play, { held, note, timedOut }: Observer): Stage {
+function stageOf(context: CaseContext, play: Play, { check, advise, timedOut }: Observer): Stage {
   const { client, topicName } = context;
-  const holds = (requirement: RequirementId): void => void held.push(requirement);
-  const check = comparing((violation) => {
-    note(violation);
-    if (!play.isCompared && !isOtherRefusal(violation)) throw violation;
-  }, holds);
   const eventually: Stage['eventually'] = async (read, isDone) => {
     const timeoutMs = timeoutsMs[play.isImpatient ? 'impatient' : 'patient'];
     const value = await client.within(timeoutMs, read, isDone, { isDue: true });
@@ -199,7 +213,7 @@ function stageOf(context: CaseContext, play: Play, { held, note, timedOut }: Obs
   return {
     ...context,
     check,
-    advise: comparing(note, holds),
+    advise,
     eventually,
     async reaches(requirement, what, read, expected, meaning) {
       check(

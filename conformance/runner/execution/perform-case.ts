@@ -15,7 +15,7 @@ import type {
   LibraryOutcome,
 } from '../../driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../driver/library/subject.ts';
-import type { LibraryCase, LibraryContext } from '../../library/library-case.ts';
+import type { LibraryCase, LibraryContext, ModelContext } from '../../library/library-case.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import type { Trace } from '../judging/verdicts.ts';
 
@@ -32,7 +32,7 @@ export interface Performed {
   readonly exchanges: readonly Exchange[];
 }
 
-interface Execution {
+interface Execution extends Pick<ModelContext, 'random' | 'enforces' | 'keepScenario'> {
   readonly definition: LibraryCase;
   readonly axis: Readonly<Record<string, string>>;
   readonly subject: LibrarySubject;
@@ -40,7 +40,8 @@ interface Execution {
 }
 
 /** Runs the case. Never throws. */
-export async function performCase({ definition, axis, subject, directory }: Execution): Promise<Performed> {
+export async function performCase({ definition, subject, ...given }: Execution): Promise<Performed> {
+  const leftOut = new Set<string>();
   const observations: Observation[] = [];
   const exchanges = new Set<Exchange>();
   let last: Exchange | undefined;
@@ -60,7 +61,8 @@ export async function performCase({ definition, axis, subject, directory }: Exec
   });
   const call: LibraryContext['call'] = async (operation, args) =>
     okOf(operation, args, await ask(operation, args));
-  const context: LibraryContext = {
+  const context: ModelContext = {
+    ...given,
     call,
     errorOf: async (operation, args) => {
       const answer = await ask(operation, args);
@@ -71,13 +73,22 @@ export async function performCase({ definition, axis, subject, directory }: Exec
       expect(requirement, answer, `the answer to ${operation}(${shown(args)})`).equals(expected);
     },
     expect,
-    axis,
-    directory,
+    offers: (operation) => subject.operations.has(operation),
+    leaveOut: (part) => void leftOut.add(part),
+    markExchange: () => {
+      const marked = last;
+      return () => {
+        last = marked;
+      };
+    },
     kill: async () => await subject.kill!(),
   };
   const ended = await endingOf(definition.run(context));
   if (ended.ending || ended.fault) keepLast();
-  return { trace: { observations, counters: {}, ...ended }, exchanges: [...exchanges] };
+  return {
+    trace: { observations, counters: {}, leftOut: [...leftOut], ...ended },
+    exchanges: [...exchanges],
+  };
 }
 
 /** A part that the library does not have is not applicable. */

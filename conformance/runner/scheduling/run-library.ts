@@ -6,9 +6,12 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { chanceOf } from '../../driver/chance.ts';
 import type { LibrarySubject } from '../../driver/library/subject.ts';
 import { appliesTo } from '../../driver/releases.ts';
 import type { LibraryCase } from '../../library/library-case.ts';
+import { isEnforced } from '../claims.ts';
 import { type Exchange, performCase } from '../execution/perform-case.ts';
 import { caseResult } from '../judging/case-result.ts';
 import { judge } from '../judging/verdicts.ts';
@@ -24,6 +27,7 @@ export interface LibraryRunOptions extends EachOptions<LibraryCase> {
   readonly subject: LibrarySubject;
   readonly workDirectory: string;
   readonly store: (bytes: Uint8Array) => { path: string; sha256: string };
+  readonly keepScenario: (scenario: { readonly model: string }) => void;
 }
 
 export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome> =>
@@ -36,8 +40,15 @@ export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome
   });
 
 /** The operations of the case that the library does not offer. */
-export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject): string[] =>
-  operations.filter((operation) => !subject.operations.has(operation));
+export function lackingFor(
+  { operations, anyOperations = [] }: LibraryCase,
+  subject: LibrarySubject,
+): string[] {
+  const hasAny = anyOperations.some((operation) => subject.operations.has(operation));
+  return [...operations, ...(hasAny ? [] : anyOperations)].filter(
+    (operation) => !subject.operations.has(operation),
+  );
+}
 
 /** Why the case cannot run on this library, or `undefined`. */
 function refusalOf(
@@ -55,7 +66,7 @@ function refusalOf(
     return { verdict: 'inapplicable', reason };
   }
   if (definition.kills && !subject.kill) {
-    const reason = `${subject.source} runs in the process of ktck, which cannot kill it`;
+    const reason = `${subject.source} runs in the process of ktck, which cannot kill it: give defineLibrary a function kill`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
   if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < mostFaults) return undefined;
@@ -74,13 +85,30 @@ async function resultOf(
   const directory = join(options.workDirectory, 'case');
   mkdirSync(directory, { recursive: true });
   subject.diagnostics();
-  const { trace, exchanges } = await performCase({ definition, axis, subject, directory });
+  const { trace, exchanges } = await performCase({
+    definition,
+    axis,
+    subject,
+    directory,
+    random: chanceOf(options.seed, `${definition.id}${JSON.stringify(axis)}`),
+    enforces: (id: RequirementId) => isEnforced(requirements[id], claims),
+    keepScenario: options.keepScenario,
+  });
   rmSync(directory, { recursive: true, force: true });
   const judgement = judge(definition, trace, claims);
   const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
   const evidence = isCalm ? [] : evidenceOf(exchanges, subject.diagnostics(), options.store);
   const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt: 1 };
-  return caseResult({ definition, axis, judgement, evidence, timing, counters: {}, run: options });
+  return caseResult({
+    definition,
+    axis,
+    judgement,
+    evidence,
+    timing,
+    counters: {},
+    leftOut: trace.leftOut,
+    run: options,
+  });
 }
 
 /** The requests and answers as lines of text, and what the library wrote to standard error. */

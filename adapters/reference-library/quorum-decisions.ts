@@ -1,15 +1,15 @@
 /** The decisions of a voter and of the leader of the reference's metadata quorum as operations. */
-import type { LibraryArgs } from '../../../conformance/driver/library/operations.ts';
-import { CLUSTER_METADATA_TOPIC } from '../../../reference/cluster/metadata/topic-name.ts';
-import { Election } from '../../../reference/cluster/quorum/election.ts';
-import { voteHandler } from '../../../reference/cluster/quorum/election-requests.ts';
-import { LeaderState } from '../../../reference/cluster/quorum/leader-state.ts';
-import type { ElectionState, RoleName } from '../../../reference/cluster/quorum/roles/role.ts';
-import { type ReplicaKey, VoterSet } from '../../../reference/cluster/quorum/voter-set.ts';
-import { offset, quorumEpoch, ZERO_UUID } from '../../../reference/core/base/ids.ts';
-import { at } from '../../../reference/testing/disk-log.ts';
+import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { CLUSTER_METADATA_TOPIC } from '../../reference/cluster/metadata/topic-name.ts';
+import { Election } from '../../reference/cluster/quorum/election.ts';
+import { voteHandler } from '../../reference/cluster/quorum/election-requests.ts';
+import { LeaderState } from '../../reference/cluster/quorum/leader-state.ts';
+import type { ElectionState, RoleName } from '../../reference/cluster/quorum/roles/role.ts';
+import { type ReplicaKey, VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
+import { offset, quorumEpoch, ZERO_UUID } from '../../reference/core/base/ids.ts';
+import { at } from '../../reference/testing/disk-log.ts';
 import { handle } from './handle.ts';
-import type { Handlers } from './serve.ts';
 
 type Stored = LibraryArgs<'quorum.vote'>['state'];
 
@@ -50,7 +50,7 @@ function electionOf({ config, state }: LibraryArgs<'quorum.vote'>, store: (state
   return election;
 }
 
-export const quorumDecisions: Handlers = {
+export const quorumDecisions: LibraryFunctions = {
   'quorum.vote': (args) => {
     const { config, input } = args;
     let { state } = args;

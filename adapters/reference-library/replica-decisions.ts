@@ -1,12 +1,12 @@
 /** The decisions of a leader and of a follower of the reference as operations, on a replica manager with a simulated disk. */
-import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
-import { type LeaderEpoch, offset } from '../../../reference/core/base/ids.ts';
-import type { PartitionData } from '../../../reference/core/protocol/generated/FetchResponse.ts';
-import { FollowedPartition } from '../../../reference/partitions/followers/followed-partition.ts';
-import type { Partition } from '../../../reference/partitions/replication/partition.ts';
-import { isLogError } from '../../../reference/storage/log/log-results.ts';
-import { batchOf, ReplicaRig, type TopicShape } from '../../../reference/testing/replica-rig.ts';
-import type { Handlers } from './serve.ts';
+import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { type LeaderEpoch, offset } from '../../reference/core/base/ids.ts';
+import type { PartitionData } from '../../reference/core/protocol/generated/FetchResponse.ts';
+import { FollowedPartition } from '../../reference/partitions/followers/followed-partition.ts';
+import type { Partition } from '../../reference/partitions/replication/partition.ts';
+import { isLogError } from '../../reference/storage/log/log-results.ts';
+import { batchOf, ReplicaRig, type TopicShape } from '../../reference/testing/replica-rig.ts';
 
 type Event = LibraryArgs<'leader.replicate'>['input'][number];
 type Outcome = LibraryOk<'leader.replicate'>['response'][number];
@@ -91,7 +91,7 @@ function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
   }
 }
 
-export const replicaDecisions: Handlers = {
+export const replicaDecisions: LibraryFunctions = {
   'leader.replicate': ({ config, state, input }) => {
     const { brokerId, leaderEpoch, replicas } = config;
     const rig = new ReplicaRig(

@@ -1,17 +1,17 @@
 /** LeaderAndIsr at a broker of the reference in ZooKeeper mode as an operation. The state is made by a request, too. */
-import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
-import { MetadataDelta } from '../../../reference/cluster/metadata/delta.ts';
-import { uuidFromBase64, uuidToBase64 } from '../../../reference/core/protocol/uuid.ts';
-import { Fetchers } from '../../../reference/partitions/followers/fetchers.ts';
-import type { ControlContext } from '../../../reference/partitions/leader-and-isr/control-context.ts';
-import { ControlFence } from '../../../reference/partitions/leader-and-isr/control-fence.ts';
-import { ControlQueue } from '../../../reference/partitions/leader-and-isr/control-queue.ts';
-import { leaderAndIsrHandler } from '../../../reference/partitions/leader-and-isr/leader-and-isr.ts';
-import { MetadataCache } from '../../../reference/partitions/leader-and-isr/metadata-cache.ts';
-import { updateMetadataHandler } from '../../../reference/partitions/leader-and-isr/update-metadata.ts';
-import { ReplicaRig } from '../../../reference/testing/replica-rig.ts';
+import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { MetadataDelta } from '../../reference/cluster/metadata/delta.ts';
+import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
+import { Fetchers } from '../../reference/partitions/followers/fetchers.ts';
+import type { ControlContext } from '../../reference/partitions/leader-and-isr/control-context.ts';
+import { ControlFence } from '../../reference/partitions/leader-and-isr/control-fence.ts';
+import { ControlQueue } from '../../reference/partitions/leader-and-isr/control-queue.ts';
+import { leaderAndIsrHandler } from '../../reference/partitions/leader-and-isr/leader-and-isr.ts';
+import { MetadataCache } from '../../reference/partitions/leader-and-isr/metadata-cache.ts';
+import { updateMetadataHandler } from '../../reference/partitions/leader-and-isr/update-metadata.ts';
+import { ReplicaRig } from '../../reference/testing/replica-rig.ts';
 import { handle } from './handle.ts';
-import type { Handlers } from './serve.ts';
 
 type Args = LibraryArgs<'broker.leaderAndIsr'>;
 
@@ -69,7 +69,7 @@ function send(
   };
 }
 
-export const controlDecisions: Handlers = {
+export const controlDecisions: LibraryFunctions = {
   'broker.leaderAndIsr': ({ config, state, input }) => {
     const rig = new ReplicaRig({}, { id: config.brokerId });
     const context = contextOf(rig, config);

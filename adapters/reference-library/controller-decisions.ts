@@ -1,29 +1,29 @@
 /** The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the records of a decision are applied. */
-import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
+import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
 import {
   type AlterPartitionAnswer,
   decideAlterPartition,
-} from '../../../reference/cluster/controller/alter-partition.ts';
-import { ClusterView } from '../../../reference/cluster/controller/cluster-view.ts';
-import type { Controller } from '../../../reference/cluster/controller/controller.ts';
-import type { Decide, Decision } from '../../../reference/cluster/controller/decision.ts';
-import { decideElectLeaders } from '../../../reference/cluster/controller/elect-leaders.ts';
-import type { HeartbeatAnswer } from '../../../reference/cluster/membership/heartbeat.ts';
-import { Membership } from '../../../reference/cluster/membership/membership.ts';
-import { decideRegistration } from '../../../reference/cluster/membership/register-broker.ts';
-import { registerRecord } from '../../../reference/cluster/membership/registration.ts';
-import type { BrokerImage } from '../../../reference/cluster/metadata/image.ts';
-import { MetadataLoader } from '../../../reference/cluster/metadata/loader.ts';
+} from '../../reference/cluster/controller/alter-partition.ts';
+import { ClusterView } from '../../reference/cluster/controller/cluster-view.ts';
+import type { Controller } from '../../reference/cluster/controller/controller.ts';
+import type { Decide, Decision } from '../../reference/cluster/controller/decision.ts';
+import { decideElectLeaders } from '../../reference/cluster/controller/elect-leaders.ts';
+import type { HeartbeatAnswer } from '../../reference/cluster/membership/heartbeat.ts';
+import { Membership } from '../../reference/cluster/membership/membership.ts';
+import { decideRegistration } from '../../reference/cluster/membership/register-broker.ts';
+import { registerRecord } from '../../reference/cluster/membership/registration.ts';
+import type { BrokerImage } from '../../reference/cluster/metadata/image.ts';
+import { MetadataLoader } from '../../reference/cluster/metadata/loader.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS,
   METADATA_VERSION,
-} from '../../../reference/cluster/metadata/metadata-version.ts';
-import { type MetadataRecord, TOPIC_RESOURCE } from '../../../reference/cluster/metadata/records.ts';
-import { type BrokerConfig, parseBrokerConfig } from '../../../reference/core/config/broker-config.ts';
-import { uuidFromBase64, uuidToBase64 } from '../../../reference/core/protocol/uuid.ts';
-import { topicConfigs } from '../../../reference/node/broker/topic-configs.ts';
-import { at } from '../../../reference/testing/disk-log.ts';
-import type { Handlers } from './serve.ts';
+} from '../../reference/cluster/metadata/metadata-version.ts';
+import { type MetadataRecord, TOPIC_RESOURCE } from '../../reference/cluster/metadata/records.ts';
+import { type BrokerConfig, parseBrokerConfig } from '../../reference/core/config/broker-config.ts';
+import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
+import { topicConfigs } from '../../reference/node/broker/topic-configs.ts';
+import { at } from '../../reference/testing/disk-log.ts';
 
 type Cluster = LibraryArgs<'controller.expireSession'>['state'];
 type Broker = Cluster['brokers'][number];
@@ -164,7 +164,7 @@ function alteredOf({
   return { errorCode, accepted: errorCode === 0 ? { leader, leaderEpoch, partitionEpoch, isr } : null };
 }
 
-export const controllerDecisions: Handlers = {
+export const controllerDecisions: LibraryFunctions = {
   'controller.registerBroker': ({ config, state, input }) => {
     const controller = new InstantController(config, state);
     const request = {

@@ -1,11 +1,12 @@
 /** All decisions of the reference as operations. */
+
+import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
 import { controlDecisions } from './control-decisions.ts';
 import { controllerDecisions } from './controller-decisions.ts';
 import { quorumDecisions } from './quorum-decisions.ts';
 import { replicaDecisions } from './replica-decisions.ts';
-import type { Handlers } from './serve.ts';
 
-export const decisions: Handlers = {
+export const decisions: LibraryFunctions = {
   ...controllerDecisions,
   ...quorumDecisions,
   ...replicaDecisions,

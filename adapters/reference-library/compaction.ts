@@ -1,0 +1,51 @@
+/** One round of the reference broker's log cleaner on segments that were not loaded before, and its offset map. */
+import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
+import { monotonicMs, wallMs } from '../../reference/core/base/ids.ts';
+import { LogCleaner } from '../../reference/storage/compaction/log-cleaner.ts';
+import { OffsetMap, SLOT_BYTES } from '../../reference/storage/compaction/offset-map.ts';
+import {
+  brokerConfig,
+  compression,
+  digest,
+  logConfig,
+  startManager,
+} from '../../reference/testing/disk-log.ts';
+import { fromBase64 } from './base64.ts';
+import { diskWith, pathOf, read, write } from './killed-disk.ts';
+
+const checkpoint = 'data/cleaner-offset-checkpoint';
+const mostTurns = 1_000;
+
+export function compacted(args: LibraryArgs<'log.compact'>): LibraryOk<'log.compact'> {
+  const disk = diskWith(args.segments);
+  write(disk, checkpoint, new TextEncoder().encode(`0\n1\nt 0 ${args.firstDirtyOffset}\n`));
+  const config = logConfig({
+    'cleanup.policy': 'compact',
+    'delete.retention.ms': args.deleteRetentionMs,
+    'min.compaction.lag.ms': args.minCompactionLagMs,
+    'min.cleanable.dirty.ratio': '0',
+  });
+  const now = { monotonicMs: monotonicMs(0), wallMs: wallMs(Number(args.now)) };
+  const logs = startManager(disk, { config, now });
+  const log = logs.get('t', 0)!;
+  log.updateHighWatermark(log.logEndOffset);
+  const settings = brokerConfig({
+    'log.cleaner.dedupe.buffer.size': String(args.mostKeys * SLOT_BYTES),
+    'log.cleaner.io.buffer.load.factor': '1',
+  });
+  const cleaner = new LogCleaner({ logs, config: () => settings, ports: { compression, digest } });
+  const firstDirty = (): string => read(disk, checkpoint).toString().trim().split(' ').at(-1)!;
+  for (let turn = 0; turn < mostTurns && firstDirty() === args.firstDirtyOffset; turn++) cleaner.turn(now);
+  const files = log.segments.map(({ baseOffset }) => read(disk, pathOf(baseOffset, 'log')));
+  return { batches: Buffer.concat(files).toString('base64'), firstDirtyOffset: firstDirty() };
+}
+
+export function lookedUp({
+  memoryBytes,
+  entries,
+  lookups,
+}: LibraryArgs<'offsetMap.lookup'>): LibraryOk<'offsetMap.lookup'> {
+  const map = new OffsetMap(memoryBytes, 1);
+  for (const { key, offset } of entries) map.put(fromBase64(key), 0, fromBase64(key).length, Number(offset));
+  return { offsets: lookups.map((key) => String(map.get(fromBase64(key), 0, fromBase64(key).length))) };
+}

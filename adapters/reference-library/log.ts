@@ -1,0 +1,62 @@
+/** A log of the reference in a real directory as operations. */
+import { LibraryError, type LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { offset } from '../../reference/core/base/ids.ts';
+import type { Disk } from '../../reference/core/ports/disk.ts';
+import { nodeDisk } from '../../reference/hosts/node/ports/node-disk.ts';
+import { readRegion } from '../../reference/hosts/sim/read-parts.ts';
+import { isLogError } from '../../reference/storage/log/log-results.ts';
+import type { PartitionLog } from '../../reference/storage/log/partition-log.ts';
+import { logConfig, mustBe, put, startLog } from '../../reference/testing/disk-log.ts';
+import { fromBase64, toBase64 } from './base64.ts';
+
+let log: PartitionLog | undefined;
+/** What the operating system does for a killed process: it closes its files, and releases its locks. */
+const releases: (() => void)[] = [];
+
+export function abandonLog(): void {
+  log = undefined;
+  for (const release of releases.splice(0)) release();
+}
+
+/** No operation cuts the power, so the disk need not sync. */
+function abandonableDisk(directory: string): Disk {
+  const disk = nodeDisk(directory, { synced: false });
+  const [open, lock] = [disk.open.bind(disk), disk.lock.bind(disk)];
+  disk.open = (path, mode) => {
+    const file = open(path, mode);
+    releases.push(() => file.close());
+    return file;
+  };
+  disk.lock = (path) => {
+    const held = lock(path);
+    releases.push(() => held?.release());
+    return held;
+  };
+  return disk;
+}
+
+export const logOperations: LibraryFunctions = {
+  'log.open': ({ directory, segmentBytes }) => {
+    abandonLog();
+    const config = logConfig({ 'internal.segment.bytes': String(segmentBytes) });
+    ({ log } = startLog(abandonableDisk(directory), { config }));
+    return { logStartOffset: String(log.logStartOffset), logEndOffset: String(log.logEndOffset) };
+  },
+  'log.append': ({ batch }) => ({ baseOffset: String(put(log!, fromBase64(batch)).firstOffset) }),
+  'log.read': ({ offset: from, maxBytes }) => {
+    const { logStartOffset, logEndOffset } = log!;
+    if (Number(from) < logStartOffset || Number(from) > logEndOffset)
+      throw new LibraryError(
+        'OFFSET_OUT_OF_RANGE',
+        `the log has offsets ${logStartOffset} to ${logEndOffset}`,
+      );
+    const limits = { maxBytes, minOneBatch: true, upperBoundOffset: logEndOffset };
+    const { region } = mustBe(log!.read(offset(Number(from)), limits));
+    return { batches: region ? toBase64(readRegion(region)) : '' };
+  },
+  'log.flush': () => {
+    const failed = log!.flush();
+    if (failed !== undefined && isLogError(failed)) throw new LibraryError('IO', failed.reason);
+    return {};
+  },
+};

@@ -1,0 +1,93 @@
+/** The record codec of the reference, and its ids, as operations. */
+import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
+import { LibraryError, type LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { int64 } from '../../reference/core/protocol/int64.ts';
+import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
+import { batchesIn, isIntact } from '../../reference/core/records/batch-cursor.ts';
+import * as header from '../../reference/core/records/batch-header.ts';
+import { buildBatch } from '../../reference/core/records/build-batch.ts';
+import { readLegacy } from '../../reference/core/records/legacy.ts';
+import { readRecords } from '../../reference/core/records/read-batch.ts';
+import { varlongSize, writeVarlong } from '../../reference/core/records/varint.ts';
+import { compression, digest } from '../../reference/testing/disk-log.ts';
+import { fromBase64, toBase64 } from './base64.ts';
+
+const orNull = <From, To>(value: From | null, convert: (value: From) => To): To | null =>
+  value === null ? null : convert(value);
+
+function decodedBatch(bytes: Uint8Array, at: number): LibraryArgs<'batch.encode'> {
+  const size = header.sizeInBytes(bytes, at);
+  if (!isIntact(bytes, at, size, digest)) throw new LibraryError('CORRUPT', 'the checksum is wrong');
+  const { records, damage } = readRecords(bytes, at, size, compression);
+  if (damage !== undefined) throw new LibraryError('CORRUPT', damage);
+  return {
+    baseOffset: String(header.exactBaseOffset(bytes, at)),
+    partitionLeaderEpoch: header.partitionLeaderEpoch(bytes, at),
+    producerId: String(header.exactProducerId(bytes, at)),
+    producerEpoch: header.producerEpoch(bytes, at),
+    baseSequence: header.baseSequence(bytes, at),
+    isTransactional: header.isTransactional(bytes, at),
+    isControl: header.isControlBatch(bytes, at),
+    records: records.map((record) => ({
+      offset: String(record.offset),
+      timestamp: String(record.timestamp),
+      key: orNull(record.key, toBase64),
+      value: orNull(record.value, toBase64),
+      headers: record.headers.map(({ key, value }) => ({
+        key: Buffer.from(key).toString(),
+        value: orNull(value, toBase64),
+      })),
+    })),
+  };
+}
+
+export const recordOperations: LibraryFunctions = {
+  'uuid.format': ({ bytes }) => ({ text: uuidToBase64(Buffer.from(bytes, 'base64').toString('hex')) }),
+  'uuid.parse': ({ text }) => ({ bytes: Buffer.from(uuidFromBase64(text)!, 'hex').toString('base64') }),
+  'checksum.crc32c': ({ bytes }) => ({ checksum: digest.crc32c(fromBase64(bytes)) }),
+  'varint.encode': ({ value }) => {
+    const bytes = new Uint8Array(varlongSize(int64(BigInt(value))));
+    writeVarlong(bytes, 0, int64(BigInt(value)));
+    return { bytes: toBase64(bytes) };
+  },
+  'batch.decode': ({ bytes: text }) => {
+    const bytes = fromBase64(text);
+    const { positions, corrupt } = batchesIn(bytes);
+    if (corrupt) throw new LibraryError('CORRUPT', 'there is no batch');
+    return { batches: positions.map((at) => decodedBatch(bytes, at)) };
+  },
+  'oldMessages.decode': ({ bytes: text }) => {
+    const bytes = fromBase64(text);
+    const messages = batchesIn(bytes).positions.flatMap((at) => {
+      const { records } = readLegacy(bytes, at, header.sizeInBytes(bytes, at), compression);
+      return records.map(({ offset: position, timestamp, key, value }) => ({
+        offset: String(position),
+        timestamp: String(timestamp),
+        key: orNull(key, toBase64),
+        value: orNull(value, toBase64),
+      }));
+    });
+    return { messages };
+  },
+  'batch.encode': ({ baseOffset, producerId, isTransactional, isControl, records, ...batch }) => ({
+    bytes: toBase64(
+      buildBatch(
+        {
+          ...batch,
+          baseOffset: int64(BigInt(baseOffset)),
+          producerId: int64(BigInt(producerId)),
+          transactional: isTransactional,
+          control: isControl,
+          records: records.map(({ offset: at, timestamp, key, value, headers }) => ({
+            offsetDelta: Number(BigInt(at) - BigInt(baseOffset)),
+            timestamp: int64(BigInt(timestamp)),
+            key: orNull(key, fromBase64),
+            value: orNull(value, fromBase64),
+            headers: headers.map((one) => ({ key: one.key, value: orNull(one.value, fromBase64) })),
+          })),
+        },
+        { digest, compression },
+      ),
+    ),
+  }),
+};

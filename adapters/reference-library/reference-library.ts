@@ -1,0 +1,47 @@
+/**
+ * `builtin:library`: the mechanisms of the reference broker as a library, in the process of ktck.
+ *
+ * Shape   every answer comes from the reference's own code. It offers no operation for which it has none, such as `key.partition`.
+ * Errors  an exception of the reference, such as a broken invariant, is the answer `error`.
+ */
+import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import type { Adapter } from '../../conformance/driver/operations.ts';
+import { defineLibrary } from '../../conformance/driver/plug-in.ts';
+import { compacted, lookedUp } from './compaction.ts';
+import { decisions } from './decisions.ts';
+import { groupOperations } from './groups.ts';
+import { abandonLog, logOperations } from './log.ts';
+import { messageOperations } from './messages.ts';
+import { recordOperations } from './records.ts';
+import { storageOperations } from './storage.ts';
+
+const library = defineLibrary({
+  name: 'reference-library',
+  version: '0.1.0',
+  operations: {
+    ...recordOperations,
+    ...messageOperations,
+    ...storageOperations,
+    ...logOperations,
+    'log.compact': compacted,
+    'offsetMap.lookup': lookedUp,
+    ...groupOperations,
+    ...decisions,
+  },
+  kill: abandonLog,
+});
+
+export const referenceLibrary: Adapter<LibrarySubject> = {
+  scheme: 'builtin',
+  async open(address, options) {
+    const subject = (await library.open(address, options)) as LibrarySubject;
+    return {
+      ...subject,
+      call: async (operation, args) =>
+        await subject
+          .call(operation, args)
+          .catch(({ name, message }: Error) => ({ error: { code: name, message } })),
+      stop: async () => abandonLog(),
+    };
+  },
+};

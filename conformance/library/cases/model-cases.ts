@@ -1,0 +1,115 @@
+/**
+ * Makes cases of the models for libraries: with drawn steps, with drawn steps and kills, and with the steps of a saved scenario.
+ *
+ * Units   real milliseconds.
+ */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { LibraryModel, LibraryStage } from '../../properties/library/library-model.ts';
+import { libraryModels } from '../../properties/library/library-models.ts';
+import { drawSteps } from '../../properties/scenarios/draw.ts';
+import { hasFaults, type Step, stepsText } from '../../properties/scenarios/model.ts';
+import { type Failure, playFrom } from '../../properties/scenarios/play-steps.ts';
+import {
+  counts,
+  judged,
+  playOnce,
+  playPastFailures,
+  shrink,
+  type Venue,
+} from '../../properties/scenarios/plays.ts';
+import type { LibraryCase, ModelContext } from '../library-case.ts';
+
+const mostAttempts = 2_000;
+/** After each kill a process has to start, which may compile its program. */
+const shrinkingMs = { withoutKills: 5_000, withKills: 45_000 };
+
+const asking =
+  ({ call, offers, leaveOut }: ModelContext): LibraryStage['ask'] =>
+  async (operation, args) => {
+    if (!offers(operation)) return void leaveOut(`${operation}, which the library does not offer`);
+    return await call(operation, args).catch((error: unknown) => {
+      if (!(error instanceof CaseEnded) || error.ending.kind !== 'inapplicable') throw error;
+      return void leaveOut(`some ${operation}: ${error.ending.reason}`);
+    });
+  };
+
+function venueOf(context: ModelContext, model: LibraryModel): Venue {
+  const marks = new WeakMap<Failure, () => void>();
+  const recorder = { leaveOut: context.leaveOut, recentExchanges: () => [] };
+  return {
+    context,
+    model,
+    beforeCheck: (failure) => marks.get(failure)?.(),
+    async play(how) {
+      const directory = join(context.directory, String(how.attempt));
+      mkdirSync(directory);
+      const onFailure = (failure: Failure): void => {
+        marks.set(failure, context.markExchange());
+        how.onFailure?.(failure);
+      };
+      let hasAnswered = false;
+      const call: LibraryStage['call'] = async (operation, args) => {
+        const answer = await context.call(operation, args);
+        hasAnswered = true;
+        return answer;
+      };
+      const stage = { ...context, directory, call, ask: asking({ ...context, call }) };
+      const played = await playFrom(
+        recorder,
+        { ...how, model, onFailure },
+        async (checks) => await model.begin({ ...stage, ...checks }),
+      );
+      // Otherwise the invariants have held only for the model's own decisions.
+      return hasAnswered ? played : { ...played, held: [] };
+    },
+  };
+}
+
+function factsOf(model: LibraryModel, withFaults: boolean): Omit<LibraryCase, 'id' | 'run'> {
+  const { why, checks, operations, anyOperations, since, until, faults } = model;
+  return {
+    why,
+    operations,
+    isDrawn: true,
+    checks: withFaults ? [...checks, ...faults!.checks] : checks,
+    ...(anyOperations && { anyOperations }),
+    ...(since !== undefined && { since }),
+    ...(until !== undefined && { until }),
+    ...(withFaults && { kills: true }),
+  };
+}
+
+async function playDrawn(context: ModelContext, model: LibraryModel, withFaults: boolean): Promise<void> {
+  const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
+  await judged(venueOf(context, model), async (plays) => {
+    await playPastFailures(plays, steps, async () => false);
+    const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
+    for (const first of counted) {
+      const endMs =
+        performance.now() + shrinkingMs[withFaults ? 'withKills' : 'withoutKills'] / counted.length;
+      await shrink(plays, first, mostAttempts, async () => performance.now() > endMs);
+    }
+  });
+}
+
+/** Each history is another scenario. */
+const drawnCase = (model: LibraryModel, withFaults: boolean): LibraryCase => ({
+  ...factsOf(model, withFaults),
+  id: `properties/${model.name}${withFaults ? '-with-faults' : ''}`,
+  ...(!withFaults && { axes: { history: ['1', '2', '3'] } }),
+  run: async (context: ModelContext) => await playDrawn(context, model, withFaults),
+});
+
+export const savedLibraryCase = (id: string, model: LibraryModel, steps: readonly Step[]): LibraryCase => ({
+  ...factsOf(model, hasFaults(model, steps)),
+  id,
+  why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
+  run: async (context: ModelContext) => await playOnce(venueOf(context, model), steps),
+});
+
+export const modelCases: readonly LibraryCase[] = libraryModels.flatMap((model) => [
+  drawnCase(model, false),
+  ...(model.faults ? [drawnCase(model, true)] : []),
+]);

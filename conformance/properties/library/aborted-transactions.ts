@@ -1,0 +1,67 @@
+/** Producers interleave their transactions over several segments, and a consumer asks for the aborted ones in any range. */
+import { lastOffset } from '../../wire/batch.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { stepKind } from '../scenarios/model.ts';
+import {
+  DrawnLog,
+  ending,
+  isAborted,
+  rolling,
+  type Transaction,
+  transactionsIn,
+  writing,
+} from './drawn-log.ts';
+import { type LibraryModel, nothingMore } from './library-model.ts';
+
+const nameOf = ({ producerId, batches }: Transaction): string =>
+  `${producerId} from ${batches[0]!.baseOffset}`;
+
+const list = stepKind(
+  20,
+  { back: between(0, 60), length: oneOf(1, 2, 5, 100) },
+  async (log: DrawnLog, { back, length }) => {
+    const { stage, endOffset } = log;
+    if (endOffset === 0) return;
+    const from = endOffset - 1 - (back % endOffset);
+    const end = Math.min(from + length, endOffset);
+    const args = { segments: log.files, fromOffset: String(from), endOffset: String(end) };
+    const { transactions } = await stage.call('transactions.aborted', args);
+    const listed = transactions.map(({ producerId, firstOffset }) => `${producerId} from ${firstOffset}`);
+    const allowed = transactionsIn(log.batches).filter(
+      (each) => isAborted(each) && each.marker!.baseOffset >= from,
+    );
+    const needed = allowed.filter(({ batches }) =>
+      batches.some((batch) => lastOffset(batch) >= from && batch.baseOffset < end),
+    );
+    const missing = needed.map(nameOf).filter((name) => !listed.includes(name));
+    stage.check(
+      'MARK-007',
+      `the aborted transactions that are missing from offset ${from} to ${end}`,
+      missing,
+      [],
+      'records',
+    );
+    // An abort without records has no transaction here, and hides nothing.
+    const markers = log.batches
+      .filter(({ control }) => control)
+      .map(({ producerId, baseOffset }) => `${producerId} from ${baseOffset}`);
+    const extra = listed.filter((name) => !allowed.map(nameOf).includes(name) && !markers.includes(name));
+    stage.check(
+      'MARK-008',
+      `the transactions that are wrongly listed from offset ${from} to ${end}`,
+      extra,
+      [],
+      'records',
+    );
+  },
+);
+
+export const abortedTransactions: LibraryModel<DrawnLog> = {
+  name: 'aborted-transactions',
+  why: 'Consumers drop the records of the listed transactions, and only these, wherever a transaction begins and ends.',
+  checks: ['MARK-007', 'MARK-008'],
+  operations: ['transactions.aborted'],
+  steps: { write: writing(24, oneOf(1, 2, 0)), end: ending(14), roll: rolling(8), list },
+  begin: async (stage) => new DrawnLog(stage),
+  end: nothingMore,
+};

@@ -1,0 +1,342 @@
+/** Brokers replicate one partition while they are fenced, restarted and reassigned, and their messages are delayed, repeated and dropped. */
+import { between, type Fields, oneOf, recordOf, type ValuesOf } from '../../scenarios/fields.ts';
+import { type StepKind, stepKind } from '../../scenarios/model.ts';
+import { type LibraryModel, nth } from '../library-model.ts';
+import { fate, riskyFate } from '../network.ts';
+import { lagMs } from './leadership.ts';
+import { type Broker, brokerIds, PlayedCluster, reliable } from './played-cluster.ts';
+
+interface State {
+  cluster: PlayedCluster;
+}
+
+/** A step after which the invariants are checked. */
+const step = <Of extends Fields>(
+  count: number,
+  fields: Of,
+  perform: (cluster: PlayedCluster, values: ValuesOf<Of>) => Promise<void>,
+): StepKind<State> =>
+  stepKind(count, fields, async ({ cluster }: State, values) => {
+    await perform(cluster, values);
+    cluster.verify();
+  });
+
+const broker = oneOf<number | 'leader'>(1, 2, 2, 3, 3, 4, 'leader', 'leader');
+const alterPartition = recordOf({ request: riskyFate, response: riskyFate });
+
+const brokerOf = ({ brokers, controller }: PlayedCluster, which: number | 'leader'): Broker =>
+  brokers[(which === 'leader' ? controller.partition.leader : which) - 1] ?? brokers[0]!;
+
+const heartbeatOf = ({ id, epoch }: Broker) => ({
+  brokerId: id,
+  brokerEpoch: epoch,
+  currentMetadataOffset: epoch,
+  wantFence: false,
+  wantShutDown: false,
+});
+
+/** Leader 0 is the latest one. */
+const produce = step(
+  40,
+  { leader: oneOf(0, 0, 1), acks: oneOf(1, 1, -1) },
+  async (cluster, { leader, acks }) => {
+    const target = nth(cluster.leaders, leader);
+    if (target) await cluster.lead(target, { event: 'append', acks }, reliable);
+  },
+);
+
+const fetch = step(
+  60,
+  { broker: oneOf(1, 2, 2, 3, 3, 4), records: oneOf(9, 9, 1), request: fate, response: fate, alterPartition },
+  async (cluster, values) =>
+    await cluster.fetch(brokerOf(cluster, values.broker), values.records, values, values.alterPartition),
+);
+
+/** Without it a drawn cluster is rarely healthy enough to commit a record. */
+const catchUp = step(24, { unfences: oneOf(true, true, false), alterPartition }, async (cluster, values) => {
+  const { brokers, controller } = cluster;
+  for (const each of brokers.filter(({ id }) => values.unfences && controller.stateOf(id) === 'FENCED'))
+    await controller.heartbeat(heartbeatOf(each));
+  cluster.verify();
+  cluster.learnAll();
+  for (const follower of [...brokers, ...brokers])
+    await cluster.fetch(follower, 99, reliable, values.alterPartition);
+});
+
+const learn = step(
+  24,
+  { broker: oneOf<number | 'all'>('all', 'all', 'all', ...brokerIds) },
+  async (cluster, values) =>
+    values.broker === 'all' ? cluster.learnAll() : cluster.learn(brokerOf(cluster, values.broker)),
+);
+
+const wait = step(
+  20,
+  { ms: oneOf(lagMs * 2, lagMs / 2, lagMs, lagMs + 1), alterPartition },
+  async (cluster, values) => {
+    for (const leader of cluster.leaders)
+      await cluster.lead(leader, { event: 'wait', ms: values.ms }, values.alterPartition);
+  },
+);
+
+const expire = step(
+  12,
+  { broker },
+  async (cluster, values) => await cluster.controller.expire(brokerOf(cluster, values.broker).id),
+);
+
+const heartbeat = step(
+  24,
+  { broker, wants: oneOf('run', 'run', 'run', 'replay', 'fence', 'shut-down'), request: riskyFate },
+  async (cluster, { wants, ...values }) => {
+    const sender = brokerOf(cluster, values.broker);
+    const request = {
+      ...heartbeatOf(sender),
+      wantFence: wants === 'fence',
+      wantShutDown: wants === 'shut-down',
+      ...(wants === 'replay' && { currentMetadataOffset: String(Number(sender.epoch) - 1) }),
+    };
+    await cluster.network.send(values.request, async () => await cluster.controller.heartbeat(request));
+  },
+);
+
+const restart = step(
+  14,
+  {
+    broker,
+    how: oneOf('wipe', 'kill', 'clean'),
+    expires: oneOf(true, true, true, false),
+    request: fate,
+    returns: oneOf(true, false),
+  },
+  async (cluster, values) => {
+    const restarted = brokerOf(cluster, values.broker);
+    if (values.expires) await cluster.controller.expire(restarted.id);
+    cluster.verify();
+    await cluster.restart(restarted, values.how, values.request);
+    if (values.returns) await cluster.controller.heartbeat(heartbeatOf(restarted));
+  },
+);
+
+const zombieFetch = step(12, { broker, alterPartition }, async (cluster, values) => {
+  const { zombie } = brokerOf(cluster, values.broker);
+  if (zombie)
+    await cluster.fetch(
+      Object.assign(zombie, { known: cluster.controller.partition }),
+      99,
+      reliable,
+      values.alterPartition,
+    );
+});
+
+/** What may happen while the AlterPartition that adds a follower, or its response, is on its way. */
+const meanwhile = {
+  async writes(cluster: PlayedCluster, follower: Broker) {
+    const [leader] = cluster.leaders;
+    if (leader) await cluster.lead(leader, { event: 'append', acks: 1 }, reliable);
+    const others = cluster.brokers.filter((each) => each !== follower);
+    for (const other of [...others, ...others]) await cluster.fetch(other, 99, reliable, reliable);
+  },
+  expires: async ({ controller }: PlayedCluster, { id }: Broker) => await controller.expire(id),
+  'shuts-down': async ({ controller }: PlayedCluster, follower: Broker) =>
+    await controller.heartbeat({ ...heartbeatOf(follower), wantShutDown: true }),
+  async restarts(cluster: PlayedCluster, follower: Broker) {
+    await cluster.controller.expire(follower.id);
+    await cluster.restart(follower, 'wipe', 'sent');
+    await cluster.controller.heartbeat(heartbeatOf(follower));
+  },
+};
+
+/** A follower is fenced, returns and catches up. Steps that are drawn one by one rarely meet its AlterPartition. */
+const rejoin = step(
+  12,
+  {
+    follower: between(0, 2),
+    delayed: oneOf('request', 'request', 'response'),
+    meanwhile: oneOf('writes', 'expires', 'shuts-down', 'restarts'),
+  },
+  async (cluster, values) => {
+    const { controller } = cluster;
+    const { replicas, leader } = controller.partition;
+    const follower = brokerOf(
+      cluster,
+      nth(
+        replicas.filter((id) => id !== leader),
+        values.follower,
+      )!,
+    );
+    await controller.expire(follower.id);
+    await controller.heartbeat(heartbeatOf(follower));
+    cluster.verify();
+    cluster.learnAll();
+    for (let round = 0; round < 3; round++)
+      await cluster.fetch(follower, 99, reliable, { ...reliable, [values.delayed]: 'delayed' });
+    await meanwhile[values.meanwhile](cluster, follower);
+    await cluster.network.deliver(0);
+  },
+);
+
+/** Another member of the ISR becomes the preferred leader, and is elected. Quick moves leave logs that differ in several epochs. */
+const moveLeader = step(
+  20,
+  { to: between(0, 1), writes: oneOf(true, true, false) },
+  async (cluster, { to, writes }) => {
+    const { controller, stage } = cluster;
+    const { replicas, isr, leader, leaderEpoch } = controller.partition;
+    const next = nth(
+      isr.filter((id) => id !== leader && controller.stateOf(id) === 'UNFENCED'),
+      to,
+    );
+    if (next === undefined) return;
+    controller.edit({ replicas: [next, ...replicas.filter((id) => id !== next)] });
+    if (stage.offers('controller.electLeader')) await controller.elect('PREFERRED');
+    else controller.edit({ leader: next, leaderEpoch: leaderEpoch + 1 });
+    cluster.verify();
+    const elected = brokerOf(cluster, next);
+    cluster.learn(elected);
+    if (writes && elected.leadership) await cluster.lead(elected, { event: 'append', acks: 1 }, reliable);
+  },
+);
+
+const unregister = step(2, { broker }, async (cluster, values) => {
+  const { id } = brokerOf(cluster, values.broker);
+  await cluster.controller.expire(id);
+  cluster.controller.unregister(id);
+});
+
+const elect = step(
+  10,
+  { type: oneOf('PREFERRED', 'PREFERRED', 'UNCLEAN') },
+  async ({ controller }, { type }) => await controller.elect(type),
+);
+
+/** Begins to replace one replica by a broker that has none. The AlterPartition that adds it to the ISR completes this. */
+const reassign = step(4, { replaced: between(0, 2) }, async ({ controller, stage }, { replaced }) => {
+  const { replicas, addingReplicas } = controller.partition;
+  if (addingReplicas.length > 0 || !stage.offers('controller.alterPartition')) return;
+  const [removed, added] = [nth(replicas, replaced)!, brokerIds.find((id) => !replicas.includes(id))!];
+  controller.edit({
+    replicas: [...replicas.filter((id) => id !== removed), added, removed],
+    addingReplicas: [added],
+    removingReplicas: [removed],
+  });
+});
+
+const deliver = step(36, { age: between(0, 5) }, async ({ network }, { age }) => await network.deliver(age));
+
+function modelOf(
+  keepsEligibleLeaders: boolean,
+): Pick<LibraryModel<State>, 'checks' | 'steps' | 'begin' | 'end'> {
+  const form = stepKind(
+    6,
+    {
+      replicas: oneOf(3, 3, 2),
+      minInsyncReplicas: oneOf(2, 2, 1),
+      uncleanLeaderElection: oneOf(false, false, true),
+    },
+    async (state: State, { replicas, minInsyncReplicas, uncleanLeaderElection }) => {
+      const settings = { minInsyncReplicas, uncleanLeaderElection, keepsEligibleLeaders };
+      state.cluster = new PlayedCluster(state.cluster.stage, settings, brokerIds.slice(0, replicas));
+    },
+  );
+  const settings = {
+    minInsyncReplicas: keepsEligibleLeaders ? 2 : 1,
+    uncleanLeaderElection: false,
+    keepsEligibleLeaders,
+  };
+  return {
+    checks: [
+      ...([
+        'ELE-033',
+        'GUA-019',
+        'GUA-023',
+        'FEN-001',
+        'FEN-002',
+        'FEN-003',
+        'FEN-004',
+        'FET-009',
+        'FET-010',
+      ] as const),
+      ...([
+        'REG-002',
+        'REG-003',
+        'REG-004',
+        'REG-005',
+        'REG-006',
+        'REG-031',
+        'REG-032',
+        'REG-033',
+        'RSP-014',
+      ] as const),
+      ...([
+        'ELE-001',
+        'ELE-002',
+        'ELE-003',
+        'ELE-005',
+        'ELE-006',
+        'ELE-010',
+        'ELE-011',
+        'ELE-012',
+        'ELE-013',
+        'ELE-015',
+      ] as const),
+      ...(['ELE-020', 'ELE-021', 'ELE-025', 'ELE-026', 'ELE-027', 'ELE-032', 'RAS-003', 'RAS-004'] as const),
+      ...([
+        'ISR-001',
+        'ISR-003',
+        'ISR-004',
+        'ISR-005',
+        'ISR-006',
+        'ISR-007',
+        'ISR-010',
+        'ISR-021',
+        'ISR-027',
+      ] as const),
+      ...(['REP-001', 'REP-009', 'REP-010', 'REP-011', 'REP-012', 'REP-014'] as const),
+      ...(keepsEligibleLeaders ? (['ELE-016', 'ELE-029'] as const) : (['ELE-004'] as const)),
+    ],
+    steps: {
+      'new-cluster': form,
+      produce,
+      fetch,
+      'catch-up': catchUp,
+      learn,
+      wait,
+      expire,
+      heartbeat,
+      restart,
+      'zombie-fetch': zombieFetch,
+      rejoin,
+      'move-leader': moveLeader,
+      unregister,
+      elect,
+      reassign,
+      deliver,
+    },
+    begin: async (stage) => ({ cluster: new PlayedCluster(stage, settings, [1, 2, 3]) }),
+    end: async ({ cluster }) => cluster.verify(),
+  };
+}
+
+const ofMembership = [
+  'controller.registerBroker',
+  'controller.heartbeats',
+  'controller.expireSession',
+  'controller.alterPartition',
+] as const;
+
+export const cluster: LibraryModel<State> = {
+  name: 'cluster',
+  why: 'A committed record is on every later leader, replicas agree below the high watermark, stale epochs change nothing, and no fenced broker is elected.',
+  operations: [],
+  anyOperations: [...ofMembership, 'controller.electLeader', 'leader.replicate', 'follower.applyFetch'],
+  ...modelOf(false),
+};
+
+export const clusterWithEligibleLeaders: LibraryModel<State> = {
+  name: 'cluster-with-eligible-leaders',
+  why: 'An eligible leader replica has all committed records, also after brokers have lost their disks.',
+  since: '4.1',
+  operations: ofMembership,
+  ...modelOf(true),
+};

@@ -1,0 +1,409 @@
+/**
+ * The controller of the played cluster. It asks the library for each decision, checks it, and keeps the returned state.
+ *
+ * Shape   a decision that the library does not offer is made by the plainest rule, and is not checked.
+ */
+import * as code from '../../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
+import { ascending, expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import {
+  type Change,
+  candidatesOf,
+  eligibleAfter,
+  expectChange,
+  isUnclean,
+  type Metadata,
+  type Partition,
+  type Settings,
+  stateOf,
+} from './elections.ts';
+
+type Registration = LibraryArgs<'controller.registerBroker'>['state']['brokers'][number];
+type BrokerState = Registration['state'];
+export type Heartbeat = LibraryArgs<'controller.heartbeats'>['input'][number];
+export type Proposal = LibraryArgs<'controller.alterPartition'>['input'];
+export type Altered = LibraryOk<'controller.alterPartition'>['response'];
+
+const clusterId = 'cluster';
+const metadataVersion = 30;
+
+/** 22 characters that stand for 16 bytes. */
+export const uuidOf = (kind: 'process' | 'directory', number: number): string =>
+  `${kind}${number}_`.padEnd(22, 'A');
+
+/** With its sets in ascending order. */
+const comparable = ({ brokers, partition }: Metadata): Metadata => ({
+  brokers: brokers.map(({ id, epoch, state }) => ({ id, epoch, state })).sort((a, b) => a.id - b.id),
+  partition: {
+    ...partition,
+    isr: ascending(partition.isr),
+    eligibleLeaderReplicas: ascending(partition.eligibleLeaderReplicas),
+  },
+});
+
+/** The last replica stays in the ISR, and only a member of the ISR leads. */
+function withBrokerState({ brokers: old, partition }: Metadata, id: number, state: BrokerState): Metadata {
+  const brokers = old.map((broker) => (broker.id === id ? { ...broker, state } : broker));
+  const active = partition.isr.filter((each) => stateOf({ brokers, partition }, each) === 'UNFENCED');
+  const leader = active.includes(partition.leader) ? partition.leader : (active[0] ?? -1);
+  const isr = active.length > 0 ? active : partition.isr;
+  const leaderEpoch = partition.leaderEpoch + Number(leader !== partition.leader);
+  const partitionEpoch =
+    partition.partitionEpoch + Number(leader !== partition.leader || isr.length < partition.isr.length);
+  return { brokers, partition: { ...partition, leader, isr, leaderEpoch, partitionEpoch } };
+}
+
+export class Controller {
+  readonly settings: Settings;
+  metadata: Metadata;
+  /** The replicas outside the ISR that are known to have all committed records. */
+  eligible: readonly number[] = [];
+  /** The leader epoch of the last unclean election. */
+  uncleanEpoch = 0;
+  readonly #stage: LibraryStage;
+  readonly #incarnations: Map<number, string>;
+  readonly #sessions: Set<number>;
+  #lastLeader: number;
+  #nextOffset = 100;
+
+  constructor(stage: LibraryStage, settings: Settings, metadata: Metadata) {
+    // No plain rule keeps eligible leader replicas.
+    this.#stage = settings.keepsEligibleLeaders ? { ...stage, ask: stage.call } : stage;
+    this.settings = settings;
+    this.metadata = metadata;
+    this.#incarnations = new Map(metadata.brokers.map(({ id }) => [id, uuidOf('process', id)]));
+    this.#sessions = new Set(this.#incarnations.keys());
+    this.#lastLeader = metadata.partition.leader;
+  }
+
+  get partition(): Partition {
+    return this.metadata.partition;
+  }
+
+  epochOf(id: number): string | undefined {
+    return this.metadata.brokers.find((broker) => broker.id === id)?.epoch;
+  }
+
+  stateOf(id: number): string {
+    return stateOf(this.metadata, id);
+  }
+
+  /** A change for which there is no operation. */
+  edit(change: Partial<Partition>): void {
+    this.#lastLeader = change.leader ?? this.#lastLeader;
+    this.metadata = {
+      ...this.metadata,
+      partition: { ...this.partition, ...change, partitionEpoch: this.partition.partitionEpoch + 1 },
+    };
+  }
+
+  /** Only a broker whose loss needs no further decision. */
+  unregister(id: number): void {
+    if (
+      this.#sessions.has(id) ||
+      this.partition.eligibleLeaderReplicas.includes(id) ||
+      this.eligible.includes(id)
+    )
+      return;
+    this.metadata = { ...this.metadata, brokers: this.metadata.brokers.filter((broker) => broker.id !== id) };
+    this.#incarnations.delete(id);
+  }
+
+  async expire(brokerId: number): Promise<void> {
+    if (!this.#sessions.delete(brokerId)) return;
+    const answer = await this.#stage.ask('controller.expireSession', {
+      config: this.settings,
+      state: this.metadata,
+      input: { brokerId },
+    });
+    if (answer === undefined)
+      return this.#keep(this.#change(withBrokerState(this.metadata, brokerId, 'FENCED')));
+    this.#expectBroker('REG-005', answer.state, brokerId, { state: 'FENCED' });
+    this.#accept(this.#change(answer.state));
+  }
+
+  async heartbeat(heartbeat: Heartbeat): Promise<void> {
+    const { brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown } = heartbeat;
+    const { check, ask } = this.#stage;
+    const refusals: Refusal[] = [
+      ['FEN-002', code.STALE_BROKER_EPOCH, brokerEpoch !== this.epochOf(brokerId)],
+    ];
+    const before = this.stateOf(brokerId);
+    const isCaughtUp = Number(currentMetadataOffset) >= Number(brokerEpoch);
+    const staysFenced = wantFence || wantShutDown || (before === 'FENCED' && !isCaughtUp);
+    const wanted = staysFenced ? 'FENCED' : 'UNFENCED';
+    const answer = await ask('controller.heartbeats', {
+      config: this.#config(),
+      state: this.metadata,
+      input: [heartbeat],
+    });
+    if (firstError(refusals) === 0) this.#sessions.add(brokerId);
+    if (answer === undefined) {
+      if (firstError(refusals) === 0)
+        this.#keep(this.#change(withBrokerState(this.metadata, brokerId, wanted)));
+      return;
+    }
+    check('REG-004', 'the number of responses to one heartbeat', answer.response.length, 1);
+    const { errorCode, isFenced, shouldShutDown, ...response } = answer.response[0]!;
+    if (this.#isRefused(`a heartbeat of broker ${brokerId}`, errorCode, refusals, answer.state)) return;
+    const requirement = before === 'FENCED' ? 'REG-004' : 'REG-032';
+    check(requirement, `the error code of a heartbeat of broker ${brokerId}`, errorCode, 0, 'error');
+    const isStopping = before === 'CONTROLLED_SHUTDOWN' || (wantShutDown && before === 'UNFENCED');
+    const state = isStopping && !shouldShutDown ? 'CONTROLLED_SHUTDOWN' : isStopping ? 'FENCED' : wanted;
+    this.#expectBroker(isStopping ? 'REG-006' : requirement, answer.state, brokerId, { state });
+    if (!isStopping)
+      check(
+        requirement,
+        'is_fenced and should_shut_down',
+        [isFenced, shouldShutDown],
+        [staysFenced, wantShutDown],
+      );
+    else if (before === 'UNFENCED' && this.partition.leader !== brokerId)
+      check('REG-033', 'should_shut_down of a broker that leads nothing', shouldShutDown, true);
+    if (before === 'UNFENCED' && isCaughtUp)
+      this.#stage.advise('RSP-014', 'is_caught_up', response.isCaughtUp, true);
+    if (shouldShutDown) this.#sessions.delete(brokerId);
+    this.#accept(this.#change(answer.state));
+  }
+
+  /** Returns the broker epoch if this process is registered for the first time. */
+  async register(
+    brokerId: number,
+    incarnationId: string,
+    previousBrokerEpoch: string,
+  ): Promise<string | undefined> {
+    const { check, ask } = this.#stage;
+    const isKnown = this.#incarnations.get(brokerId) === incarnationId;
+    const lastEpoch = this.epochOf(brokerId);
+    const refusals: Refusal[] = [
+      ['REG-003', code.DUPLICATE_BROKER_REGISTRATION, !isKnown && this.#sessions.has(brokerId)],
+    ];
+    const directoriesOf = (id: number): string[] => [uuidOf('directory', id)];
+    const brokers = this.metadata.brokers.map((each) => ({
+      ...each,
+      incarnationId: this.#incarnations.get(each.id)!,
+      logDirs: directoriesOf(each.id),
+    }));
+    const config = { ...this.#config(), clusterId, metadataVersion, sessions: ascending(this.#sessions) };
+    const versions = { minMetadataVersion: 7, maxMetadataVersion: metadataVersion };
+    const input = {
+      brokerId,
+      clusterId,
+      incarnationId,
+      logDirs: directoriesOf(brokerId),
+      ...versions,
+      previousBrokerEpoch,
+    };
+    const answer = await ask('controller.registerBroker', {
+      config,
+      state: { ...this.metadata, brokers },
+      input,
+    });
+    const what = `the registration of broker ${brokerId}`;
+    if (
+      answer
+        ? this.#isRefused(what, answer.response.errorCode, refusals, answer.state)
+        : firstError(refusals) !== 0
+    )
+      return undefined;
+    const epoch = answer?.response.brokerEpoch ?? (isKnown ? lastEpoch! : config.nextOffset);
+    if (!isKnown && previousBrokerEpoch !== lastEpoch)
+      this.eligible = this.eligible.filter((id) => id !== brokerId);
+    const registration = {
+      id: brokerId,
+      epoch,
+      state: isKnown ? (this.stateOf(brokerId) as BrokerState) : 'FENCED',
+    } as const;
+    if (answer) {
+      check('REG-002', `the error code of ${what}`, answer.response.errorCode, 0, 'error');
+      const least = String(Math.max(Number(epoch), Number(lastEpoch ?? -1) + 1));
+      check('REG-002', `the broker epoch of ${what}`, epoch, isKnown ? lastEpoch : least);
+      this.#expectBroker(isKnown ? 'REG-031' : 'REG-004', answer.state, brokerId, registration);
+      const change = this.#change(answer.state);
+      const hasCrashed = !isKnown && previousBrokerEpoch !== lastEpoch;
+      if (hasCrashed)
+        check(
+          'ELE-015',
+          `broker ${brokerId} as eligible leader after a crash`,
+          answer.state.partition.eligibleLeaderReplicas.includes(brokerId),
+          false,
+        );
+      this.#accept(change);
+    } else this.metadata = this.#withBroker(brokerId, registration);
+    this.#nextOffset = Math.max(this.#nextOffset, Number(epoch));
+    this.#incarnations.set(brokerId, incarnationId);
+    this.#sessions.add(brokerId);
+    return isKnown ? undefined : epoch;
+  }
+
+  async alter(input: Proposal): Promise<Altered> {
+    const { check, ask } = this.#stage;
+    const before = this.partition;
+    const isr = ascending(input.newIsr.map(({ brokerId }) => brokerId));
+    const refusals = this.#refusalsOf(input);
+    const answer = await ask('controller.alterPartition', {
+      config: this.settings,
+      state: this.metadata,
+      input,
+    });
+    if (answer === undefined) {
+      const errorCode = firstError(refusals);
+      if (errorCode === 0) this.edit({ isr, leaderRecoveryState: 0 });
+      return { errorCode, accepted: errorCode === 0 ? this.partition : null };
+    }
+    const { errorCode, accepted } = answer.response;
+    const what = `AlterPartition of broker ${input.brokerId}`;
+    if (this.#isRefused(what, errorCode, refusals, answer.state)) return answer.response;
+    const { leader, leaderEpoch, replicas, isr: stored } = comparable(answer.state).partition;
+    const isRemoved = !replicas.includes(before.leader);
+    check(
+      isRemoved ? 'ELE-011' : 'ELE-025',
+      `the error code of ${what}`,
+      errorCode,
+      isRemoved ? code.NEW_LEADER_ELECTED : 0,
+      'error',
+    );
+    check(
+      'ELE-025',
+      `the ISR after ${what}`,
+      stored,
+      isr.filter((id) => replicas.includes(id)),
+    );
+    const target = before.replicas.filter((id) => !before.removingReplicas.includes(id));
+    if (target.every((id) => isr.includes(id)))
+      check('RAS-003', 'the replicas, once all are in sync,', replicas, target);
+    const partitionEpoch = before.partitionEpoch + 1;
+    check(
+      'ELE-025',
+      `the partition epoch after ${what}`,
+      answer.state.partition.partitionEpoch,
+      partitionEpoch,
+    );
+    if (!isRemoved)
+      check('ELE-025', `the response to ${what}`, accepted && { ...accepted, isr: ascending(accepted.isr) }, {
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        isr: stored,
+      });
+    this.#accept({ ...this.#change(answer.state), isr });
+    return answer.response;
+  }
+
+  async elect(electionType: 'PREFERRED' | 'UNCLEAN'): Promise<void> {
+    const { check, ask } = this.#stage;
+    // After an unclean election of the new replica any change may end a reassignment, also an election without a candidate.
+    if (this.partition.addingReplicas.some((id) => this.partition.isr.includes(id))) return;
+    const answer = await ask('controller.electLeader', {
+      config: this.settings,
+      state: this.metadata,
+      input: { electionType },
+    });
+    if (answer === undefined) return;
+    const { leader, replicas } = this.partition;
+    const isPreferred = electionType === 'PREFERRED';
+    const isNeeded = isPreferred ? leader !== replicas[0] : leader < 0;
+    const mayPrefer = candidatesOf(this.#change(this.metadata)).includes(replicas[0]!);
+    const hasActive = replicas.some((id) => this.stateOf(id) === 'UNFENCED');
+    const what = `the ${electionType.toLowerCase()} election`;
+    const refusals: Refusal[] = [
+      ['ELE-020', code.ELECTION_NOT_NEEDED, !isNeeded],
+      ['ELE-021', code.PREFERRED_LEADER_NOT_AVAILABLE, isNeeded && isPreferred && !mayPrefer],
+      ['ELE-026', code.ELIGIBLE_LEADERS_NOT_AVAILABLE, isNeeded && !isPreferred && !hasActive],
+    ];
+    if (this.#isRefused(what, answer.response.errorCode, refusals, answer.state)) return;
+    const { partition } = answer.state;
+    check('ELE-027', `the error code of ${what}`, answer.response.errorCode, 0, 'error');
+    if (isPreferred) check('ELE-027', `the leader after ${what}`, partition.leader, replicas[0]);
+    else
+      check(
+        'ELE-026',
+        `the ISR and the recovery state after ${what}`,
+        [partition.isr, partition.leaderRecoveryState],
+        [[partition.leader], 1],
+      );
+    this.#accept({ ...this.#change(answer.state), mayBeUnclean: !isPreferred });
+  }
+
+  #refusalsOf({ brokerId, brokerEpoch, leaderEpoch, partitionEpoch, newIsr }: Proposal): Refusal[] {
+    const { partition } = this;
+    return [
+      ['FEN-002', code.STALE_BROKER_EPOCH, brokerEpoch !== this.epochOf(brokerId)],
+      ['FEN-003', code.FENCED_LEADER_EPOCH, leaderEpoch < partition.leaderEpoch],
+      ['FEN-003', code.INVALID_UPDATE_VERSION, partitionEpoch < partition.partitionEpoch],
+      ['ELE-012', code.INVALID_REQUEST, brokerId !== partition.leader],
+      ['ELE-013', code.INVALID_REQUEST, newIsr.some((each) => !partition.replicas.includes(each.brokerId))],
+      [
+        'FEN-004',
+        code.INELIGIBLE_REPLICA,
+        newIsr.some((each) => ![this.epochOf(each.brokerId), '-1'].includes(each.brokerEpoch)),
+      ],
+      ['ELE-010', code.INELIGIBLE_REPLICA, newIsr.some((each) => this.stateOf(each.brokerId) !== 'UNFENCED')],
+    ];
+  }
+
+  /** The offset rises, as if others had written metadata meanwhile. */
+  #config(): Settings & { readonly nextOffset: string } {
+    this.#nextOffset += 10;
+    return { ...this.settings, nextOffset: String(this.#nextOffset) };
+  }
+
+  #isRefused(what: string, errorCode: number, refusals: readonly Refusal[], after: Metadata): boolean {
+    const requirement = expectRefusal(this.#stage, what, errorCode, refusals);
+    if (requirement)
+      this.#stage.check(
+        requirement,
+        `the state after the refusal of ${what}`,
+        comparable(after),
+        comparable(this.metadata),
+      );
+    return requirement !== undefined;
+  }
+
+  #withBroker(id: number, change: Partial<Metadata['brokers'][number]>): Metadata {
+    const { brokers, partition } = this.metadata;
+    const changed = { ...brokers.find((each) => each.id === id)!, ...change };
+    return comparable({ brokers: [...brokers.filter((each) => each.id !== id), changed], partition });
+  }
+
+  #expectBroker(
+    requirement: RequirementId,
+    after: Metadata,
+    id: number,
+    change: Partial<Metadata['brokers'][number]>,
+  ): void {
+    this.#stage.check(
+      requirement,
+      'the brokers',
+      comparable(after).brokers,
+      this.#withBroker(id, change).brokers,
+    );
+  }
+
+  #change(after: Metadata): Change {
+    const { settings, partition: before, eligible } = this;
+    return {
+      settings,
+      before,
+      after,
+      isr: before.isr,
+      eligible,
+      lastLeader: this.#lastLeader,
+      mayBeUnclean: settings.uncleanLeaderElection,
+    };
+  }
+
+  #accept(change: Change): void {
+    expectChange(this.#stage, change);
+    this.#keep(change);
+  }
+
+  #keep(change: Change): void {
+    const { leader, leaderEpoch } = change.after.partition;
+    if (isUnclean(change)) this.uncleanEpoch = leaderEpoch;
+    if (leader >= 0) this.#lastLeader = leader;
+    this.eligible = eligibleAfter(change);
+    this.metadata = comparable(change.after);
+  }
+}

@@ -1,0 +1,137 @@
+/** What must hold for the partition after every decision of a controller. */
+import type { LibraryArgs } from '../../../driver/library/operations.ts';
+import type { Checks } from '../../scenarios/model.ts';
+import { among, ascending } from '../library-model.ts';
+
+export type Settings = LibraryArgs<'controller.expireSession'>['config'];
+export type Metadata = LibraryArgs<'controller.expireSession'>['state'];
+export type Partition = Metadata['partition'];
+
+export interface Change {
+  readonly settings: Settings;
+  readonly before: Partition;
+  readonly after: Metadata;
+  /** The ISR that the controller had, or has accepted in this decision. */
+  readonly isr: readonly number[];
+  /** The replicas outside the ISR that are known to have all committed records. */
+  readonly eligible: readonly number[];
+  readonly lastLeader: number;
+  readonly mayBeUnclean: boolean;
+}
+
+export const stateOf = ({ brokers }: Metadata, id: number): string =>
+  brokers.find((broker) => broker.id === id)?.state ?? 'not registered';
+
+/** The replicas that can be elected cleanly, in the order of the assignment. */
+export function candidatesOf({ before, after, isr, eligible }: Change): number[] {
+  const active = after.partition.replicas.filter((id) => stateOf(after, id) === 'UNFENCED');
+  const inSync = active.filter((id) => isr.includes(id));
+  return inSync.length > 0
+    ? inSync
+    : active.filter((id) => eligible.includes(id) && before.eligibleLeaderReplicas.includes(id));
+}
+
+export const isUnclean = (change: Change): boolean => {
+  const { leader } = change.after.partition;
+  return leader >= 0 && leader !== change.before.leader && candidatesOf(change).length === 0;
+};
+
+export function eligibleAfter(change: Change): number[] {
+  const { settings, before, after, eligible } = change;
+  const { isr, replicas } = after.partition;
+  if (!settings.keepsEligibleLeaders || isr.length >= settings.minInsyncReplicas || isUnclean(change))
+    return [];
+  return ascending(
+    replicas.filter((id) => !isr.includes(id) && (before.isr.includes(id) || eligible.includes(id))),
+  );
+}
+
+function expectLeader({ check, advise }: Checks, change: Change): void {
+  const { settings, before, after, eligible, lastLeader, mayBeUnclean } = change;
+  const { leader, isr } = after.partition;
+  const candidates = candidatesOf(change);
+  const isNew = leader >= 0 && leader !== before.leader;
+  if (isNew)
+    check('ELE-001', `the state of the elected broker ${leader}`, stateOf(after, leader), 'UNFENCED');
+  else if (stateOf(after, leader) === 'CONTROLLED_SHUTDOWN') return;
+  if (candidates.length > 0) {
+    check(
+      isNew ? 'ELE-001' : 'ELE-033',
+      `the leader, of the candidates ${candidates.join(', ')},`,
+      leader,
+      among(leader, candidates),
+    );
+    if (!candidates.includes(before.leader)) advise('ELE-003', 'the new leader', leader, candidates[0]);
+    if (isNew && stateOf(after, before.leader) === 'FENCED')
+      check('ISR-010', 'the lost leader in the ISR', isr.includes(before.leader), false);
+    return;
+  }
+  const isLastResort = settings.keepsEligibleLeaders && eligible.length === 0;
+  if (isLastResort && !mayBeUnclean && stateOf(after, lastLeader) === 'UNFENCED')
+    advise('ELE-016', 'the leader, without an eligible one,', leader, lastLeader);
+  const isAllowed = isNew && (mayBeUnclean || (isLastResort && leader === lastLeader));
+  if (isAllowed) check('ELE-032', 'the ISR after an unclean election', isr, [leader]);
+  else check('ELE-002', 'the leader, without a replica that has all records,', leader, -1);
+}
+
+const assignmentOf = ({
+  leader,
+  isr,
+  replicas,
+  eligibleLeaderReplicas,
+  lastKnownElr,
+  leaderRecoveryState,
+}: Partition): string =>
+  JSON.stringify([
+    leader,
+    ascending(isr),
+    replicas,
+    ascending(eligibleLeaderReplicas),
+    lastKnownElr,
+    leaderRecoveryState,
+  ]);
+
+function expectEpochs({ check, advise }: Checks, { before, after: { partition } }: Change): void {
+  const { leaderEpoch, partitionEpoch } = partition;
+  const hasMoved = partition.leader !== before.leader;
+  check(
+    'GUA-023',
+    'the leader epoch',
+    leaderEpoch,
+    Math.max(leaderEpoch, before.leaderEpoch + Number(hasMoved && partition.leader >= 0)),
+  );
+  if (hasMoved) advise('ELE-005', 'the leader epoch', leaderEpoch, before.leaderEpoch + 1);
+  else if (partition.replicas.length < before.replicas.length)
+    advise('RAS-004', 'the leader epoch', leaderEpoch, Math.max(leaderEpoch, before.leaderEpoch + 1));
+  if (assignmentOf(partition) === assignmentOf(before))
+    advise(
+      'ELE-006',
+      'the epochs of an unchanged partition',
+      [leaderEpoch, partitionEpoch],
+      [before.leaderEpoch, before.partitionEpoch],
+    );
+}
+
+export function expectChange(checks: Checks, change: Change): void {
+  const { settings, before, after, isr, lastLeader } = change;
+  const { partition } = after;
+  const isReady = before.addingReplicas.every((id) => isr.includes(id) || partition.isr.includes(id));
+  const target = before.replicas.filter((id) => !before.removingReplicas.includes(id));
+  const hasEnded = isReady && partition.replicas.length === target.length;
+  checks.check('RAS-003', 'the replicas', partition.replicas, hasEnded ? target : before.replicas);
+  expectLeader(checks, change);
+  expectEpochs(checks, change);
+  const { length } = partition.isr;
+  if (!settings.keepsEligibleLeaders) {
+    checks.advise('ELE-004', 'the size of the ISR', length, Math.max(1, length));
+    return;
+  }
+  checks.advise(
+    'ELE-029',
+    'the eligible leader replicas',
+    ascending(partition.eligibleLeaderReplicas),
+    eligibleAfter(change),
+  );
+  if (partition.leader < 0)
+    checks.advise('ELE-029', 'the last known leader', partition.lastKnownElr, [lastLeader]);
+}

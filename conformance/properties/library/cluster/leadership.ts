@@ -1,0 +1,323 @@
+/**
+ * One broker as the leader in one epoch. `leader.replicate` keeps no state, so each event is sent with all earlier ones.
+ *
+ * Shape   the model notes what the leader has been told, which limits its answers. A library without the operation answers at these limits.
+ * Units   milliseconds since the epoch began.
+ */
+import * as code from '../../../../spec/protocol/generated/error-codes.ts';
+import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
+import { ascending, expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import type { Metadata } from './elections.ts';
+import { divergenceOf, epochsOf, type ReplicaLog } from './replica-log.ts';
+
+type Args = LibraryArgs<'leader.replicate'>;
+export type LeaderEvent = Args['input'][number];
+type Fetch = Extract<LeaderEvent, { event: 'fetch' }>;
+export type Outcome = LibraryOk<'leader.replicate'>['response'][number];
+
+export const lagMs = 10_000;
+
+interface Follower {
+  /** −1 before its first Fetch. */
+  offset: number;
+  brokerEpoch: string;
+  /** The last time at which the leader knows it to have been caught up, and the last at which it may have been. */
+  surelyMs: number;
+  possiblyMs: number;
+  lastFetch?: { readonly atMs: number; readonly endOffset: number };
+}
+
+/** What an event demands of the leader. */
+interface Demands {
+  readonly refusals?: readonly Refusal[];
+  readonly divergingEpoch?: Outcome['divergingEpoch'];
+  /** The follower whose position the leader has to note. */
+  readonly fetcher?: number;
+  /** It is in the ISR, and has more records than before. */
+  readonly hasMoved?: boolean;
+}
+
+export class Leadership {
+  readonly config: Args['config'];
+  readonly followers: ReadonlyMap<number, Follower>;
+  isr: readonly number[];
+  partitionEpoch: number;
+  /** The ISR that waits for an answer. */
+  proposal: readonly number[] | undefined;
+  /** The proposed replicas that the controller has not refused. They stay after an error that leaves this open. */
+  #joining: readonly number[] = [];
+  #hasLostTrack = false;
+  readonly #stage: LibraryStage;
+  readonly #log: ReplicaLog;
+  readonly #start: Args['state'];
+  readonly #events: LeaderEvent[] = [];
+  #nowMs = 0;
+
+  constructor(
+    stage: LibraryStage,
+    log: ReplicaLog,
+    { brokers, partition }: Metadata,
+    minInsyncReplicas: number,
+  ) {
+    const { leader: brokerId, leaderEpoch, replicas, isr } = partition;
+    this.#stage = stage;
+    this.#log = log;
+    this.config = {
+      brokerId,
+      leaderEpoch,
+      epochs: epochsOf(log),
+      replicas,
+      minInsyncReplicas,
+      replicaLagTimeMaxMs: lagMs,
+      brokers,
+    };
+    this.#start = { isr, logEndOffset: String(log.epochs.length), highWatermark: String(log.highWatermark) };
+    this.isr = isr;
+    this.partitionEpoch = partition.partitionEpoch;
+    const unknown = (id: number): Follower => ({
+      offset: -1,
+      brokerEpoch: '-1',
+      surelyMs: isr.includes(id) ? 0 : -Infinity,
+      possiblyMs: 0,
+    });
+    this.followers = new Map(replicas.filter((id) => id !== brokerId).map((id) => [id, unknown(id)]));
+  }
+
+  /** Whether the metadata has nothing new for this leader. */
+  knows({ brokers, partition }: Metadata): boolean {
+    const known = [this.config.brokers, this.config.replicas, this.config.leaderEpoch, this.partitionEpoch];
+    return (
+      !this.#hasLostTrack &&
+      JSON.stringify(known) ===
+        JSON.stringify([brokers, partition.replicas, partition.leaderEpoch, partition.partitionEpoch])
+    );
+  }
+
+  async play(event: LeaderEvent): Promise<Outcome> {
+    const { ask, check } = this.#stage;
+    this.#events.push(event);
+    const demands = this.#note(event);
+    const answer = await ask('leader.replicate', {
+      config: this.config,
+      state: this.#start,
+      input: [...this.#events],
+    });
+    if (answer) check('REP-009', 'the number of outcomes', answer.response.length, this.#events.length);
+    const outcome = answer?.response.at(-1) ?? this.#byRule(event, demands);
+    if (answer) this.#expectResponse(event, demands, outcome);
+    if (answer) this.#expectProposal(event, demands, outcome);
+    if (outcome.proposedIsr) {
+      this.proposal = ascending(outcome.proposedIsr);
+      this.#joining = [...this.#joining, ...outcome.proposedIsr];
+    }
+    if (answer) {
+      this.#expectHighWatermark(event, demands, Number(outcome.highWatermark));
+      check('ISR-006', 'the ISR of the leader', ascending(answer.state.isr), ascending(this.isr));
+      check('ISR-021', 'the log end offset of the leader', answer.state.logEndOffset, String(this.#end));
+    }
+    this.#log.highWatermark = Number(outcome.highWatermark);
+    return outcome;
+  }
+
+  get #end(): number {
+    return this.#log.epochs.length;
+  }
+
+  #note(event: LeaderEvent): Demands {
+    if (event.event === 'wait') this.#nowMs += event.ms;
+    for (const follower of this.followers.values())
+      if (
+        follower.offset === this.#end ||
+        (follower.offset < 0 && this.#start.logEndOffset === String(this.#end))
+      )
+        follower.possiblyMs = this.#nowMs;
+    if (event.event === 'fetch') return this.#noteFetch(event);
+    if (event.event === 'answer') {
+      if (event.errorCode === 0) this.isr = this.proposal!;
+      if (event.errorCode !== 0 && event.errorCode !== code.INELIGIBLE_REPLICA) this.#hasLostTrack = true;
+      if (!this.#hasLostTrack) this.#joining = [];
+      this.proposal = undefined;
+    }
+    if (event.event !== 'append') return {};
+    const isRefused = event.acks === -1 && this.isr.length < this.config.minInsyncReplicas;
+    if (!isRefused) this.#log.epochs.push(this.config.leaderEpoch);
+    return { refusals: [['ISR-021', code.NOT_ENOUGH_REPLICAS, isRefused]] };
+  }
+
+  #noteFetch({ replicaId, replicaEpoch, currentLeaderEpoch, fetchOffset, lastFetchedEpoch }: Fetch): Demands {
+    const { leaderEpoch, brokers } = this.config;
+    const offset = Number(fetchOffset);
+    const refusals: Refusal[] = [
+      ['FET-010', code.FENCED_LEADER_EPOCH, currentLeaderEpoch < leaderEpoch],
+      ['FET-010', code.UNKNOWN_LEADER_EPOCH, currentLeaderEpoch > leaderEpoch],
+      [
+        'FEN-001',
+        code.NOT_LEADER_OR_FOLLOWER,
+        Number(replicaEpoch) < Number(brokers.find(({ id }) => id === replicaId)?.epoch),
+      ],
+    ];
+    const divergingEpoch =
+      currentLeaderEpoch === leaderEpoch ? divergenceOf(this.#log, lastFetchedEpoch, offset) : null;
+    if (divergingEpoch || firstError(refusals) !== 0) return { refusals, divergingEpoch };
+    const follower = this.followers.get(replicaId)!;
+    const { lastFetch } = follower;
+    const hasMoved = offset > follower.offset && this.isr.includes(replicaId);
+    const caughtUpMs =
+      offset >= this.#end
+        ? this.#nowMs
+        : lastFetch && offset >= lastFetch.endOffset
+          ? lastFetch.atMs
+          : -Infinity;
+    Object.assign(follower, {
+      offset,
+      brokerEpoch: replicaEpoch,
+      surelyMs: Math.max(follower.surelyMs, caughtUpMs),
+      possiblyMs: Math.max(follower.possiblyMs, caughtUpMs),
+      lastFetch: { atMs: this.#nowMs, endOffset: this.#end },
+    });
+    return { fetcher: replicaId, hasMoved };
+  }
+
+  #isEligible(id: number): boolean {
+    const broker = this.config.brokers.find((each) => each.id === id);
+    return broker?.state === 'UNFENCED' && broker.epoch === this.followers.get(id)?.brokerEpoch;
+  }
+
+  #hasCaughtUp(id: number, highWatermark: number): boolean {
+    return (
+      (this.followers.get(id)?.offset ?? -1) >= Math.max(highWatermark, Number(this.#start.logEndOffset))
+    );
+  }
+
+  #mayLeave(id: number): boolean {
+    const follower = this.followers.get(id);
+    return follower !== undefined && follower.offset < this.#end && this.#nowMs - follower.surelyMs > lagMs;
+  }
+
+  get #mayPropose(): boolean {
+    return this.proposal === undefined && !this.#hasLostTrack;
+  }
+
+  /** The follower that this event obliges the leader to propose. */
+  #mustJoin({ fetcher }: Demands, highWatermark: number): number[] {
+    const isReady = (id: number): boolean =>
+      !this.isr.includes(id) && this.#isEligible(id) && this.#hasCaughtUp(id, highWatermark);
+    return fetcher !== undefined && this.#mayPropose && isReady(fetcher) ? [fetcher] : [];
+  }
+
+  #lowestEnd(ids: readonly number[]): number {
+    if (this.isr.length < this.config.minInsyncReplicas) return -1;
+    return Math.min(...ids.map((id) => this.followers.get(id)?.offset ?? this.#end));
+  }
+
+  #byRule(event: LeaderEvent, demands: Demands): Outcome {
+    const { highWatermark } = this.#log;
+    const errorCode = firstError(demands.refusals ?? []);
+    const staying = this.isr.filter(
+      (id) => event.event !== 'wait' || !this.#mayPropose || !this.#mayLeave(id),
+    );
+    const isr = [...staying, ...this.#mustJoin(demands, highWatermark)];
+    return {
+      errorCode,
+      divergingEpoch: errorCode === 0 ? (demands.divergingEpoch ?? null) : null,
+      proposedIsr: isr.length === this.isr.length ? null : isr,
+      highWatermark: String(
+        Math.max(highWatermark, this.#lowestEnd([...this.isr, ...this.#joining, ...isr])),
+      ),
+    };
+  }
+
+  #expectResponse(
+    event: LeaderEvent,
+    { refusals = [], divergingEpoch = null }: Demands,
+    outcome: Outcome,
+  ): void {
+    if (event.event !== 'fetch' && event.event !== 'append') return;
+    const { check } = this.#stage;
+    const what = event.event === 'fetch' ? `a Fetch of broker ${event.replicaId}` : 'an append';
+    // A diverging Fetch is not noted, so its broker epoch need not be checked.
+    const isDiverging = divergingEpoch !== null && outcome.errorCode === 0;
+    if (!isDiverging && expectRefusal(this.#stage, what, outcome.errorCode, refusals)) return;
+    check(
+      event.event === 'fetch' ? 'REP-009' : 'ISR-021',
+      `the error code of ${what}`,
+      outcome.errorCode,
+      0,
+      'error',
+    );
+    if (event.event === 'fetch')
+      check('REP-010', `the diverging epoch for ${what}`, outcome.divergingEpoch, divergingEpoch);
+  }
+
+  #expectProposal(event: LeaderEvent, demands: Demands, { proposedIsr, highWatermark }: Outcome): void {
+    const { check } = this.#stage;
+    if (proposedIsr && this.proposal)
+      check(
+        'ISR-006',
+        'the proposed ISR, while another proposal is open,',
+        ascending(proposedIsr),
+        this.proposal,
+      );
+    // A proposal whose fate is unknown may be sent again.
+    if (proposedIsr && (this.proposal || event.event === 'answer')) return;
+    const isr = proposedIsr ?? this.isr;
+    const added = isr.filter((id) => !this.isr.includes(id));
+    const removed = this.isr.filter((id) => !isr.includes(id));
+    check(
+      'ISR-007',
+      'the proposed replicas on fenced, stopping or restarted brokers',
+      added.filter((id) => !this.#isEligible(id)),
+      [],
+    );
+    check(
+      'ISR-003',
+      'the proposed replicas that are behind',
+      added.filter((id) => !this.#hasCaughtUp(id, this.#log.highWatermark)),
+      [],
+    );
+    check(
+      'ISR-003',
+      'the replicas that have caught up and are not proposed',
+      this.#mustJoin(demands, Number(highWatermark)).filter((id) => !added.includes(id)),
+      [],
+    );
+    check(
+      'ISR-001',
+      'the removed replicas that do not lag',
+      removed.filter((id) => !this.#mayLeave(id)),
+      [],
+    );
+    if (event.event !== 'wait' || !this.#mayPropose) return;
+    const overdue = isr.filter(
+      (id) => this.#nowMs - (this.followers.get(id)?.possiblyMs ?? this.#nowMs) > 1.5 * lagMs,
+    );
+    check('ISR-001', 'the lagging replicas that are not removed', overdue, []);
+  }
+
+  #expectHighWatermark(event: LeaderEvent, { hasMoved }: Demands, highWatermark: number): void {
+    const { check } = this.#stage;
+    const before = this.#log.highWatermark;
+    const what = `the high watermark of broker ${this.config.brokerId}`;
+    const counted = [...this.isr, ...this.#joining];
+    check('FET-009', what, highWatermark, Math.max(highWatermark, before));
+    const most = Math.max(before, this.#lowestEnd(counted));
+    check(
+      this.isr.length < this.config.minInsyncReplicas ? 'ISR-005' : 'ISR-004',
+      what,
+      highWatermark,
+      Math.min(highWatermark, most),
+    );
+    const isAccepted = event.event === 'answer' && event.errorCode === 0;
+    if (!isAccepted && !hasMoved) return;
+    // A leader may also wait for a follower outside the ISR that does not lag.
+    const near = [...this.followers]
+      .filter(([, { offset, possiblyMs }]) => offset >= 0 && this.#nowMs - possiblyMs <= lagMs)
+      .map(([id]) => id);
+    this.#stage.advise(
+      isAccepted ? 'ISR-027' : 'REP-009',
+      what,
+      highWatermark,
+      Math.max(highWatermark, this.#lowestEnd([...counted, ...near])),
+    );
+  }
+}

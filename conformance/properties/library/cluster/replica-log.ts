@@ -1,0 +1,70 @@
+/** The log of a replica in the played cluster, and what a follower does with a Fetch response. Epoch and offset identify a record. */
+import type { LibraryArgs } from '../../../driver/library/operations.ts';
+import { among, type LibraryStage } from '../library-model.ts';
+
+type Args = LibraryArgs<'follower.applyFetch'>;
+
+export interface ReplicaLog {
+  /** The leader epoch of each record. */
+  epochs: number[];
+  highWatermark: number;
+}
+
+export const epochsOf = ({ epochs }: ReplicaLog): Args['config']['epochs'] =>
+  [...new Set(epochs)].map((leaderEpoch) => ({
+    leaderEpoch,
+    startOffset: String(epochs.indexOf(leaderEpoch)),
+  }));
+
+/** Where the records of this epoch and the earlier ones end. */
+const endOfEpoch = ({ epochs }: ReplicaLog, epoch: number): number =>
+  epochs.findLastIndex((each) => each <= epoch) + 1;
+
+/** The diverging epoch with which the leader of this log answers a Fetch, or null. */
+export function divergenceOf(
+  log: ReplicaLog,
+  lastFetchedEpoch: number,
+  fetchOffset: number,
+): Args['input']['divergingEpoch'] {
+  const endOffset = endOfEpoch(log, lastFetchedEpoch);
+  const leaderEpoch = log.epochs[endOffset - 1] ?? lastFetchedEpoch;
+  return leaderEpoch < lastFetchedEpoch || endOffset < fetchOffset
+    ? { leaderEpoch, endOffset: String(endOffset) }
+    : null;
+}
+
+/** Truncates the log and moves its high watermark, as the library says or else by the rule. The records are already appended. */
+export async function applyFetch(
+  { ask, check }: LibraryStage,
+  log: ReplicaLog,
+  follower: Omit<Args['config'], 'epochs'>,
+  input: Args['input'],
+): Promise<void> {
+  const { divergingEpoch } = input;
+  const hasEpoch = divergingEpoch === null || log.epochs.includes(divergingEpoch.leaderEpoch);
+  const ownEnd = divergingEpoch ? endOfEpoch(log, divergingEpoch.leaderEpoch) : log.epochs.length;
+  const end = divergingEpoch && hasEpoch ? Math.min(ownEnd, Number(divergingEpoch.endOffset)) : ownEnd;
+  const own = Math.min(log.highWatermark, end);
+  const adopted = divergingEpoch ? own : Math.min(Number(input.highWatermark), end);
+  const state = { logEndOffset: String(log.epochs.length), highWatermark: String(log.highWatermark) };
+  const answer = await ask('follower.applyFetch', {
+    config: { ...follower, epochs: epochsOf(log) },
+    state,
+    input,
+  });
+  log.epochs = log.epochs.slice(0, end);
+  log.highWatermark = answer ? Number(answer.state.highWatermark) : adopted;
+  if (answer === undefined) return;
+  const of = `of broker ${follower.brokerId}`;
+  check(hasEpoch ? 'REP-001' : 'REP-014', `the log end offset ${of}`, answer.state.logEndOffset, String(end));
+  // A new leader may know a lower high watermark. After a truncation the invariants of the cluster limit it.
+  const allowed = divergingEpoch ? [Math.min(log.highWatermark, end)] : [adopted, Math.max(adopted, own)];
+  check('REP-012', `the high watermark ${of}`, log.highWatermark, among(log.highWatermark, allowed));
+  const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = answer.response;
+  check(
+    'REP-011',
+    `the leader epoch, offset and last epoch in the next Fetch ${of}`,
+    [currentLeaderEpoch, fetchOffset, lastFetchedEpoch],
+    [follower.leaderEpoch, String(end), log.epochs.at(-1) ?? lastFetchedEpoch],
+  );
+}

@@ -1,0 +1,174 @@
+/** Indexes grow and are searched at, and one beside, their entries. Those of a drawn segment are built from its batches. */
+import { inspectDirectory } from '../../inspect/check-directory.ts';
+import { offsetEntries, timeEntries } from '../../inspect/index-entries.ts';
+import { memoryTree } from '../../inspect/source.ts';
+import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
+import { toBase64 } from '../../wire/bytes.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { stepKind } from '../scenarios/model.ts';
+import { bytesOf, DrawnLog, rolling, type Segment, waiting, writing } from './drawn-log.ts';
+import { type LibraryModel, nothingMore, nth } from './library-model.ts';
+
+interface Entry {
+  readonly offset: number;
+  readonly position: number;
+  readonly timestamp: number;
+}
+
+class IndexedLog extends DrawnLog {
+  /** The start of the segment, and then the entries of both indexes. */
+  entries: Entry[] = [{ offset: 0, position: 0, timestamp: this.nowMs }];
+}
+
+const restart = stepKind(
+  3,
+  { baseOffset: oneOf(0, 100, 2 ** 31 - 2, 2 ** 40) },
+  async (log: IndexedLog, { baseOffset }) => {
+    log.entries = [{ offset: baseOffset, position: 0, timestamp: log.nowMs }];
+  },
+);
+
+const add = stepKind(
+  12,
+  { count: oneOf(1, 1, 1, 2, 5, 600), gap: oneOf(1, 2, 1_000) },
+  async ({ entries }: IndexedLog, { count, gap }) => {
+    for (let left = count; left > 0 && entries.length < 1_500; left--) {
+      const { offset, position, timestamp } = entries.at(-1)!;
+      entries.push({ offset: offset + gap, position: position + 4_097, timestamp: timestamp + gap });
+    }
+  },
+);
+
+const lookUp = stepKind(
+  24,
+  {
+    entry: between(0, 1_500),
+    fromEnd: oneOf(false, true),
+    isNearEdge: oneOf(true, false),
+    beside: oneOf(0, -1, 1, 2 ** 32),
+  },
+  async ({ stage, entries: all }: IndexedLog, { entry, fromEnd, isNearEdge, beside }) => {
+    const [start, ...entries] = all;
+    const baseOffset = String(start!.offset);
+    const near = nth(fromEnd ? all.toReversed() : all, isNearEdge ? entry % 2 : entry)!;
+    const offset = Math.max(0, near.offset + beside);
+    const byOffset = await stage.ask('offsetIndex.lookup', {
+      baseOffset,
+      entries: entries.map((each) => ({ offset: String(each.offset), position: each.position })),
+      offset: String(offset),
+    });
+    const below = entries.findLast((each) => each.offset <= offset) ?? start!;
+    if (byOffset)
+      stage.check('IDX-006', `the entry for offset ${offset}`, byOffset, {
+        offset: String(below.offset),
+        position: below.position,
+      });
+    const timestamp = near.timestamp + beside;
+    const byTime = await stage.ask('timeIndex.lookup', {
+      baseOffset,
+      entries: entries.map((each) => ({ timestamp: String(each.timestamp), offset: String(each.offset) })),
+      timestamp: String(timestamp),
+    });
+    const before = entries.findLast((each) => each.timestamp <= timestamp) ?? { ...start!, timestamp: -1 };
+    if (byTime)
+      stage.check('IDX-006', `the entry for time ${timestamp}`, byTime, {
+        timestamp: String(before.timestamp),
+        offset: String(before.offset),
+      });
+  },
+);
+
+/** What the inspector finds wrong with the indexes of a closed segment, by requirement. */
+export function indexFaults(
+  baseOffset: string,
+  log: Uint8Array,
+  index: Uint8Array,
+  timeIndex: Uint8Array,
+): (requirement: string) => string[] {
+  const name = baseOffset.padStart(20, '0');
+  const files = new Map([
+    [`${name}.log`, log],
+    [`${name}.index`, index],
+    [`${name}.timeindex`, timeIndex],
+  ]);
+  const { findings } = inspectDirectory(memoryTree(files), { name: 't-0', stop: 'clean' });
+  return (requirement) =>
+    findings
+      .filter((each) => each.requirement === requirement && each.severity !== 'note')
+      .map(({ message }) => message);
+}
+
+/** The entries that Apache Kafka adds. */
+function entriesOfApache(
+  { baseOffset, batches }: Segment,
+  intervalBytes: number,
+): { positions: number[]; times: string[] } {
+  const positions: number[] = [];
+  const times = new Set<string>();
+  let newest: ParsedBatch = batches[0]!;
+  let position = 0;
+  const addTime = (): void =>
+    void times.add(`${newest.maxTimestamp} at ${Number(lastOffset(newest)) - baseOffset}`);
+  for (const batch of batches) {
+    if (batch.maxTimestamp > newest.maxTimestamp) newest = batch;
+    if (position - (positions.at(-1) ?? 0) > intervalBytes) {
+      positions.push(position);
+      addTime();
+    }
+    position += batch.bytes.length;
+  }
+  addTime();
+  return { positions, times: [...times] };
+}
+
+const build = stepKind(
+  8,
+  { batchesInInterval: between(0, 3), beside: oneOf(0, -1) },
+  async ({ stage, segments }: IndexedLog, step) => {
+    const segment = segments.findLast(({ batches }) => batches.length > 0);
+    if (segment === undefined) return;
+    const [baseOffset, log] = [String(segment.baseOffset), bytesOf(segment)];
+    const indexIntervalBytes = Math.max(
+      0,
+      bytesOf({ ...segment, batches: segment.batches.slice(0, step.batchesInInterval) }).length + step.beside,
+    );
+    const built = await stage.ask('index.build', { baseOffset, log: toBase64(log), indexIntervalBytes });
+    if (built === undefined) return;
+    const [index, timeIndex] = [
+      Buffer.from(built.offsetIndex, 'base64'),
+      Buffer.from(built.timeIndex, 'base64'),
+    ];
+    const faults = indexFaults(baseOffset, log, index, timeIndex);
+    stage.check('IDX-001', 'what is wrong with the offset index', faults('IDX-001'), []);
+    stage.check('IDX-003', 'what is wrong with the time index', faults('IDX-003'), []);
+    const positions = offsetEntries(index).map(({ position }) => position);
+    const tooNear = positions.filter((each, at) => at > 0 && each - positions[at - 1]! <= indexIntervalBytes);
+    stage.advise('IDX-002', 'the positions that are too near to the one before', tooNear, []);
+    const times = timeEntries(timeIndex).map(({ timestamp, relative }) => `${timestamp} at ${relative}`);
+    stage.advise(
+      'IDX-007',
+      'the entries',
+      { positions, times },
+      entriesOfApache(segment, indexIntervalBytes),
+    );
+  },
+);
+
+export const indexes: LibraryModel<IndexedLog> = {
+  name: 'indexes',
+  why: 'A read begins at the entry that an index returns, so an entry that is too high hides records.',
+  checks: ['IDX-006', 'IDX-001', 'IDX-002', 'IDX-003', 'IDX-007'],
+  operations: [],
+  anyOperations: ['offsetIndex.lookup', 'timeIndex.lookup', 'index.build'],
+  steps: {
+    'new-index': restart,
+    add,
+    'look-up': lookUp,
+    write: writing(24, oneOf(0)),
+    roll: rolling(2),
+    wait: waiting(8),
+    build,
+  },
+  begin: async (stage) => new IndexedLog(stage),
+  end: nothingMore,
+};

@@ -1,0 +1,165 @@
+/** Controllers in ZooKeeper mode succeed each other, and their LeaderAndIsr requests reach restarting brokers late, twice or never. */
+import * as code from '../../../spec/protocol/generated/error-codes.ts';
+import type { LibraryArgs } from '../../driver/library/operations.ts';
+import { between, listOf, oneOf } from '../scenarios/fields.ts';
+import { stepKind } from '../scenarios/model.ts';
+import { expectRefusal, type LibraryModel, type LibraryStage, nth } from './library-model.ts';
+import { delivering, type Fate, Network, riskyFate } from './network.ts';
+
+type Args = LibraryArgs<'broker.leaderAndIsr'>;
+type Assigned = Args['input']['partitions'][number];
+
+interface Broker {
+  readonly id: number;
+  epoch: number;
+  state: Args['state'];
+}
+
+interface State {
+  readonly stage: LibraryStage;
+  readonly network: Network;
+  readonly brokers: readonly Broker[];
+  readonly partitions: Assigned[];
+  controllerEpoch: number;
+}
+
+const ids = [1, 2, 3];
+const [topicId, otherTopicId] = ['topicAAAAAAAAAAAAAAAAA', 'otherAAAAAAAAAAAAAAAAA'];
+const first = { partition: 0, leader: 1, leaderEpoch: 1 };
+
+const inOrder = (state: Args['state']): Args['state'] => ({
+  ...state,
+  partitions: state.partitions.toSorted((a, b) => a.partition - b.partition),
+});
+
+async function receive({ stage }: State, broker: Broker, input: Args['input']): Promise<void> {
+  const before = broker.state;
+  const config = { brokerId: broker.id, brokerEpoch: String(broker.epoch) };
+  const answer = await stage.call('broker.leaderAndIsr', { config, state: before, input });
+  const { response } = answer;
+  const state = inOrder(answer.state);
+  const what = `LeaderAndIsr at broker ${broker.id}`;
+  const isForEarlierProcess = Number(input.brokerEpoch) < broker.epoch;
+  const refused = expectRefusal(stage, what, response.errorCode, [
+    ['CTL-010', code.STALE_BROKER_EPOCH, isForEarlierProcess],
+    [
+      'CTL-011',
+      code.STALE_CONTROLLER_EPOCH,
+      !isForEarlierProcess && input.controllerEpoch < before.controllerEpoch,
+    ],
+  ]);
+  if (refused) return stage.check(refused, `the state after a stale ${what}`, state, before);
+  stage.check('CTL-016', `the error code of ${what}`, response.errorCode, 0, 'error');
+  stage.check('CTL-011', `the controller epoch after ${what}`, state.controllerEpoch, input.controllerEpoch);
+  const numbers = (all: readonly { partition: number }[]): number[] =>
+    all.map(({ partition }) => partition).sort();
+  stage.check(
+    'CTL-016',
+    `the partitions in the response to ${what}`,
+    numbers(response.partitions),
+    numbers(input.partitions),
+  );
+  for (const { partition } of [...before.partitions, ...input.partitions]) {
+    const find = <Item extends { partition: number }>(all: readonly Item[]): Item | undefined =>
+      all.find((each) => each.partition === partition);
+    const [known, wanted, now] = [
+      find(before.partitions),
+      find(input.partitions),
+      find(state.partitions) ?? 'none',
+    ];
+    const where = `partition ${partition} in ${what}`;
+    const rejected =
+      wanted &&
+      expectRefusal(stage, where, find(response.partitions)!.errorCode, [
+        ['CTL-013', code.INCONSISTENT_TOPIC_ID, input.topicId !== topicId],
+        [
+          'CTL-012',
+          code.STALE_CONTROLLER_EPOCH,
+          input.topicId === topicId && wanted.leaderEpoch <= (known?.leaderEpoch ?? -1),
+        ],
+        ['CTL-014', code.UNKNOWN_TOPIC_OR_PARTITION, !wanted.replicas.includes(broker.id)],
+      ]);
+    if (wanted && !rejected) {
+      stage.check('CTL-015', `the error code of ${where}`, find(response.partitions)!.errorCode, 0, 'error');
+      stage.check('CTL-015', `the state of ${where}`, now, {
+        partition,
+        leader: wanted.leader,
+        leaderEpoch: wanted.leaderEpoch,
+      });
+    } else if (rejected !== 'CTL-014')
+      stage.check(rejected ?? 'CTL-016', `the state of ${where}`, now, known ?? 'none');
+  }
+  broker.state = state;
+}
+
+async function broadcast(
+  state: State,
+  partitions: readonly Assigned[],
+  fates: readonly Fate[],
+  id = topicId,
+): Promise<void> {
+  for (const [at, broker] of state.brokers.entries()) {
+    const input = {
+      controllerEpoch: state.controllerEpoch,
+      brokerEpoch: String(broker.epoch),
+      topicId: id,
+      partitions,
+    };
+    await state.network.send(fates[at]!, async () => await receive(state, broker, input));
+  }
+}
+
+const requests = listOf(riskyFate, ids.length, ids.length);
+
+const elect = stepKind(
+  10,
+  { partition: between(0, 2), leader: between(0, 2), requests },
+  async (state: State, step) => {
+    const old = state.partitions[step.partition]!;
+    state.partitions[step.partition] = {
+      ...old,
+      leader: nth(old.replicas, step.leader)!,
+      leaderEpoch: old.leaderEpoch + 1,
+    };
+    await broadcast(state, [state.partitions[step.partition]!], step.requests);
+  },
+);
+
+/** A new controller sends the state of all partitions. */
+const failOver = stepKind(3, { requests }, async (state: State, step) => {
+  state.controllerEpoch += 1;
+  await broadcast(state, [...state.partitions], step.requests);
+});
+
+const restart = stepKind(2, { broker: oneOf(...ids) }, async ({ brokers }: State, { broker }) => {
+  brokers[broker - 1]!.epoch += 1;
+});
+
+/** A request about a topic of the same name, which the brokers have not deleted. */
+const otherTopic = stepKind(
+  1,
+  { leaderEpoch: oneOf(0, 99), requests },
+  async (state: State, { leaderEpoch, requests: fates }) =>
+    await broadcast(state, [{ ...first, leaderEpoch, replicas: ids }], fates, otherTopicId),
+);
+
+export const leaderAndIsr: LibraryModel<State> = {
+  name: 'leader-and-isr',
+  why: 'A LeaderAndIsr with a stale broker, controller or leader epoch changes nothing, in whatever order the requests arrive.',
+  checks: ['CTL-015', 'CTL-010', 'CTL-011', 'CTL-012', 'CTL-013', 'CTL-014', 'CTL-016'],
+  until: '4.0',
+  operations: ['broker.leaderAndIsr'],
+  steps: { elect, 'fail-over': failOver, restart, 'other-topic': otherTopic, deliver: delivering(12) },
+  begin: async (stage) => ({
+    stage,
+    network: new Network(),
+    brokers: ids.map((id) => ({
+      id,
+      epoch: 10,
+      state: { controllerEpoch: 1, topicId, partitions: [first] },
+    })),
+    partitions: [ids, ids, [1, 2]].map((replicas, partition) => ({ ...first, partition, replicas })),
+    controllerEpoch: 1,
+  }),
+  end: async ({ network }) => await network.deliverAll(),
+};

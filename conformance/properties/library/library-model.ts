@@ -1,0 +1,67 @@
+/** A model of a mechanism that is tested without a broker: its steps perform operations on a library. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext, CaseFacts } from '../../case.ts';
+import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../../driver/library/operations.ts';
+import type { AnyModel, Checks } from '../scenarios/model.ts';
+
+export interface LibraryStage extends Checks, Pick<CaseContext, 'enforces' | 'leaveOut'> {
+  /** The play ends if the library answers `error`, and the case is inapplicable if it answers `unsupported`. */
+  call<Name extends LibraryOperationName>(operation: Name, args: LibraryArgs<Name>): Promise<LibraryOk<Name>>;
+  /** Like `call`, but returns `undefined` if the library does not offer or support it. The result of the case says so. */
+  ask<Name extends LibraryOperationName>(
+    operation: Name,
+    args: LibraryArgs<Name>,
+  ): Promise<LibraryOk<Name> | undefined>;
+  /** The code of the error, or `undefined` if the operation succeeds. */
+  errorOf<Name extends LibraryOperationName>(
+    operation: Name,
+    args: LibraryArgs<Name>,
+  ): Promise<string | undefined>;
+  offers(operation: LibraryOperationName): boolean;
+  /** Empty at the start of each play. */
+  readonly directory: string;
+  kill(): Promise<void>;
+}
+
+export interface LibraryModel<State = unknown>
+  extends AnyModel<State>,
+    Pick<CaseFacts, 'why' | 'checks' | 'since' | 'until'> {
+  /** The library must offer all of them. */
+  readonly operations: readonly LibraryOperationName[];
+  /** The library must offer at least one of them. */
+  readonly anyOperations?: readonly LibraryOperationName[];
+  begin(stage: LibraryStage): Promise<State>;
+}
+
+/** For a model that has checked everything in its steps. */
+export const nothingMore = async (): Promise<void> => undefined;
+
+/** The expected value of a check that accepts several: the actual one if it is among them, or else the first. */
+export const among = <Value>(actual: Value, allowed: readonly Value[]): Value | undefined =>
+  allowed.includes(actual) ? actual : allowed[0];
+
+/** Counts round the list, so that a drawn number fits any list but an empty one. */
+export const nth = <Item>(items: readonly Item[], number: number): Item | undefined =>
+  items[number % items.length];
+
+export const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b);
+
+/** An error code, the requirement that demands it, and whether its condition holds. */
+export type Refusal = readonly [requirement: RequirementId, errorCode: number, applies: boolean];
+
+/** Of several errors that apply, any one is correct. Returns the requirement of the refusal, or `undefined` if none applies. */
+export function expectRefusal(
+  { check }: Checks,
+  what: string,
+  errorCode: number,
+  refusals: readonly Refusal[],
+): RequirementId | undefined {
+  const applying = refusals.filter(([, , applies]) => applies);
+  const refusal = applying.find(([, code]) => code === errorCode) ?? applying[0];
+  if (refusal) check(refusal[0], `the error code of ${what}`, errorCode, refusal[1], 'error');
+  return refusal?.[0];
+}
+
+/** The first error that applies, or 0. */
+export const firstError = (refusals: readonly Refusal[]): number =>
+  refusals.find(([, , applies]) => applies)?.[1] ?? 0;

@@ -1,0 +1,69 @@
+/** What a crash leaves at the end of a log. It applies to libraries that append complete batches to a file, as Kafka does. */
+import {
+  appendFileSync,
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+
+/** A log may change the fields before the checksum. */
+const checksumAt = 17;
+
+/** A running library may remove a file at any time, and may have allocated a large one. */
+function endsWith(path: string, tail: Uint8Array): boolean {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (size < tail.length) return false;
+  const [file, found] = [openSync(path, 'r'), Buffer.alloc(tail.length)];
+  readSync(file, found, 0, found.length, size - found.length);
+  closeSync(file);
+  return found.equals(tail);
+}
+
+/** The only file that ends with this batch, unless a later `.log` file has been begun. */
+export function fileEndingWith(directory: string, { bytes }: ParsedBatch): string | undefined {
+  const tail = bytes.subarray(checksumAt);
+  const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .sort();
+  const [path, ...others] = paths.filter((each) => endsWith(each, tail));
+  const isLast = !path?.endsWith('.log') || path === paths.findLast((each) => each.endsWith('.log'));
+  return others.length === 0 && isLast ? path : undefined;
+}
+
+interface Damage {
+  readonly requirement: RequirementId;
+  readonly losesBatch: boolean;
+  apply(path: string, batchBytes: number, amount: number): void;
+}
+
+export const damages: Readonly<Record<'cut' | 'zeros' | 'flip', Damage>> = {
+  cut: {
+    requirement: 'RCV-002',
+    losesBatch: true,
+    apply: (path, batchBytes, amount) =>
+      truncateSync(path, statSync(path).size - 1 - ((amount - 1) % (batchBytes - 1))),
+  },
+  zeros: {
+    requirement: 'RCV-006',
+    losesBatch: false,
+    apply: (path, _, amount) => appendFileSync(path, Buffer.alloc(amount)),
+  },
+  flip: {
+    requirement: 'RCV-003',
+    losesBatch: true,
+    apply(path, batchBytes, amount) {
+      const bytes = readFileSync(path);
+      const at = bytes.length - 1 - ((amount - 1) % (batchBytes - checksumAt));
+      writeFileSync(path, bytes.with(at, bytes[at]! ^ 1));
+    },
+  },
+};

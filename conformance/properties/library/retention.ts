@@ -1,0 +1,115 @@
+/** A log grows, and retention checks it with limits that lie at, or one beside, the size or age of its segments. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { LibraryArgs } from '../../driver/library/operations.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { stepKind } from '../scenarios/model.ts';
+import { bytesOf, DrawnLog, largestTimestampOf, rolling, waiting, writing } from './drawn-log.ts';
+import { type LibraryModel, nothingMore, nth } from './library-model.ts';
+
+type Args = LibraryArgs<'retention.apply'>;
+
+const bytesFrom = (segments: Args['segments'], first: number): number =>
+  segments.slice(first).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+
+/** For each rule, whether it deletes a segment once all earlier ones are gone. */
+function rulesOf(args: Args): (readonly [RequirementId, (at: number) => boolean])[] {
+  const { segments } = args;
+  const [retentionMs, retentionBytes] = [Number(args.retentionMs), Number(args.retentionBytes)];
+  const deletes = args.cleanupPolicy.includes('delete');
+  return [
+    ['RET-010', (at) => Number(segments[at + 1]?.baseOffset) <= Number(args.logStartOffset)],
+    ['RET-002', (at) => deletes && retentionBytes >= 0 && bytesFrom(segments, at + 1) >= retentionBytes],
+    [
+      'RET-001',
+      (at) =>
+        deletes &&
+        retentionMs >= 0 &&
+        Number(args.now) - Number(segments[at]!.largestTimestamp) > retentionMs,
+    ],
+  ];
+}
+
+/** The rules may be applied in any order: each demands its own segments, and together they limit the number. */
+function expectDeleted({ stage: { check } }: DrawnLog, args: Args, deleted: number): void {
+  const { segments } = args;
+  const countWhile = (goes: (at: number) => boolean): number =>
+    [...segments.keys(), segments.length].find((at) => at === segments.length || !goes(at))!;
+  const committed = countWhile(
+    (at) => Number(segments[at + 1]?.baseOffset ?? args.logEndOffset) <= Number(args.highWatermark),
+  );
+  const what = 'the number of deleted segments';
+  // Replacing an empty active segment changes nothing.
+  const filled = countWhile((at) => segments[at]!.sizeBytes > 0);
+  const gone = Math.min(deleted, filled);
+  check('RET-003', what, gone, Math.min(gone, committed), 'lost-records');
+  const rules = rulesOf(args);
+  const most = countWhile((at) => rules.some(([, goes]) => goes(at)));
+  const byLimit = args.retentionMs === '-1' ? 'RET-002' : 'RET-001';
+  check(
+    args.cleanupPolicy === 'compact' ? 'RET-011' : byLimit,
+    what,
+    gone,
+    Math.min(gone, most),
+    'lost-records',
+  );
+  for (const [requirement, goes] of rules)
+    check(requirement, what, gone, Math.max(gone, Math.min(countWhile(goes), committed, filled)));
+}
+
+/** The number of the segment at whose age or size a limit lies; −1 for no limit. */
+const limitAt = oneOf(-1, -1, 0, 0, 1, 2, 3);
+
+const apply = stepKind(
+  20,
+  {
+    policy: oneOf('delete', 'delete', 'compact,delete', 'compact'),
+    ageOf: limitAt,
+    sizeFrom: limitAt,
+    beside: oneOf(0, -1, 1),
+    uncommitted: oneOf(0, 0, 1, 5),
+    deletedRecords: between(0, 3),
+  },
+  async (log: DrawnLog, step) => {
+    const segments = log.segments.map((segment) => ({
+      baseOffset: String(segment.baseOffset),
+      sizeBytes: bytesOf(segment).length,
+      largestTimestamp: String(segment.batches.length > 0 ? largestTimestampOf(segment) : log.nowMs),
+    }));
+    const limit = (at: number, value: () => number): string =>
+      String(at < 0 ? -1 : Math.max(0, value() + step.beside));
+    const first = log.segments[0]!.baseOffset;
+    const highWatermark = Math.max(first, log.endOffset - step.uncommitted);
+    const startOffset = Math.min(first + step.deletedRecords, highWatermark);
+    const args = {
+      cleanupPolicy: step.policy,
+      retentionMs: limit(step.ageOf, () => log.nowMs - Number(nth(segments, step.ageOf)!.largestTimestamp)),
+      retentionBytes: limit(step.sizeFrom, () => bytesFrom(segments, step.sizeFrom)),
+      now: String(log.nowMs),
+      segments,
+      logStartOffset: String(startOffset),
+      highWatermark: String(highWatermark),
+      logEndOffset: String(log.endOffset),
+    };
+    const { deletedSegments, logStartOffset } = await log.stage.call('retention.apply', args);
+    expectDeleted(log, args, deletedSegments);
+    log.segments.splice(0, deletedSegments);
+    if (log.segments.length === 0) log.segments.push({ baseOffset: log.endOffset, batches: [] });
+    log.stage.check(
+      'RET-001',
+      'the log start offset',
+      logStartOffset,
+      String(Math.max(startOffset, log.segments[0]!.baseOffset)),
+      'offset',
+    );
+  },
+);
+
+export const retention: LibraryModel<DrawnLog> = {
+  name: 'retention',
+  why: 'Retention deletes the segments beyond its limits, and not one more.',
+  checks: ['RET-001', 'RET-002', 'RET-003', 'RET-010', 'RET-011'],
+  operations: ['retention.apply'],
+  steps: { write: writing(70, oneOf(0)), roll: rolling(50), wait: waiting(20), apply },
+  begin: async (stage) => new DrawnLog(stage),
+  end: nothingMore,
+};

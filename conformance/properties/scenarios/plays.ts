@@ -1,0 +1,135 @@
+/** The plays of one case, on a broker or on a library: it goes on after failures, shrinks them, and turns them into checks. */
+
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import { isAboutData } from '../../driver/consequences.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { Expect } from '../../driver/expect.ts';
+import { shrinkSteps } from './draw.ts';
+import { type AnyModel, type Step, scenarioOf, stepsText } from './model.ts';
+import { causeOf, type Failure, type Play, type Played, Violation } from './play-steps.ts';
+
+const mostNewStarts = 5;
+
+/** A model, and the subject on which it is played. */
+export interface Venue {
+  readonly context: { readonly expect: Expect } & Pick<CaseContext, 'enforces' | 'keepScenario'> &
+    Partial<Pick<CaseContext, 'atTimeLimit'>>;
+  readonly model: AnyModel;
+  readonly hasRealClock?: boolean;
+  /** Each attempt has new topics, or a new directory. */
+  play(how: Omit<Play, 'model'>): Promise<Played>;
+  /** Called before the failure is reported, which may be long after it was seen. */
+  beforeCheck?(failure: Failure): void;
+}
+
+/** What the plays have shown so far. */
+interface Plays extends Venue {
+  count: number;
+  readonly held: RequirementId[];
+  /** The shortest of each cause. */
+  readonly failures: Map<string | undefined, Failure>;
+  /** Notes a failure, unless one with its cause is known. */
+  add(failure: Failure): void;
+}
+
+async function play(plays: Plays, how: Omit<Play, 'model' | 'attempt'>): Promise<Played> {
+  const played = await plays.play({ ...how, attempt: plays.count++ });
+  if (!how.isImpatient) plays.held.push(...played.held);
+  return played;
+}
+
+export const playOnce = async (venue: Venue, steps: readonly Step[]): Promise<void> =>
+  await judged(venue, async (plays) => {
+    await play(plays, { steps, onFailure: plays.add });
+  });
+
+/** Makes the checks of all failures that the work has seen, however it ends. */
+export async function judged(venue: Venue, work: (plays: Plays) => Promise<void>): Promise<void> {
+  const failures: Plays['failures'] = new Map();
+  const add = (failure: Failure): void =>
+    void (failures.has(causeOf(failure)) || failures.set(causeOf(failure), failure));
+  const plays: Plays = { ...venue, count: 0, held: [], failures, add };
+  let isJudged = false;
+  const conclude = (): void => {
+    if (isJudged) return;
+    isJudged = true;
+    judge(plays);
+  };
+  // A case has a time limit also on a virtual clock, and a failure must not be lost to it.
+  venue.context.atTimeLimit?.(conclude);
+  await work(plays).finally(conclude);
+}
+
+export const counts = ({ context }: Plays, { error }: Failure): boolean =>
+  !(error instanceof Violation) || context.enforces(error.requirement);
+
+const hasEndedBroker = (failure: Failure): boolean => causeOf(failure) === undefined;
+
+/** A failure that ends a play leaves its state unknown. Any part of a scenario is a scenario, so the rest is played on new topics. */
+export async function playPastFailures(
+  plays: Plays,
+  steps: readonly Step[],
+  isTimeUp: () => Promise<boolean>,
+): Promise<void> {
+  let last: Played | undefined = await play(plays, { steps, isTimeUp, onFailure: plays.add });
+  const newStarts = plays.model.limits?.newStarts ?? mostNewStarts;
+  // The first failure may be the cause of a missing response in a later play, and of whatever else ends it.
+  const onFailure = (failure: Failure): void => {
+    if ((failure.error instanceof Violation && !failure.isDoubtful) || hasEndedBroker(failure))
+      plays.add(failure);
+  };
+  let isImpatient = false;
+  while (last && last.rest.length > 0 && plays.count <= newStarts && !(await isTimeUp())) {
+    isImpatient ||= last.hasTimedOut === true && plays.hasRealClock === true;
+    last = await play(plays, { steps: last.rest, isImpatient, isTimeUp, onFailure }).catch(() => undefined);
+  }
+}
+
+/** Wrong records and a crash also count if only an attempt to shrink another failure has met them. */
+export async function shrink(
+  plays: Plays,
+  first: Failure,
+  budget: number,
+  isTimeUp: () => Promise<boolean>,
+): Promise<void> {
+  const beforeStep = async (): Promise<void> => {
+    if ([...plays.failures.values()].some(hasEndedBroker) || (await isTimeUp()))
+      throw new CaseEnded({ kind: 'inconclusive', cause: 'time-limit', reason: 'shrinking has ended' });
+  };
+  const onFailure = (failure: Failure): void => {
+    const { error, isDoubtful } = failure;
+    const isSerious =
+      error instanceof Violation ? isAboutData(error.consequence) && !isDoubtful : hasEndedBroker(failure);
+    if (causeOf(failure) === causeOf(first)) plays.failures.set(causeOf(first), failure);
+    else if (isSerious) plays.add(failure);
+  };
+  const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
+    await beforeStep();
+    const { failures } = await play(plays, { steps, isImpatient: true, beforeStep, onFailure });
+    return failures.some((each) => causeOf(each) === causeOf(first));
+  };
+  // The first failure stands, whatever ends a later attempt.
+  await shrinkSteps(plays.model, first.steps, stillFails, budget).catch(() => undefined);
+}
+
+function judge(plays: Plays): void {
+  const { expect, keepScenario } = plays.context;
+  const failures = [...plays.failures.values()];
+  const ended = failures.find(hasEndedBroker) ?? failures.find(({ error }) => error instanceof CaseEnded);
+  // The runner counts an unexpected ending against the first requirement of the model that has no check.
+  for (const requirement of ended ? [] : plays.held)
+    expect(requirement, 'as the model', 'the response').equals('as the model');
+  for (const failure of failures) {
+    const { error, steps, after } = failure;
+    if (counts(plays, failure)) keepScenario(scenarioOf(plays.model, steps));
+    if (!(error instanceof Violation)) continue;
+    plays.beforeCheck?.(failure);
+    const label = `${error.message} after ${stepsText(steps)}`;
+    expect(error.named, error.actual, label, { ...error.meaning, after }).equals(error.expected);
+  }
+  if (!(ended?.error instanceof CaseEnded)) return;
+  plays.beforeCheck?.(ended);
+  const { ending } = ended.error;
+  throw new CaseEnded(ending.kind === 'unexpected' ? { ...ending, after: ended.after } : ending);
+}
