@@ -100,7 +100,7 @@ export interface CaseContext<Id = RequirementId> {
   readonly expect: CaseExpect<Id>;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
   readonly config: Readonly<Record<string, string>>;
-  /** For a drawn case on a real clock: the requirements that other cases have violated. It need not wait for them again. */
+  /** @deprecated Always empty: what a case checks does not depend on other cases. */
   readonly violated: readonly string[];
   /** The axis values of this run. */
   readonly axis: Readonly<Record<string, string | number | boolean>>;

@@ -17,10 +17,11 @@ import { ownConfig } from './config-names.ts';
 import { type Config, type LaunchOptions, type Starter, settingsOf } from './launch-options.ts';
 import { NodeProcess } from './node-process.ts';
 import type { OwnNode } from './own-node.ts';
-import { removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
+import { filesIn, removeRanges, syncFiles, unsyncedRanges } from './unsynced-data.ts';
 
 const defaultReadyTimeoutMs = 30_000;
 const defaultStopTimeoutMs = 10_000;
+const emptyDirectory = 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there';
 
 export interface Surroundings extends Pick<AdapterOptions, 'outputFile'> {
   readonly options: LaunchOptions;
@@ -109,8 +110,13 @@ export class ClusterMember {
     await this.pause();
     await this.syncFormat();
     const ranges = await unsyncedRanges(this.plan.dataDir);
-    const stopped = await this.stop('kill');
-    return { ...stopped, lost: await removeRanges(this.plan.dataDir, ranges, how) };
+    const { files, skipped } = await filesIn(this.plan.dataDir);
+    return {
+      ...(await this.stop('kill')),
+      lost: await removeRanges(this.plan.dataDir, ranges, how),
+      ...(files.length + skipped.length === 0 && { noEffect: emptyDirectory }),
+      ...(skipped.length > 0 && { skipped }),
+    };
   }
 
   async pause(): Promise<void> {
@@ -151,10 +157,7 @@ export class ClusterMember {
         'STILL_HAS_DATA',
         `node ${address.id} still has data after the wipe command, as commands.hasData says`,
       );
-    if (node.hasData === undefined)
-      return hadFiles
-        ? {}
-        : { noEffect: 'KTCK_DATA_DIR was empty. If a node keeps data elsewhere, move it there' };
+    if (node.hasData === undefined) return hadFiles ? {} : { noEffect: emptyDirectory };
     if (hadData === undefined) return { unchecked: 'add commands.hasData to the subject file' };
     return hadData ? {} : { noEffect: 'commands.hasData failed before the wipe too' };
   }

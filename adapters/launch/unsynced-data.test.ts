@@ -11,7 +11,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { rangesIn, removeRanges, syncFiles, unsyncedRanges, whyNoPowerLoss } from './unsynced-data.ts';
+import {
+  filesIn,
+  rangesIn,
+  removeRanges,
+  syncFiles,
+  unsyncedRanges,
+  whyNoPowerLoss,
+} from './unsynced-data.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ktck-power-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -41,6 +48,14 @@ onExt4('links to files outside the directory are not followed', async () => {
   linkSync(join(outside, 'b'), join(directory, 'b'));
   expect(await unsyncedRanges(directory)).toEqual([]);
   expect(await unsyncedRanges(join(directory, 'folder'))).toEqual([]);
+  expect(await filesIn(directory)).toEqual({ files: [], skipped: ['b'] });
+});
+
+test('a file with two names in the directory counts once', async () => {
+  const directory = mkdtempSync(join(root, 'node-'));
+  appendFileSync(join(directory, 'a'), block);
+  linkSync(join(directory, 'a'), join(directory, 'b'));
+  expect(await filesIn(directory)).toEqual({ files: ['a'], skipped: [] });
 });
 
 test.each([

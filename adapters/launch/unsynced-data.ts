@@ -1,10 +1,11 @@
 /**
  * Finds and removes the data that a power loss would take: the blocks that ext4 has not yet written, as `filefrag` reports them.
  *
- * Shape   only regular files with one name count, and no link is followed, so nothing outside the directory changes.
+ * Shape   a file with a name outside the directory is skipped, and no symbolic link is followed, so nothing outside the directory changes.
  * Units   bytes; ends are exclusive.
  */
 import { execFile } from 'node:child_process';
+import type { Stats } from 'node:fs';
 import { type FileHandle, lstat, mkdtemp, open, readdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
@@ -26,13 +27,25 @@ function ifMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error;
 }
 
-async function filesIn(directory: string, path = '.'): Promise<string[]> {
+async function entriesIn(directory: string, path = '.'): Promise<{ path: string; stats: Stats }[]> {
   const stats = await lstat(join(directory, path)).catch(ifMissing);
-  if (!stats?.isDirectory()) return stats?.isFile() && stats.nlink === 1 && stats.size > 0 ? [path] : [];
+  if (!stats?.isDirectory()) return stats?.isFile() && stats.size > 0 ? [{ path, stats }] : [];
   const names = (await readdir(join(directory, path)).catch(ifMissing)) ?? [];
-  // Such a name could not be told from the output of filefrag.
-  const usual = names.filter((name) => !name.includes('\n'));
-  return (await Promise.all(usual.map((name) => filesIn(directory, join(path, name))))).flat();
+  return (await Promise.all(names.map((name) => entriesIn(directory, join(path, name))))).flat();
+}
+
+/** The files with data, each by one of its names. */
+export async function filesIn(directory: string): Promise<Record<'files' | 'skipped', string[]>> {
+  const found = { files: [] as string[], skipped: [] as string[] };
+  const byInode = new Map<number, { path: string; namesOutside: number }>();
+  for (const { path, stats } of await entriesIn(directory)) {
+    const file = byInode.get(stats.ino) ?? { path, namesOutside: stats.nlink };
+    byInode.set(stats.ino, { ...file, namesOutside: file.namesOutside - 1 });
+  }
+  // A name with a line break could not be told from the output of filefrag.
+  for (const { path, namesOutside } of byInode.values())
+    found[namesOutside > 0 || path.includes('\n') ? 'skipped' : 'files'].push(path);
+  return found;
 }
 
 async function withFile(
@@ -45,13 +58,13 @@ async function withFile(
 }
 
 export async function syncFiles(directory: string): Promise<void> {
-  for (const path of await filesIn(directory))
+  for (const path of (await filesIn(directory)).files)
     await withFile(join(directory, path), 'r', (file) => file.sync());
 }
 
 /** Call it while the writers are paused and before they end: ext4 writes some files when they are closed. */
 export async function unsyncedRanges(directory: string): Promise<UnsyncedRange[]> {
-  const files = await filesIn(directory);
+  const { files } = await filesIn(directory);
   const env = { PATH: `${process.env.PATH}:/usr/sbin:/sbin`, LC_ALL: 'C' };
   const maps: string[] = [];
   while (files.length > 0) {

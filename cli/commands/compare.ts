@@ -115,7 +115,7 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       progress,
     };
     const found = (line: string): void => progress(`${named}: ${line}`);
-    const probe = needsProbe(address) ? new VersionProbe(selected, { found }) : undefined;
+    const probe = needsProbe(address) ? new VersionProbe({ found }) : undefined;
     await withSubject(
       wanted,
       async (subject, _release, machine) =>

@@ -186,7 +186,7 @@ function describeCluster(session: Session): void {
 
 async function examineBroker(subject: Subject, stated: Stated): Promise<boolean> {
   const { release } = stated.claims;
-  const probe = new VersionProbe(undefined, { began: describeCluster, found: (line) => row('wrong', line) });
+  const probe = new VersionProbe({ began: describeCluster, found: (line) => row('wrong', line) });
   const session = await startCluster(subject, { config: {}, brokers: 1, release, probe });
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
   if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))

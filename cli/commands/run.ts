@@ -296,7 +296,6 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     ...(known ? { known } : {}),
     ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
     // With a baseline or in a repetition, each single failure decides something.
-    mayHurry: !known && !earlier,
     ...rest,
     ...(playsClients(
       continued === undefined ? selection : { ...selection, ...selectionIn(continued) },

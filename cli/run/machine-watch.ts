@@ -5,18 +5,15 @@
  * Units   times are those of `performance.now()`.
  * Errors  `CommandError` 64 if the directory is full from the start.
  */
+
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Subject } from '../../conformance/driver/operations.ts';
+import { thresholds } from '../../conformance/driver/thresholds.ts';
+import { explains, type Trouble } from '../../conformance/runner/judging/machine-trouble.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { explains, type Trouble } from './machine-trouble.ts';
 
-/** With this margin a run usually stops before a write of the subject fails. */
-const [leastFreeBytes, leastFreeFiles] = [16 * 2 ** 20, 100];
 const sampleMs = 100;
-const shortestBlockMs = 2_000;
-/** A short block does not explain a long wait. */
-const leastBlockedShare = 1 / 3;
 
 /** Why a run was stopped. */
 export const diskIsFull = 'a full temporary directory (TMPDIR)';
@@ -30,8 +27,8 @@ function whyFull(): string | undefined {
   }
   const freeBytes = space.bavail * space.bsize;
   // A file system without a limit reports a total of 0.
-  const lacksBytes = space.blocks > 0 && freeBytes < leastFreeBytes;
-  const lacksFiles = space.files > 0 && space.ffree < leastFreeFiles;
+  const lacksBytes = space.blocks > 0 && freeBytes < thresholds.freeBytes;
+  const lacksFiles = space.files > 0 && space.ffree < thresholds.freeFiles;
   if (!lacksBytes && !lacksFiles) return undefined;
   const left = lacksBytes ? `${Math.round(freeBytes / 1024)} KiB` : `${space.ffree} inodes`;
   return `the temporary directory ${tmpdir()} is full (${left} left): free up space, or set TMPDIR to another disk`;
@@ -82,7 +79,7 @@ export class MachineWatch {
   sample(): void {
     const [fromMs, toMs] = [this.#sampledMs, performance.now()];
     this.#sampledMs = toMs;
-    if (this.#watched.time && toMs - fromMs >= shortestBlockMs) this.#blocks.push({ fromMs, toMs });
+    if (this.#watched.time && toMs - fromMs >= thresholds.blockedMs) this.#blocks.push({ fromMs, toMs });
     const cause = this.#watched.disk && !this.#full ? whyFull() : undefined;
     if (cause === undefined) return;
     this.#full = { fromMs, cause };
@@ -101,7 +98,8 @@ export class MachineWatch {
     const blockedMs = this.#blocks
       .map((block) => Math.min(block.toMs, toMs) - Math.max(block.fromMs, fromMs))
       .reduce((sum, overlapMs) => sum + Math.max(0, overlapMs), 0);
-    if (blockedMs < Math.max(shortestBlockMs, (toMs - fromMs) * leastBlockedShare)) return undefined;
+    if (blockedMs < Math.max(thresholds.blockedMs, (toMs - fromMs) * thresholds.blockedShareOfCase))
+      return undefined;
     const cause = `the runner itself was blocked for ${Math.round(blockedMs / 1000)} s: use a quieter machine, fewer --jobs or a higher --timeout-scale`;
     return { kind: 'blocked', cause };
   }

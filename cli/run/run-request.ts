@@ -38,8 +38,6 @@ export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions,
   readonly briefly?: boolean | ((caseId: string) => boolean);
   /** Long cases run in their short forms. */
   readonly hasShortForms?: boolean;
-  /** Waits are shortened once several cases have failed. */
-  readonly mayHurry?: boolean;
   /** Only a few quick cases: these of a broker, or as many of a library. */
   readonly few?: readonly string[];
   /** Also play the known clients on a broker, within this time. */

@@ -42,7 +42,6 @@ import { chosenCases } from './chosen-cases.ts';
 import { prepareDebugging } from './debug-flags.ts';
 import { DebuggedRun } from './debugged-run.ts';
 import { defaultJobs } from './default-jobs.ts';
-import { resultDuring } from './machine-trouble.ts';
 import { diskIsFull, requireTemporarySpace, watchingMachine } from './machine-watch.ts';
 import { outputFilesIn } from './node-outputs.ts';
 import { watchRoom } from './own-load.ts';
@@ -161,7 +160,6 @@ async function runOnBroker(
     allowCrash: request.allowCrash ?? false,
     jobs,
     ...(jobs > 1 && { hasRoom: await watchRoom() }),
-    mayHurry: request.mayHurry,
     durations,
     seed,
     timeoutScale: request.timeoutScale ?? 1,
@@ -169,10 +167,9 @@ async function runOnBroker(
     skipsRestarts: request.few !== undefined,
     existingTopics: request.topic ?? [],
     openReference: referenceFor(request.address),
-    probe: probeFor(request, cases),
+    probe: probeFor(request),
     isShard: request.shard !== undefined,
-    review: (result, startedMs) =>
-      resultDuring(request.machine.troubleBetween(startedMs, startedMs + result.durationMs), result),
+    troubleBetween: (fromMs, toMs) => request.machine.troubleBetween(fromMs, toMs),
     listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
     ...(budget ? { plan: (runnable) => passesOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,
@@ -193,13 +190,10 @@ async function runOnBroker(
   return finished;
 }
 
-function probeFor(
-  { address, selection }: RunRequest,
-  cases: readonly CaseDefinition[],
-): VersionProbe | undefined {
+function probeFor({ address, selection }: RunRequest): VersionProbe | undefined {
   return !needsProbe(address) || wantsAxis(parsePatterns(selection.skip), probingCase, {})
     ? undefined
-    : new VersionProbe(cases);
+    : new VersionProbe();
 }
 
 function listenerOf(

@@ -1,4 +1,5 @@
 /** Creates and deletes the topics of one client, and waits until they are served by the brokers that its case needs. */
+
 import { errorName } from '../../spec/protocol/errors.ts';
 import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 import type { Client, CreatedTopic, TopicOptions } from './client.ts';
@@ -11,12 +12,10 @@ import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
 import type { RetriableErrors } from './retriable-errors.ts';
 import type { Router } from './router.ts';
 import { runningNodes, type Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 import { settingsInEffect } from './topic-settings.ts';
 import { type Creation, createTopic, isOnOneNode, noTopic, zeroTopicId } from './topics.ts';
 
-export const leaderTimeoutMs = 60_000;
-/** Until a broker knows a new topic. One that a case has cut off never does. */
-const metadataTimeoutMs = 10_000;
 export const intervalMs = 50;
 /** A cluster that places replicas by chance hits one of three brokers within so many attempts, nearly always. */
 const maxPlacements = 16;
@@ -107,7 +106,7 @@ export class CaseTopics {
         const topics = await describeTopics(this.#session, await this.#connections.shared(id), names);
         return names === null ? topics.find(({ name }) => name === topic) : topics[0];
       };
-      if (!isDone(await this.#client.within(metadataTimeoutMs, read, isDone, { intervalMs })))
+      if (!isDone(await this.#client.within(thresholds.metadataMs, read, isDone, { intervalMs })))
         isEverywhere = false;
     }
     return isEverywhere;
@@ -154,7 +153,7 @@ export async function whenLed<Answer extends { readonly errorCode: number }>(
   retriableErrors: RetriableErrors,
 ): Promise<Answer> {
   const isFinal = ({ errorCode }: Answer): boolean => errorCode === NONE || !retriableErrors.has(errorCode);
-  const answer = await client.within(leaderTimeoutMs, ask, isFinal, { intervalMs });
+  const answer = await client.within(thresholds.recoveryMs, ask, isFinal, { intervalMs });
   if (answer.errorCode === NONE) return answer;
   const error = errorName(answer.errorCode) ?? answer.errorCode;
   throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });

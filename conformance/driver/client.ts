@@ -9,7 +9,6 @@
 
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Hurry } from './operations.ts';
 import type { Reply, RequestOptions } from './replies.ts';
 import type { Call } from './typed-calls.ts';
 import type { Waiter } from './waits.ts';
@@ -200,5 +199,5 @@ export interface Client extends Waiter {
   /** A `virtual` clock is simulated: waiting takes no real time. */
   readonly clock: 'virtual' | 'real';
   sleep(ms: number): Promise<void>;
-  now(): Promise<{ monotonicMs: number; wallMs: number } & Hurry>;
+  now(): Promise<{ monotonicMs: number; wallMs: number }>;
 }

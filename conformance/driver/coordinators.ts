@@ -14,13 +14,14 @@ import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
 import { coordinatorErrors } from './retriable-errors.ts';
 import { runningNodes, type Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 
 /** Sends a body to one broker; without a node to the first that runs. */
 export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 
-/** Attempts are counted, not time, so that a busy machine gets more of it. */
-const mostAttempts = 600;
 const betweenMs = 100;
+/** Attempts are counted, not time, so that a busy machine gets more of it. */
+const mostAttempts = thresholds.recoveryMs / betweenMs;
 /** Of ListGroups and ListTransactions, which a broker refuses while it loads any partition. */
 const listsKey = 'lists';
 

@@ -1,9 +1,11 @@
 /**
- * Timeouts of the runner. A timeout alone fails no case: the runner first checks whether the broker still answers.
+ * Timeouts of the runner. A missing response fails a requirement if the broker still answers other requests; otherwise the verdict is `timeout`.
  *
  * Units   milliseconds of the subject's clock. With a real clock they are multiplied by `--timeout-scale`, and four round trips are added.
  * Source  OURS: a slow machine must not fail a correct broker.
  */
+
+import { thresholds } from './thresholds.ts';
 
 /** The timeouts of one run. */
 export interface Deadlines {
@@ -19,5 +21,5 @@ export interface Deadlines {
 export function deadlinesOf(clock: 'virtual' | 'real', timeoutScale: number, roundTripMs: number): Deadlines {
   if (clock === 'virtual') return { answerMs: 60_000, probeMs: 60_000, scaled: (ms) => ms };
   const scaled = (ms: number): number => Math.ceil(ms * timeoutScale + 4 * roundTripMs);
-  return { answerMs: scaled(15_000), probeMs: scaled(10_000), scaled };
+  return { answerMs: scaled(thresholds.responseMs), probeMs: scaled(thresholds.probeMs), scaled };
 }

@@ -60,8 +60,11 @@ export const endingCauses = {
     // The runner ended the case, or another case ended the subject.
     'dismissed',
     'neighbour',
-    // It failed beside other cases, and passed alone or had no time to run again.
+    // It failed beside other cases and passed alone, or missed a deadline only once.
     'not-repeated',
+    // See `Excuse`.
+    'leader-moved',
+    'stalled',
     // Data that was acknowledged could not be read back.
     'not-read',
     // A full disk or a blocked runner explains its failure, or a connection took too long.

@@ -25,8 +25,6 @@ export interface Observation extends Omit<Meaning, 'compares'> {
   readonly isAfterFault?: boolean;
   /** Something else may have caused the outcome, so it is shown but does not count. */
   readonly excusedBy?: Excuse;
-  /** The run had already failed, and had shortened a wait of the case. */
-  readonly afterShortenedWait?: boolean;
 }
 
 /** The expected value as text, with its type if a number and a bigint would otherwise look the same. */

@@ -10,7 +10,7 @@ import { NONE, OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-c
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
-import { CaseTopics, intervalMs, leaderTimeoutMs, whenLed } from './case-topics.ts';
+import { CaseTopics, intervalMs, whenLed } from './case-topics.ts';
 import type {
   Answered,
   Client,
@@ -38,8 +38,7 @@ import type { KeyType } from './destinations.ts';
 import { CaseEnded, unexpected } from './endings.ts';
 import { isFailoverOverdue } from './leaders.ts';
 import { CaseListener } from './listener.ts';
-import type { Hurry, ListenerChoice } from './operations.ts';
-import { clockOf } from './pauses.ts';
+import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { Preconditions } from './preconditions.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
@@ -47,10 +46,11 @@ import type { Restrictions } from './restrictions.ts';
 import { leaderErrors, startingCoordinatorErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
 import { goneEnding, probe, probeAll, runningNodes, type Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 import { topicIdOf } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
-import { CaseWaits, endAfterTimeout, preparation, promised } from './waits.ts';
+import { CaseWaits, clockOf, endAfterTimeout, preparation, promised } from './waits.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
@@ -129,7 +129,9 @@ export class KafkaClient implements Client {
     if (this.#session.nodes.length === 1) return this.#connections.firstRunning;
     const read = async (): Promise<number | undefined> =>
       await this.#router.leaderOf([{ topic, partition, isId: false }]);
-    const leader = await this.within(leaderTimeoutMs, read, (found) => found !== undefined, { intervalMs });
+    const leader = await this.within(thresholds.recoveryMs, read, (found) => found !== undefined, {
+      intervalMs,
+    });
     return (
       leader ??
       (await this.#withoutFailover('GUA-013', `a leader of ${topic}-${partition}`, topic, partition))
@@ -331,7 +333,7 @@ export class KafkaClient implements Client {
     await perform(this.#session.subject, 'time.advance', { ms });
   }
 
-  async now(): Promise<{ monotonicMs: number; wallMs: number } & Hurry> {
+  async now(): Promise<{ monotonicMs: number; wallMs: number }> {
     return await perform(this.#session.subject, 'time.now', {});
   }
 

@@ -4,6 +4,7 @@
  *
  * Errors  `leaderOf` returns `undefined` if the partition has no leader, or one that is not among the nodes of the run.
  */
+
 import type { ResponseOf } from '../wire/messages.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester } from './client.ts';
@@ -12,6 +13,7 @@ import { unexpected } from './endings.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 import { poll } from './waits.ts';
 
 /** The fields of a CreateTopics request that assign every partition to these nodes, the preferred leader first. */
@@ -36,7 +38,7 @@ export async function runningLeadersOf(
     async (ms) => await perform(session.subject, 'time.advance', { ms }),
     async () => await leadersOf(session, connection, partitions),
     (found) => !found.some(isStopped),
-    { timeoutMs: 60_000 },
+    { timeoutMs: thresholds.recoveryMs },
   );
   if (!timedOut) return leaders;
   const { topic, partition } = partitions[leaders.findIndex(isStopped)]!;

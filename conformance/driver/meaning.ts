@@ -70,6 +70,10 @@ export type Excuse =
   // Something else has started a node that the case had stopped.
   | 'undone-stop'
   | 'shortened-wait'
+  // A leader or coordinator has moved without a fault or a request of the case.
+  | 'leader-moved'
+  // A node that the case has not touched has answered late, or has lost a role.
+  | 'stalled'
   // The case does not wait for replicas that it has not asked for.
   | 'early-read';
 

@@ -1,12 +1,12 @@
 /**
  * Implements `Cluster`: stops, starts and pauses nodes, cuts links, and reads and changes files.
  *
- * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, if
- *         a clean stop took so long that the process was killed, or if the node still answers or has data after a wipe.
+ * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, or
+ *         if the node still answers or has data after a wipe. A clean stop that hangs is a `timeout` if another one ends in time.
  */
 
 import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
-import { CaseEnded, OperationFailed, untestable } from './endings.ts';
+import { CaseEnded, type Ending, OperationFailed, untestable } from './endings.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { goneEnding, probe, runningNodes, type Session } from './session.ts';
 
@@ -31,13 +31,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
         reason: `node ${node} should have been killed but ended by itself`,
       });
     }
-    if (how === 'clean' && answer.bySignal) {
-      throw new CaseEnded({
-        kind: 'inconclusive',
-        cause: 'not-reached',
-        reason: `node ${node} took too long to stop cleanly and was killed`,
-      });
-    }
+    if (how === 'clean' && answer.bySignal) throw new CaseEnded(await afterHungStop(session, node));
     return answer;
   };
   const start: Cluster['start'] = async (node, config) => {
@@ -81,6 +75,21 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     failDirectory: async (node, directory) => void (await perform(subject, 'disk.fail', { node, directory })),
     mendDirectory: async (node, directory) => void (await perform(subject, 'disk.mend', { node, directory })),
   };
+}
+
+/** A node may rightly wait for others that are away, and on a slow machine no stop ends in time. So another node is stopped, or this one again. */
+async function afterHungStop(session: Session, node: number): Promise<Ending> {
+  const { subject, nodes, controllers = [], zookeeper = node, isStopped } = session;
+  const message = `node ${node} took too long to stop cleanly and was killed`;
+  const undecided: Ending = { kind: 'inconclusive', cause: 'not-reached', reason: message };
+  const others = [...nodes.map(({ id }) => id), ...controllers, zookeeper].filter((id) => id !== node);
+  if (session.mayBeCutOff?.() || others.some((id) => isStopped?.(id))) return undecided;
+  const control = nodes.find(({ id }) => id !== node)?.id ?? node;
+  await perform(subject, 'node.start', { node });
+  const { bySignal } = await perform(subject, 'node.stop', { node: control, how: 'clean' });
+  const comparison =
+    control === node ? 'after a new start it stopped in time' : `node ${control} stopped in time`;
+  return bySignal ? undecided : { kind: 'gone', how: 'timeout', message: `${message}; ${comparison}` };
 }
 
 const ineffective: readonly string[] = ['STILL_ANSWERS', 'ANSWERS_AGAIN', 'STILL_HAS_DATA'];

@@ -93,12 +93,6 @@ export interface NodeDescription {
   readonly dataDir: string;
 }
 
-/** The runner adds this to the answers of a real clock when the run has already failed. Adapters leave it out. */
-export interface Hurry {
-  /** `waitMs` limits each wait for a state. */
-  hurry?: { waitMs?: number };
-}
-
 /** A path in a log directory of a node. */
 export interface DiskPath {
   node: number;
@@ -153,11 +147,12 @@ export interface Operations {
   'cluster.stop': { args: Record<never, never>; ok: Record<never, never> };
   /**
    * `kill` is SIGKILL or its simulation. Returns when the process has ended; `bySignal` says whether a signal ended it.
-   * A kill with `powerLoss` also takes data that was not synced; `lost` may list it.
+   * A kill with `powerLoss` also takes data that was not synced; `lost` may list it. `noEffect` says why nothing could be taken, and
+   * `skipped` names the files that were left as they were.
    */
   'node.stop': {
     args: { node: number; how: 'clean' | 'kill'; powerLoss?: PowerLoss };
-    ok: { bySignal: boolean; lost?: LostRange[] };
+    ok: { bySignal: boolean; lost?: LostRange[]; noEffect?: string; skipped?: string[] };
   };
   /** Starts a stopped node on the same data and address. */
   'node.start': { args: { node: number; config?: Record<string, string> }; ok: { node: NodeAddress } };
@@ -213,8 +208,8 @@ export interface Operations {
     ok: { connection: number } | { timedOut: true };
   };
   /** Advances a virtual clock, or waits on a real one. A real clock may tell the time afterwards, by which waits notice slow reads. */
-  'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } & Hurry };
-  'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } & Hurry };
+  'time.advance': { args: { ms: number }; ok: { monotonicMs?: number } };
+  'time.now': { args: Record<never, never>; ok: { monotonicMs: number; wallMs: number } };
   /**
    * Paths are relative to one log directory of the node: the first of `log.dirs`, or the one with this index. Only on a stopped node,
    * except `disk.list` and `disk.read`. `disk.write` creates missing parent directories.

@@ -21,6 +21,7 @@ import {
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import type { Learnt, Roles } from './preconditions.ts';
 import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
+import { thresholds } from './thresholds.ts';
 import type { ExchangeObserver } from './transcript.ts';
 import type { Overdue } from './waits.ts';
 
@@ -35,6 +36,8 @@ export interface Session {
   readonly zookeeper?: number | undefined;
   /** Whether the runner itself stopped or paused this node. Only the session of a running case knows it. */
   readonly isStopped?: (node: number) => boolean;
+  /** Whether the running case has cut a link, or has made storage fail. */
+  readonly mayBeCutOff?: () => boolean;
   /** Only the session of a running case or soak has one. */
   readonly journal?: ExchangeObserver | undefined;
   /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
@@ -44,8 +47,6 @@ export interface Session {
   /** The kinds of requests in stalls.ts that this cluster has answered in earlier cases. */
   readonly answered?: readonly string[];
   readonly overdue?: Overdue;
-  /** See `CaseContext`. */
-  readonly violated?: readonly string[];
   /** Shared by the cases on this cluster. */
   readonly learnt?: Learnt;
   /** Of a case that has started again with the topic that it had created. */
@@ -179,14 +180,11 @@ export const goneEnding = ({ how, node, exit }: Gone, message: string): Ending =
 /** The account was locked, or the token endpoint is down. That is no crash of the broker. */
 const loginRefused = 'LOGIN_REFUSED';
 
-/** How often a silent subject is asked before it counts as gone: a long pause is no crash. */
-const questions = 3;
-
 /** Asks for ApiVersions on a new connection. A case fails for a missing answer only if this is answered. */
 export async function probe(session: Session, node: number): Promise<Liveness> {
   for (let asked = 1; ; asked++) {
     const found = await probeOnce(session, node);
-    if (found.alive || found.how === 'crash' || asked === questions) return found;
+    if (found.alive || found.how === 'crash' || asked === thresholds.probes) return found;
   }
 }
 
@@ -217,8 +215,8 @@ export async function outage(session: Session): Promise<string | undefined> {
   if (!session.hasServed) return undefined;
   for (const { id } of runningNodes(session)) {
     let unanswered = 0;
-    while (unanswered < questions && (await answersMetadata(session, id)) === false) unanswered++;
-    if (unanswered === questions)
+    while (unanswered < thresholds.probes && (await answersMetadata(session, id)) === false) unanswered++;
+    if (unanswered === thresholds.probes)
       return `the cluster has stopped serving: node ${id} no longer answers Metadata`;
   }
   return undefined;

@@ -5,15 +5,16 @@
  *         has stalled only if it answered this kind before: otherwise the case has found a fault of its own.
  * Units   milliseconds.
  */
+
 import type { Tree } from '../wire/tree.ts';
 import type { Ending } from './endings.ts';
 import { askOnce, runningNodes, type Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 import type { TranscriptFrame } from './transcript.ts';
 
 type Request = readonly [api: string, version: number, body: Tree];
 
-/** A broker that is only slow returns REQUEST_TIMED_OUT long before the runner gives up. */
-const [timeoutMs, patienceMs] = [5_000, 45_000];
+const timeoutMs = 5_000;
 
 /** No broker may hold these back, as it does Fetch or JoinGroup. `name` is of no existing topic or group. */
 const plainRequests: Readonly<Record<string, (name: string, version: number, session: Session) => Tree>> = {
@@ -58,7 +59,9 @@ export async function stallOf(
 export async function stallAt(session: Session, request: Request): Promise<string | undefined> {
   const { subject, deadlines } = session;
   for (const { id } of runningNodes(session)) {
-    const answer = await askOnce(subject, id, deadlines.scaled(patienceMs), request).catch(() => undefined);
+    const answer = await askOnce(subject, id, deadlines.scaled(thresholds.stoppedServingMs), request).catch(
+      () => undefined,
+    );
     if (answer === 'timeout')
       return `the cluster has stopped serving: node ${id} no longer answers ${request[0]}`;
   }

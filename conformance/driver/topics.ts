@@ -7,6 +7,7 @@
  * Errors  the case is inconclusive if the topic cannot be created, and untestable if the broker rejects its configuration.
  * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is repeated until it succeeds.
  */
+
 import { errorName, errorText } from '../../spec/protocol/errors.ts';
 import { harmless } from '../wire/harmless.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -14,10 +15,10 @@ import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
 import { CaseEnded, hasCause, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
-import { clockOf, Pauses } from './pauses.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
+import { thresholds } from './thresholds.ts';
 import { isDefault, settingsToTry } from './topic-settings.ts';
 
 /** The topic id that means "none". */
@@ -245,8 +246,7 @@ async function waitUntilLed(
     timestamp: -1n,
   }));
   let last: unknown;
-  const pauses = new Pauses(clockOf(session.subject, session.deadlines), 60_000);
-  for (let attempt = 0; attempt < 600 && !pauses.isHurried; attempt++) {
+  for (let attempt = 0; attempt < thresholds.recoveryMs / 100; attempt++) {
     const body = await connection.call('ListOffsets', version, {
       replicaId: -1,
       topics: [{ name, partitions: asked }],
@@ -254,7 +254,7 @@ async function waitUntilLed(
     const rows = body.topics.flatMap((topic) => topic.partitions);
     last = rows.find((row) => row.errorCode !== 0)?.errorCode;
     if (last === undefined && rows.length === partitions) return;
-    await pauses.sleep(Math.min(20 + attempt * 5, 100));
+    await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
   }
   const named = typeof last === 'number' ? errorText(last) : 'ListOffsets lacks a partition';
   throw new CaseEnded({

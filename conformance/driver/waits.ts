@@ -12,7 +12,9 @@ import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import { CaseEnded, type Ending } from './endings.ts';
 import type { Expect } from './expect.ts';
 import type { Meaning } from './meaning.ts';
-import { Pauses, type WaitClock } from './pauses.ts';
+import type { Subject } from './operations.ts';
+import { perform } from './perform.ts';
+import { thresholds } from './thresholds.ts';
 import { show } from './values.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
@@ -73,30 +75,27 @@ export interface Waiter {
     isDone: (value: Value) => boolean,
     limits?: WaitLimits,
   ): Promise<Value>;
-  /** For a state that need not come: returns the last value after this time. With `isDue`, a failed run may wait less. */
+  /** For a state that need not come: returns the last value after this time. */
   within<Value>(
     timeoutMs: number,
     read: Read<Value>,
     isDone: (value: Value) => boolean,
-    limits?: Omit<WaitLimits, 'timeoutMs'> & { readonly isDue?: boolean },
+    limits?: Omit<WaitLimits, 'timeoutMs'>,
   ): Promise<Value>;
 }
 
-const defaultTimeoutMs = 90_000;
 const defaultIntervalMs = 100;
-/** With the default timeout, a wait still ends within the time limit of its case. */
-const mostReadsMs = 45_000;
-/** The limit of further waits in a case that has failed after a timeout. */
-const impatientMs = 10_000;
-/** The limit of a wait for a state whose absence the case has already reported. */
-const reportedMs = 1_000;
 
-export const hurriedText = 'shortened because the run had already failed; ktck verify waits in full';
-const whyShort = {
-  'timed-out': '',
-  shortened: ' (another case has waited in full)',
-  hurried: ` (${hurriedText})`,
-};
+export interface WaitClock {
+  /** Returns the time after the pause, if the clock is real and tells it. */
+  sleep(ms: number): Promise<{ readonly monotonicMs?: number }>;
+  scaled(ms: number): number;
+}
+
+export const clockOf = (subject: Subject, { scaled }: Pick<WaitClock, 'scaled'>): WaitClock => ({
+  sleep: async (ms) => await perform(subject, 'time.advance', { ms }),
+  scaled,
+});
 
 /** The loop of all waits. */
 export async function poll<Value>(
@@ -104,7 +103,7 @@ export async function poll<Value>(
   read: Read<Value>,
   isDone: (value: Value) => boolean,
   {
-    timeoutMs = defaultTimeoutMs,
+    timeoutMs = thresholds.stateMs,
     intervalMs = defaultIntervalMs,
     spentMs = () => 0,
     pause = sleep,
@@ -139,7 +138,7 @@ export function endAfterTimeout(awaited: Awaited, detail: string): never {
 export type Overdue = Readonly<Record<string, number>>;
 
 export interface EndedWait {
-  readonly outcome: 'reached' | 'timed-out' | 'shortened' | 'hurried';
+  readonly outcome: 'reached' | 'timed-out' | 'shortened';
   readonly ms: number;
   /** The one that promises the state. After a timeout of `eventually`, that of the next check that fails. */
   requirement: string | undefined;
@@ -153,8 +152,6 @@ export class CaseWaits implements Waiter {
   unchecked: Ending | undefined;
   /** Whether the verdict is certain to be a failure. */
   hasFailed = false;
-  /** Whether a wait has ended early because the run had already failed. */
-  wasHurried = false;
   readonly ended: EndedWait[] = [];
   readonly reached: Awaited[] = [];
   /** `expect.undeclared` of the case. Outside a case, every timeout ends the work. */
@@ -195,7 +192,7 @@ export class CaseWaits implements Waiter {
     const isReached = (seen: Parameters<typeof isDone>[0] | undefined): boolean =>
       seen !== undefined && isDone(seen);
     if (this.#reported.has(awaited.promisedBy)) {
-      await this.within(reportedMs, read, isReached);
+      await this.within(thresholds.reportedMs, read, isReached);
       return await this.waitFor(preparation(awaited.what), read, isEnough, limits);
     }
     const { value, timeout } = await this.#poll(read, isReached, limits, awaited);
@@ -224,14 +221,8 @@ export class CaseWaits implements Waiter {
     return value;
   };
 
-  readonly within: Waiter['within'] = async (timeoutMs, read, isDone, { isDue, ...limits } = {}) => {
-    if (!isDue) return (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
-    const pauses = new Pauses(this.#clock, timeoutMs);
-    const isOver = (value: Parameters<typeof isDone>[0]): boolean => isDone(value) || pauses.isHurried;
-    const { value } = await poll(pauses.sleep, read, isOver, { ...limits, timeoutMs });
-    this.wasHurried ||= pauses.isHurried && !isDone(value);
-    return value;
-  };
+  readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
+    (await poll(this.#clock.sleep, read, isDone, { ...limits, timeoutMs })).value;
 
   #shortenedMs(awaited: Awaited | undefined): number {
     const ids = awaited ? [awaited.promisedBy ?? ''] : this.#declared;
@@ -243,32 +234,30 @@ export class CaseWaits implements Waiter {
   async #poll<Value>(
     read: Read<Value>,
     isDone: (value: Value) => boolean,
-    { timeoutMs: statedMs = defaultTimeoutMs, ...limits }: WaitLimits,
+    { timeoutMs: statedMs = thresholds.stateMs, ...limits }: WaitLimits,
     awaited?: Awaited,
   ): Promise<{ readonly value: Value; readonly timeout?: string }> {
     const longer = (ms: number): number => Math.max(ms, this.#clock.scaled(ms));
     const timeoutMs = longer(statedMs);
     let beganMs: number | undefined;
     let elapsedMs = 0;
-    const pauses = new Pauses(this.#clock, timeoutMs);
     const sleep = async (ms: number): Promise<void> => {
-      const monotonicMs = await pauses.sleep(ms);
+      const { monotonicMs } = await this.#clock.sleep(ms);
       if (monotonicMs === undefined) return;
       beganMs ??= monotonicMs;
       elapsedMs = monotonicMs - beganMs;
       // The state may still come, so the case makes no further check.
-      if (this.hasFailed && this.unchecked && elapsedMs >= longer(impatientMs))
+      if (this.hasFailed && this.unchecked && elapsedMs >= longer(thresholds.afterFailureMs))
         throw new CaseEnded(this.unchecked);
     };
     // The requirement of a wait may depend on the last value.
     const isCut = (): boolean => elapsedMs < timeoutMs && elapsedMs >= longer(this.#shortenedMs(awaited));
     const spentMs = (): number =>
-      isCut() || pauses.isHurried || elapsedMs >= timeoutMs + longer(mostReadsMs)
+      isCut() || elapsedMs >= timeoutMs + longer(thresholds.slowReadsMs)
         ? Number.POSITIVE_INFINITY
         : (limits.spentMs?.() ?? 0);
     const { value, timedOut } = await poll(sleep, read, isDone, { ...limits, timeoutMs, spentMs });
-    const missed = pauses.isHurried ? 'hurried' : isCut() ? 'shortened' : 'timed-out';
-    this.wasHurried ||= timedOut && pauses.isHurried;
+    const missed = isCut() ? 'shortened' : 'timed-out';
     const outcome = timedOut ? missed : 'reached';
     if (elapsedMs > 0)
       this.ended.push({
@@ -280,8 +269,11 @@ export class CaseWaits implements Waiter {
     if (!timedOut && awaited) this.reached.push({ ...awaited });
     if (!timedOut) return { value };
     const last = value === undefined ? '' : `; the last value was ${show(value)}`;
-    const ms = missed === 'timed-out' ? timeoutMs : elapsedMs;
-    return { value, timeout: `after ${Math.round(ms / 1000)} s${whyShort[missed]}${last}` };
+    const time =
+      missed === 'timed-out'
+        ? `${Math.round(timeoutMs / 1000)} s`
+        : `${Math.round(elapsedMs / 1000)} s (another case has waited in full)`;
+    return { value, timeout: `after ${time}${last}` };
   }
 }
 
@@ -294,7 +286,7 @@ interface RealTimeLimits {
 export function pollInRealTime<Value>(
   read: () => Value | Promise<Value>,
   isDone: (value: Value) => boolean,
-  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: RealTimeLimits = {},
+  { timeoutMs = thresholds.stateMs, intervalMs = 20 }: RealTimeLimits = {},
 ): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
   const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, intervalMs));
   // The clock includes the pauses.
@@ -317,6 +309,8 @@ export async function waitInRealTime<Value>(
     limits,
   );
   if (timedOut)
-    throw new Error(`timed out waiting for ${what} after ${(limits.timeoutMs ?? defaultTimeoutMs) / 1000} s`);
+    throw new Error(
+      `timed out waiting for ${what} after ${(limits.timeoutMs ?? thresholds.stateMs) / 1000} s`,
+    );
   return value as Value;
 }

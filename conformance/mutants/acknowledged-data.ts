@@ -26,7 +26,7 @@ export const acknowledgedDataMutants: readonly Mutant[] = [
     requirement: 'ACK-001',
     file: brokerMetadata,
     from: applied,
-    to: replayedWithout('value.topicId || value.resourceType === 2'),
+    to: `(globalThis.before ??= new Set(), this.isRestarted || batch.records.forEach(({ value }) => value.topicId && globalThis.before.add(value.topicId)), ${replayedWithout('globalThis.before.has(value.topicId) || value.resourceType === 2')})`,
     killedBy,
   },
   {

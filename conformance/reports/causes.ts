@@ -123,6 +123,9 @@ export function remedy({ verdict, caseId, ending, reason = 'no reason was given'
       return `Run these cases again, because ${reason}`;
     case 'not-read':
       return 'Serve Metadata, Fetch and OffsetFetch again once all nodes are back; if that takes over a minute, state waits.failoverMs';
+    case 'leader-moved':
+    case 'stalled':
+      return 'Run these cases again on a quieter machine; if nodes stall or leaders move there too, find out why';
     case 'not-repeated':
       return 'Look for a race: run the case several times with --jobs 1, where every failure counts';
     case 'no-topic':

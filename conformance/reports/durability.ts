@@ -1,4 +1,5 @@
 /** Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known failure is still a loss. */
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import { totalReadBack } from '../runner/judging/attempts.ts';
 import { stateOf } from '../runner/judging/summary.ts';
@@ -43,6 +44,9 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
   const readBack = totalReadBack(cases);
   const counts = readBack ? ` ${countsText(readBack)}` : '';
   if (losses.length > 0) return { state: 'lost', text: `${lossText(losses)}${counts}` };
+  const wrong = ofAcknowledgedData.filter((id) => stateOf(id, cases) === 'covered-fail');
+  if (wrong.length > 0)
+    return { state: 'unclear', text: `Acknowledged data was served WRONGLY: ${wrong.join(', ')}.${counts}` };
   const selected = cases.filter(
     ({ reqs, verdict }) => verdict !== 'inapplicable' && reqs.some(isAboutDurability),
   );
@@ -54,9 +58,15 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     };
   const { found = 0, lost = 0, unread = 0 } = readBack ?? {};
   if (lost + unread > 0 || cases.some(({ ending }) => ending?.cause === 'not-read'))
-    return { state: 'unclear', text: `It is unknown whether all acknowledged data was kept.${counts}` };
+    return {
+      state: 'unclear',
+      text: `It is unknown whether all acknowledged data was kept: some of it was unavailable.${counts}`,
+    };
   // A case that has met a loss waits longest, so it is the likeliest to be unfinished.
-  if (found > 0 && (summary?.leftOut || summary?.notRun))
+  const isUndecided = cases.some(({ verdict }) =>
+    ['inconclusive', 'harness-fault', 'kit-fault'].includes(verdict),
+  );
+  if (found > 0 && (summary?.leftOut || summary?.notRun || isUndecided))
     return { state: 'not tested', text: `No loss was seen so far, but the run is incomplete.${counts}` };
   if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
@@ -88,8 +98,9 @@ function lossText(losses: readonly Failure[]): string {
   return `Acknowledged ${what} were LOST: ${namesOf(losses)}${remark}.`;
 }
 
-function countsText({ found, lost, unread, faults }: ReadBack): string {
+function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {
   const count = (number: number): string => number.toLocaleString('en');
   const missing = lost > 0 ? `${count(lost)} missing, ` : '';
-  return `After ${new Intl.ListFormat('en-GB').format(faults) || 'the faults'}: ${count(found)} read back, ${missing}${count(unread)} could not be read.`;
+  const remark = withoutEffect.map((kind) => ` The ${kind} found nothing to remove.`).join('');
+  return `After ${new Intl.ListFormat('en-GB').format(faults) || 'the faults'}: ${count(found)} read back, ${missing}${count(unread)} could not be read.${remark}`;
 }

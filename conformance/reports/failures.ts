@@ -13,9 +13,9 @@ import { playedClients } from '../played-clients/clients.ts';
 import { grouped } from '../runner/grouped.ts';
 import { isGone } from '../runner/judging/attempts.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../runner/judging/checks.ts';
+import { mayBeTopicRace, topicRace } from '../runner/judging/repetitions.ts';
 import { servedVersions } from '../runner/judging/unserved-versions.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
-import { mayBeTopicRace, topicRace } from '../runner/scheduling/repetitions.ts';
 import { printedCause } from '../timeline/node-output.ts';
 import { accountLines } from './account-text.ts';
 import type { Senders } from './affected-clients.ts';
@@ -138,7 +138,16 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
   if (!undecided.includes(verdict)) return [];
   const isRefused = ['refused', 'no-topic', 'inconclusive'].includes(cause);
   const refusal = isRefused ? causeTitle('refused', exchange) : undefined;
-  const isCommon = ['no-topic', 'not-started', 'time-limit', 'machine', 'harness-fault'].includes(cause);
+  const isCommon = [
+    'no-topic',
+    'not-started',
+    'time-limit',
+    'machine',
+    'harness-fault',
+    'not-read',
+    'leader-moved',
+    'stalled',
+  ].includes(cause);
   const own = { key: isCommon ? cause : `${cause} ${exchange?.api ?? caseId}`, title: caseId };
   const followsFrom = cause === 'not-repeated' && result.checks.some(mayBeTopicRace) ? [topicRace] : [];
   return [

@@ -11,7 +11,7 @@ import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { playedClients } from '../played-clients/clients.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
-import { withOneBlamed } from '../runner/judging/crashes.ts';
+import { afterSharedEnd } from '../runner/judging/crashes.ts';
 import type { Header, Summary } from '../runner/result.ts';
 import { checked, ended } from '../self/made-results.ts';
 import { clientTable } from './client-table.ts';
@@ -236,7 +236,7 @@ test('missing versions are one cause, and so are missing markers and the aborted
 });
 
 test('a crash that no case causes alone needs a race', () => {
-  const [raced] = withOneBlamed([{ result: crash('a/b') }], true);
+  const raced = afterSharedEnd(crash('a/b'), { cases: ['a/b'], likeliest: 'a/b', repetition: 'survived' });
   expect([crash('a/b'), raced].map((each) => findings(each)[0].trigger)).toEqual(['ordinary', 'fault']);
 });
 

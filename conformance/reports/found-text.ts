@@ -2,7 +2,6 @@
 
 import { faultOfTheClient } from '../client/expect-none.ts';
 import type { Difference, RecordCounts } from '../driver/difference.ts';
-import { hurriedText } from '../driver/waits.ts';
 import { isOfChecker } from '../runner/judging/data-checks.ts';
 import type { CheckResult } from '../runner/result.ts';
 
@@ -11,7 +10,7 @@ const shortValues = 60;
 const shortLabel = 100;
 
 export const foundIn = (check: CheckResult): string =>
-  `${comparisonIn(check)}${check.afterShortenedWait ? ` (a wait was ${hurriedText})` : ''}`;
+  `${comparisonIn(check)}${check.afterShortenedWait ? ' (a wait was shortened because the run had already failed)' : ''}`;
 
 /** The label of a case may be a plural or a whole phrase, so no verb follows it. */
 function comparisonIn(check: CheckResult): string {

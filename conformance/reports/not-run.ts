@@ -1,6 +1,7 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
+import { lacksFailover } from '../runner/judging/summary.ts';
 import type { CaseResult, Header, Summary } from '../runner/result.ts';
 
 /** A sentence, and the command that helps where there is one. */
@@ -35,21 +36,26 @@ export function nothingAppliesText(results: readonly CaseResult[]): string | und
   return `No selected case applies here: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
 }
 
-const shownRequirements = 10;
+const shownNames = 10;
 
 /** What a run with a time limit left out, and what that means. */
 export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | undefined {
   if (leftOut === undefined) return undefined;
-  const { reason, cases, partly, requirements } = leftOut;
+  const { reason, cases, partly, requirements, unfinished = [] } = leftOut;
   const some = partly.length === 0 ? [] : [`parts of ${counted(partly.length, 'case')}`];
   const parts = [...(cases.length === 0 ? [] : [counted(cases.length, 'case')]), ...some];
-  const names = requirements.slice(0, shownRequirements).join(', ');
-  const more = requirements.length > shownRequirements ? ', …' : '';
   const effect =
     requirements.length === 0
       ? 'no requirement lacks a verdict for this reason'
-      : `${counted(requirements.length, 'requirement')} not checked: ${names}${more}`;
-  return `Left out to end in time (${reason}): ${parts.join(' and ')}; ${effect}.`;
+      : `${counted(requirements.length, 'requirement')} not checked: ${someNames(requirements)}`;
+  return [
+    `Left out to end in time (${reason}): ${parts.join(' and ')}; ${effect}.`,
+    ...(unfinished.length === 0 ? [] : [`Began and did not end: ${someNames(unfinished)}.`]),
+    ...(lacksFailover(leftOut) ? ['No failover was decided in this time, so the run is undecided.'] : []),
+  ].join(' ');
 }
+
+const someNames = (names: readonly string[]): string =>
+  `${names.slice(0, shownNames).join(', ')}${names.length > shownNames ? ', …' : ''}`;
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

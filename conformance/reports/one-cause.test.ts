@@ -1,7 +1,7 @@
 /** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
 import { expect, test } from 'vitest';
 import { decide } from '../runner/judging/attempts.ts';
-import { Repetitions } from '../runner/scheduling/repetitions.ts';
+import { Repetitions } from '../runner/judging/repetitions.ts';
 import { checked, ended } from '../self/made-results.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';

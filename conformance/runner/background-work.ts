@@ -4,8 +4,10 @@
  *
  * Units   milliseconds of the subject's clock.
  */
+
 import type { BackgroundWork, CaseDefinition } from '../case.ts';
 import { remoteTierSetting, type Subject, type Waits } from '../driver/operations.ts';
+import { thresholds } from '../driver/thresholds.ts';
 
 type Config = Readonly<Record<string, string>>;
 type Offers = Pick<Subject, 'capabilities' | 'waits' | 'configFault' | 'remoteTier'>;
@@ -22,11 +24,6 @@ const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; reado
     config: { 'remote.log.manager.task.interval.ms': '200', ...frequentRetention },
   },
 };
-
-/** No case waits more often than this for one kind of work. */
-const mostWaits = 12;
-/** The same for failovers, in a case that disturbs one of several brokers. */
-const mostFailovers = 6;
 
 const takes = (subject: Offers, name: string): boolean =>
   subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
@@ -61,21 +58,16 @@ const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>
 const unstated = (definition: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
-/** The longest time that the subject states for the work of the case. */
-export const statedWaitMsOf = (definition: CaseDefinition, { waits = {} }: Offers): number =>
-  Math.max(0, ...workOf(definition).map((work) => waits[kinds[work].wait] ?? 0));
-
 /** By how much the stated times extend the time limit of the case. */
 function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
   const { destructive = false, nodes = 1 } = definition;
-  const failoversMs = destructive && nodes > 1 ? mostFailovers * (waits.failoverMs ?? 0) : 0;
+  const failoversMs =
+    destructive && nodes > 1 ? thresholds.statedFailoversPerCase * (waits.failoverMs ?? 0) : 0;
   return workOf(definition).reduce(
-    (sum, work) => sum + mostWaits * (waits[kinds[work].wait] ?? 0),
+    (sum, work) => sum + thresholds.statedWaitsPerCase * (waits[kinds[work].wait] ?? 0),
     failoversMs,
   );
 }
 
-const caseLimitMs = 180_000;
-
 export const timeLimitOf = (definition: CaseDefinition, subject: Offers, timeoutScale: number): number =>
-  (caseLimitMs + waitingMsOf(definition, subject)) * Math.max(1, timeoutScale);
+  (thresholds.caseMs + waitingMsOf(definition, subject)) * Math.max(1, timeoutScale);

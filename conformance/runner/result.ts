@@ -71,7 +71,7 @@ export interface CheckResult {
   readonly followsFrom?: string;
   /** Why the check does not count. Its verdict is `inconclusive`. */
   readonly excusedBy?: Excuse;
-  /** The run had already failed, and had shortened a wait of the case. */
+  /** Only in reports of earlier releases: the run had already failed, and had shortened a wait of the case. */
   readonly afterShortenedWait?: boolean;
 }
 
@@ -89,10 +89,12 @@ export interface ResultEnding {
 export interface ReadBack {
   readonly found: number;
   readonly lost: number;
-  /** They are neither lost nor have they survived. */
+  /** They are neither lost nor have they survived. A topic or a group that could not be read counts as one. */
   readonly unread: number;
   /** For example `kill` and `pause`. */
   readonly faults: readonly string[];
+  /** Faults that were performed and found nothing to remove, such as a power loss without unsynced data. */
+  readonly withoutEffect?: readonly string[];
 }
 
 /** One run of a case. */
@@ -298,6 +300,8 @@ export interface LeftOut {
   readonly cases: readonly string[];
   /** Cases that did not run with all values of their axes. */
   readonly partly: readonly string[];
+  /** The cases that had begun and did not end, with their axis values. Reports of earlier releases lack them. */
+  readonly unfinished?: readonly string[];
   /** Requirements that only these cases check. */
   readonly requirements: readonly string[];
 }

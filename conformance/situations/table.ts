@@ -103,9 +103,6 @@ export async function playCells(
   const { question } = context.axis;
   const failed = new Set<string>();
   const workload: Workload = new Workload(judgeOf(context, failed, () => workload.rules === undisturbed));
-  for (const requirement of context.violated) workload.violated.add(requirement);
-  if (tableFacts.checks.some((id) => workload.violated.has(id)))
-    context.leaveOut('questions about requirements that other cases have already failed');
   const wanted = wantedStates(context, offered);
   const scene = new Scene(workload, { ...(await fillStates(workload, wanted)), asksBefore: true });
   const asked = Object.entries(questions).filter(([name]) => name === (question ?? name));
@@ -194,10 +191,7 @@ function judgeOf(context: CaseContext, failed: Set<string>, isUndisturbed: () =>
     if (!failed.has(cause)) context.expect(named, actual, what, meaning).equals(expected);
     if (context.enforces(requirement)) failed.add(cause);
   };
-  const advise: Check = (named, ...rest) => {
-    if (!context.violated.includes(splitClause(named).requirement)) check(named, ...rest);
-  };
   const eventually: Judge['eventually'] = async (read, isDone) =>
     await context.client.eventually(read, isDone, { timeoutMs: 60_000, intervalMs: 200 });
-  return { ...context, check, advise, eventually };
+  return { ...context, check, advise: check, eventually };
 }

@@ -11,11 +11,11 @@ import type { Contradiction } from './events.ts';
 import type { Journal } from './journal.ts';
 import type { PartitionScope } from './partition-scope.ts';
 import {
-  mayLoseAnything,
   mayLoseCommits,
   mayLoseRecords,
   mayRepeatRecords,
   type Treatment,
+  whyAnythingMayBeLost,
 } from './permitted-losses.ts';
 import type { Scope } from './scope.ts';
 import type { TopicState } from './topic-state.ts';
@@ -34,6 +34,8 @@ export interface AcknowledgedData {
     readonly offsets: readonly CommittedOffset[];
   }[];
   readonly findings: readonly Finding[];
+  /** Why nothing is required, although the case has topics. */
+  readonly whyOff?: string;
 }
 
 type Cluster = Pick<Session, 'nodes' | 'config'>;
@@ -42,12 +44,16 @@ export function acknowledgedData(
   journal: Journal,
   cluster: Cluster,
   isJudged: (topic: string) => boolean,
+  statedLoss?: string,
 ): AcknowledgedData {
   const scopes = journal.scopes();
   const treatment = treatmentOf(journal, cluster);
   const own = [...scopes.topics.states.values()].filter(({ name }) => isJudged(name));
   const all = own.flatMap(({ name }) => scopes.topics.partitionsOf(name));
-  if (mayLoseAnything(treatment, all)) return { topics: [], partitions: [], groups: [], findings: [] };
+  const whyOff = statedLoss ?? whyAnythingMayBeLost(treatment, all);
+  const hasTopics = own.some(({ acknowledged }) => acknowledged !== undefined);
+  if (whyOff !== undefined)
+    return { topics: [], partitions: [], groups: [], findings: [], ...(hasTopics && { whyOff }) };
   const partitions = all.filter((each) => !mayLoseRecords(treatment, each));
   const groups = mayLoseCommits(treatment) ? [] : scopes.coordinated.filter((each) => each.mustKeepOffsets);
   const topics = own.filter(({ acknowledged }) => acknowledged !== undefined);
@@ -64,7 +70,7 @@ export function acknowledgedData(
       .filter(({ offsets }) => offsets.length > 0),
     findings: [...all, ...groups]
       .flatMap((scope) => findingsIn(scope, treatment))
-      .filter(({ scope, violates }) => judged.has(scope) || violates === 'topic')
+      .filter(({ scope, violates }) => judged.has(scope) || violates === 'topic' || violates === 'disputed')
       .filter(({ violates }) => violates !== 'repeated' || !mayRepeatRecords(treatment)),
   };
 }
@@ -83,6 +89,8 @@ function findingsIn(scope: Scope, { calls }: Treatment): Finding[] {
   return scope.violations.map((violation) => ({
     ...violation,
     scope,
-    isDueToFault: isAfterFault(violation) && !(violation.violates === 'replaced' && scope.isUnreadable),
+    isDueToFault:
+      isAfterFault(violation) &&
+      !(violation.violates === 'replaced' && scope.isUnreadable && !violation.wasServed),
   }));
 }

@@ -5,7 +5,7 @@
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
 
-import type { LostRange, OperationName, PowerLoss, Subject } from '../driver/operations.ts';
+import type { LostRange, OperationName, Operations, PowerLoss, Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
 
 export interface ControlCall {
@@ -26,6 +26,12 @@ export interface ControlCall {
   doneMs?: number;
   /** What a power loss has taken, if the subject says it. */
   lost?: readonly LostRange[] | undefined;
+  /** Why it could remove nothing. */
+  noEffect?: string | undefined;
+  /** The files that a power loss has left as they were. */
+  skipped?: readonly string[] | undefined;
+  /** A clean stop has ended in a kill. */
+  wasKilled?: boolean;
   /** The code with which it failed. */
   error?: string;
 }
@@ -77,7 +83,7 @@ export class ClusterWatch {
   /** Each call returns a later time, so that times also give the order on a virtual clock. */
   nowMs(): number {
     const { clock, virtualMs } = this.#inner;
-    const ms = clock === 'real' ? performance.now() : (virtualMs?.() ?? this.#advancedMs);
+    const ms = virtualMs?.() ?? (clock === 'real' ? performance.now() : this.#advancedMs);
     this.#lastMs = Math.max(ms, this.#lastMs + tickMs);
     return this.#lastMs;
   }
@@ -96,9 +102,17 @@ export class ClusterWatch {
     if (this.#calls.push(call) > mostCalls) this.#calls.shift();
     const performing = this.#inner.call(operation, args);
     this.#underWay.add(performing);
-    const answer = await performing.finally(() => this.#underWay.delete(performing));
+    const answer = await performing
+      .catch((error: unknown) => {
+        call.error = 'ADAPTER_FAULT';
+        throw error;
+      })
+      .finally(() => this.#underWay.delete(performing));
     call.doneMs = this.nowMs();
-    if ('ok' in answer && kept.powerLoss) call.lost = (answer.ok as Pick<ControlCall, 'lost'>).lost;
+    if ('ok' in answer) {
+      const { lost, noEffect, skipped, bySignal } = answer.ok as Partial<Operations['node.stop']['ok']>;
+      Object.assign(call, { lost, noEffect, skipped, wasKilled: kept.how === 'clean' && bySignal === true });
+    }
     if ('error' in answer) call.error = answer.error.code;
     if ('unsupported' in answer) this.#calls = this.#calls.filter((each) => each !== call);
     return answer;

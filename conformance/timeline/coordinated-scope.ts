@@ -1,4 +1,5 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
+import type { KeyType } from '../driver/destinations.ts';
 import type { Tree } from '../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
 import { entryOf } from './entries.ts';
@@ -11,6 +12,7 @@ const shownRows = 24;
 
 export class CoordinatedScope extends Scope {
   readonly id: string;
+  readonly keyType: KeyType;
   readonly transactions = new Transactions();
   mayExpire = false;
   #openDeletions = 0;
@@ -26,6 +28,7 @@ export class CoordinatedScope extends Scope {
   constructor(kind: 'group' | 'transactional id', id: string) {
     super(`${kind} ${id}`);
     this.id = id;
+    this.keyType = kind === 'group' ? kind : 'transaction';
   }
 
   get offsets(): CommittedOffset[] {

@@ -45,8 +45,8 @@ export interface TimelineEvent {
   frames?: readonly TranscriptFrame[] | undefined;
 }
 
-/** What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records. */
-export type Violation = 'topic' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
+/** What has happened to acknowledged data. `missing`, `replaced` and `repeated` are about records; a `disputed` topic is known to only a minority. */
+export type Violation = 'topic' | 'disputed' | 'missing' | 'replaced' | 'repeated' | 'commit' | 'outcome';
 
 /** A response that does not agree with an earlier one. */
 export interface Contradiction {
@@ -61,6 +61,8 @@ export interface Contradiction {
   readonly value?: string | undefined;
   /** A record is only absent, as on a replica that lags. It is withdrawn when the record is served. */
   readonly isAbsence?: boolean;
+  /** A Fetch had returned the record that is now replaced, so no wrong offset in a response to Produce explains it. */
+  readonly wasServed?: boolean;
   /** Without it the contradiction only explains a check that a case has failed. */
   readonly violates?: Violation;
 }

@@ -48,15 +48,54 @@ const faultNames: Partial<Record<ControlCall['operation'], string>> = {
   'remote.set': 'outage of the remote tier',
 };
 
-/** The kinds of faults among the calls, as a subject file names them. */
-export function faultKinds(calls: readonly ControlCall[]): string[] {
-  const names = calls
-    .filter((call) => call.error === undefined && !isRepair(call))
-    .flatMap(({ operation, args: { how, powerLoss } }) => {
-      if (powerLoss) return 'power loss';
-      return how === 'clean' ? 'restart' : (how ?? faultNames[operation] ?? []);
-    });
-  return [...new Set(names)];
+const isFault = (call: ControlCall): boolean => !isRepair(call) && kindOf(call) !== undefined;
+
+/** As a subject file names it. */
+export function kindOf({ operation, args: { how, powerLoss, isCut } }: ControlCall): string | undefined {
+  if (powerLoss) return 'power loss';
+  if (operation === 'link.set' && !isCut) return 'slow link';
+  return how === 'clean' ? 'restart' : (how ?? faultNames[operation]);
+}
+
+const hasRemovedNothing = ({ noEffect, lost }: ControlCall): boolean =>
+  noEffect !== undefined || lost?.length === 0;
+
+/** The kinds of faults that have happened, and those that found nothing to remove. Such a power loss is a kill, like a clean stop that took too long. */
+export function faultKinds(calls: readonly ControlCall[]): Record<'faults' | 'withoutEffect', string[]> {
+  const performed = calls.filter((call) => isFault(call) && call.error === undefined);
+  const happened = performed.flatMap((call) => {
+    if (!hasRemovedNothing(call) && !call.wasKilled) return kindOf(call)!;
+    return call.operation === 'node.stop' ? 'kill' : [];
+  });
+  const withoutEffect = new Set(performed.filter(hasRemovedNothing).map((call) => kindOf(call)!));
+  return {
+    faults: [...new Set(happened)],
+    withoutEffect: [...withoutEffect].filter((kind) => !happened.includes(kind)),
+  };
+}
+
+/** The first fault that the adapter could not perform. */
+export const failedFault = (calls: readonly ControlCall[]): ControlCall | undefined =>
+  calls.find((call) => isFault(call) && call.error !== undefined);
+
+/** A fault of a kind that could never remove data. */
+export const faultWithoutEffect = (calls: readonly ControlCall[]): ControlCall | undefined =>
+  calls.find(
+    (call) =>
+      call.noEffect !== undefined &&
+      calls.every((each) => kindOf(each) !== kindOf(call) || each.noEffect !== undefined),
+  );
+
+/** The faults that were not as they were asked for, as parts that a result leaves out. */
+export function incompleteFaults(calls: readonly ControlCall[]): string[] {
+  const parts = calls.flatMap((call) => {
+    const { noEffect, skipped = [], wasKilled } = call;
+    if (noEffect !== undefined) return `a ${kindOf(call)} that removes data: ${noEffect}`;
+    if (skipped.length > 0)
+      return `the power loss of ${skipped[0]}: it has a hard link outside the data directory, or a line break in its name`;
+    return wasKilled ? 'a clean stop: it took too long, and the node was killed' : [];
+  });
+  return [...new Set(parts)];
 }
 
 /** What a lasting fault and its repair have in common. */
@@ -116,7 +155,7 @@ function linkWords(row: readonly ControlCall[], node: number | string): Words {
 
 function lossText(lost: ControlCall['lost']): string {
   if (lost === undefined) return 'loses power';
-  if (lost.length === 0) return 'loses power; all its data was on disk';
+  if (lost.length === 0) return 'loses power; no unsynced data was found to remove';
   const largest = lost.toSorted((a, b) => b.end - b.start - (a.end - a.start)).slice(0, shownRanges);
   const more = lost.length > shownRanges ? `, and ${lost.length - shownRanges} smaller ranges` : '';
   const ranges = largest.map(({ path, start, end }) => `${end - start} bytes at ${start} of ${path}`);

@@ -42,6 +42,10 @@ export class PartitionLog {
   deletedBelow = 0;
   /** The number of required records that were replaced or found missing. */
   lost = 0;
+  /** Those of them that it had served before. */
+  lostOfServed = 0;
+  /** The number of required records that it did not serve before a restart, and that are no longer required. */
+  unserved = 0;
   /** It has served a record at the offset of its acknowledgement. */
   wasReadBack = false;
   /** Not if the case has written markers itself. */
@@ -91,7 +95,7 @@ export class PartitionLog {
     if (change !== undefined) {
       this.#replaced(
         slot,
-        { event, offset, text: change },
+        { event, offset, text: change, wasServed: required?.readAtMs !== undefined },
         required !== undefined && required.event.atMs < sentMs,
       );
     } else if (required) {
@@ -165,12 +169,13 @@ export class PartitionLog {
 
   lose(records: readonly RequiredRecord[]): void {
     this.lost += records.length;
+    this.lostOfServed += records.filter(({ readAtMs }) => readAtMs !== undefined).length;
     for (const { offset } of records) this.#slots.get(offset)!.required = undefined;
   }
 
   /** From now on the partition must keep the records as it has served them since this time, and no others. */
-  requireServed(sinceMs: number): void {
-    this.lost = 0;
+  requireServed(sinceMs: number, wallMs: number): void {
+    const before = this.requiredAt(wallMs);
     for (const slot of this.#slots.values()) {
       const { served, required } = slot;
       const isKept = required ? !this.isHeldBack(required) : !served?.record.isTransactional;
@@ -184,6 +189,8 @@ export class PartitionLog {
           ...served.record,
         };
     }
+    this.unserved = this.lost + before.filter(({ offset }) => !this.#slots.get(offset)!.required).length;
+    [this.lost, this.lostOfServed] = [0, 0];
   }
 
   comparison(contradiction: Contradiction | undefined): Comparison {
@@ -239,6 +246,7 @@ export class PartitionLog {
     this.#contradict(slot.required, { ...found, violates: 'replaced' });
     slot.required = undefined;
     this.lost++;
+    if (found.wasServed) this.lostOfServed++;
   }
 
   #contradict({ value, event: earlier }: Sighting, found: Found): void {
@@ -266,7 +274,9 @@ export class PartitionLog {
   }
 }
 
-type Found = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates'> & { readonly offset: number };
+type Found = Pick<Contradiction, 'event' | 'text' | 'isAbsence' | 'violates' | 'wasServed'> & {
+  readonly offset: number;
+};
 
 /** How a served record differs from the earlier one at its offset. */
 function changeOf(

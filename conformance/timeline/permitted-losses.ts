@@ -54,17 +54,27 @@ function isReplicatedThrough(
   );
 }
 
-/** A node that starts with other settings may have other directories, roles or defaults. */
-export function mayLoseAnything(treatment: Treatment, partitions: readonly PartitionScope[]): boolean {
+/** With another value of these a node has other directories, another role, or defaults that remove data. */
+const removingSettings =
+  /^(log\.dirs?$|metadata\.log\.dir$|process\.roles$|(node|broker)\.id$|zookeeper\.metadata\.|controller\.quorum\.(voters|bootstrap)|log\.(retention|cleanup)\.|offsets\.retention\.|unclean\.|remote\.)/;
+
+/** Why the cluster need not keep anything, or `undefined`. */
+export function whyAnythingMayBeLost(
+  treatment: Treatment,
+  partitions: readonly PartitionScope[],
+): string | undefined {
   const { calls, brokers, hasPlayedNode } = treatment;
-  const isDamaged = calls.some(
-    ({ operation, args }) => damages.includes(operation) || Object.keys(args.config ?? {}).length > 0,
-  );
+  if (hasPlayedNode) return 'the case has taken the place of a node';
+  if (calls.some(({ operation }) => damages.includes(operation))) return 'the case has damaged files';
+  const setting = calls
+    .flatMap(({ args }) => Object.keys(args.config ?? {}))
+    .find((name) => removingSettings.test(name));
+  if (setting !== undefined) return `a node was started with another ${setting}`;
   const wipes = wipesOf(treatment);
   const hasOtherCopies =
     wipes.every(({ args }) => brokers.includes(args.node!)) &&
     partitions.some((each) => isReplicatedThrough(wipes, treatment, each));
-  return hasPlayedNode || isDamaged || (wipes.length > 0 && !hasOtherCopies);
+  return wipes.length > 0 && !hasOtherCopies ? 'a wipe may have removed the last copy' : undefined;
 }
 
 export function mayLoseRecords(treatment: Treatment, partition: PartitionScope): boolean {

@@ -96,8 +96,11 @@ export abstract class Scope {
   }
 
   contradict(contradiction: Contradiction): void {
-    const { about, isAbsence, event, violates } = contradiction;
-    if (violates && !this.violations.some((each) => each.violates === violates))
+    const { about, isAbsence, event, violates, wasServed } = contradiction;
+    if (
+      violates &&
+      !this.violations.some((each) => each.violates === violates && (each.wasServed || !wasServed))
+    )
       this.violations.push(contradiction);
     if (!this.#byEvent.has(event)) this.#byEvent.set(event, contradiction);
     const similar = this.contradictions.filter(

@@ -12,6 +12,7 @@ import { decodeRequest, decodeResponse } from '../wire/request.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';
 import { CoordinatedScope } from './coordinated-scope.ts';
+import { Disturbances } from './disturbances.ts';
 import { entryOf } from './entries.ts';
 import { followerOf, type PartitionScope } from './partition-scope.ts';
 import { outcomeOf, type Reading, type Request, type Scope } from './scope.ts';
@@ -46,6 +47,7 @@ const apisOfNodes: ReadonlySet<string> = new Set([
 
 export class Scopes {
   readonly topics = new Topics();
+  readonly disturbances = new Disturbances();
   hasPlayedNode = false;
   readonly #coordinated = new Map<string, CoordinatedScope>();
   readonly #requests = new WeakMap<TranscriptFrame, Request>();
@@ -82,6 +84,7 @@ export class Scopes {
     const reading = withResponse(sent, frames, calls);
     const { api, request } = reading;
     this.topics.read(reading);
+    this.disturbances.read(reading);
     if (reading.response) for (const group of this.#deletedBy(sent)) group.deleted();
     if (api === 'Metadata' || api === 'DescribeTopicPartitions') this.#readLeaders(reading);
     else if (api === 'FindCoordinator') this.#readCoordinators(reading);
@@ -143,7 +146,12 @@ export class Scopes {
     const topics = rowsOf(reading.response?.topics).filter(
       ({ name }) => !listsAllTopics(reading) || this.topics.states.has(String(name)),
     );
-    for (const part of this.#rowsIn({ topics })) this.#partition(part).described(reading, part.row);
+    for (const part of this.#rowsIn({ topics })) {
+      const scope = this.#partition(part);
+      scope.described(reading, part.row);
+      // A new topic with the same name may have another leader.
+      if (!scope.topic.wasDeleted) this.disturbances.described(reading, part.name, part.row);
+    }
     for (const { name, errorCode } of topics.filter((each) => each.errorCode))
       for (const scope of this.topics.partitionsOf(String(name)))
         scope.add(reading, outcomeOf(reading, errorCode));
@@ -169,8 +177,10 @@ export class Scopes {
     const batch = rowsOf(response?.coordinators);
     for (const { key, errorCode, nodeId } of batch.length > 0 ? batch : [{ ...request, ...response }]) {
       const scope = request.keyType === 1 ? this.#transactional(key) : this.#group(key);
-      if (response && !errorCode) scope.located(reading, Number(nodeId));
+      const isFound = response && !errorCode;
+      if (isFound) scope.located(reading, Number(nodeId));
       else scope.add(reading, outcomeOf(reading, errorCode));
+      if (isFound) this.disturbances.located(reading, `the coordinator of ${scope.name}`, Number(nodeId));
     }
   }
 

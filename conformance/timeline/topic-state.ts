@@ -7,7 +7,7 @@ import type { Value } from '../wire/tree.ts';
 import type { TimelineEvent } from './events.ts';
 import type { Reading } from './scope.ts';
 
-interface PartitionCount {
+export interface PartitionCount {
   /** 0 if the topic is unknown. */
   readonly count: number;
   readonly event: TimelineEvent;

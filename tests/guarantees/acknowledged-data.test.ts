@@ -1,9 +1,13 @@
 /** The checker of acknowledged data, on a simulated broker whose disk or responses change at a restart. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { CaseEnded } from '../../conformance/driver/endings.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { foundIn } from '../../conformance/reports/found-text.ts';
+import { leftOutText } from '../../conformance/reports/not-run.ts';
+import { summarise } from '../../conformance/runner/judging/summary.ts';
 import { exitCodeOf } from '../../conformance/runner/judging/verdicts.ts';
+import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
@@ -11,6 +15,7 @@ import { deleteRecords } from '../../conformance/testkit/admin/delete-records.ts
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';
 import { batch, records } from '../../conformance/testkit/records/batches.ts';
+import { openEqualNodes } from '../support/equal-nodes.ts';
 import { allProfiles, simRun } from '../support/sim-run.ts';
 
 const writing = (id, { checks = [], ...facts } = {}) => ({
@@ -20,7 +25,7 @@ const writing = (id, { checks = [], ...facts } = {}) => ({
   ...facts,
   async run({ client, cluster, topicName, expect: check }) {
     const topic = topicName();
-    await client.createTopic(topic);
+    await client.createTopic(topic, { configs: { 'flush.messages': '1' } });
     await client.store(topic, 0, batch(records(3, await wallClock(client))));
     await storeOffsets(client, topic, [{ topic, offset: 2n }]);
     check('PRD-007', 0n).equals(0n);
@@ -28,8 +33,8 @@ const writing = (id, { checks = [], ...facts } = {}) => ({
   },
 });
 
-/** `afterStop` acts on the stopped broker, unseen by the runner. `answer` may replace the answer to an operation. */
-async function run(cases, { afterStop, answer, ...facts } = {}) {
+/** `afterStop` acts on the stopped broker, unseen by the runner. `answer` may replace the answer to an operation, and `limitations` change responses. */
+async function run(cases, { afterStop, answer, limitations, ...facts } = {}) {
   const inner = await openSimulated(allProfiles);
   const stops = [];
   const call = async (operation, args) => {
@@ -39,7 +44,13 @@ async function run(cases, { afterStop, answer, ...facts } = {}) {
     await afterStop?.(inner, args.how);
     return answered;
   };
-  const { results, leftovers } = await simRun({ ...inner, ...facts, call }, cases);
+  const changing = limitations?.(stops, inner);
+  const subject = { ...inner, ...facts, call };
+  const { results: all, leftovers } = await simRun(
+    changing ? withLimitations(subject, changing) : subject,
+    cases,
+  );
+  const results = all.toSorted((a, b) => a.caseId.localeCompare(b.caseId));
   const verdicts = results.map(({ verdict, checks }) =>
     [verdict, ...new Set(checks.filter((check) => check.verdict !== 'pass').map(({ req }) => req))].join(' '),
   );
@@ -50,6 +61,7 @@ async function run(cases, { afterStop, answer, ...facts } = {}) {
     verdicts,
     found,
     leftovers,
+    leftOut: results.flatMap(({ leftOut = [] }) => leftOut),
     exitCode: exitCodeOf(results, false),
     ...durabilityOf({ cases: results }),
   };
@@ -74,7 +86,7 @@ test.each(['clean', 'kill'])(
       if (performed === how) await subject.call('disk.remove', { node: 1, path });
     };
     expect(await run([writing('a/one'), writing('a/two')], { afterStop })).toMatchObject({
-      verdicts: ['fail ACK-002', 'pass'],
+      verdicts: ['pass', 'fail ACK-002'],
       found: expect.arrayContaining([
         expect.stringMatching(/^an acknowledged record is (missing|replaced) \(.*node 1/),
       ]),
@@ -207,7 +219,192 @@ test('a node that does not start with the data of the cases is one crash', async
   const answer = (operation) =>
     operation === 'node.start' ? { error: { code: 'START_REFUSED', message: 'panic' } } : undefined;
   expect(await run([writing('a/one'), writing('a/two')], { answer })).toMatchObject({
-    verdicts: ['crash', 'pass'],
+    verdicts: ['crash', 'inconclusive'],
     state: 'unclear',
   });
+});
+
+test('a case owns only its own topics, also if Metadata lists all', async () => {
+  const listing = (id) => ({
+    ...writing(id),
+    async run(context) {
+      await writing(id).run(context);
+      await context.client.call('Metadata', 9, { topics: [] });
+    },
+  });
+  const request = (sent) => ({
+    ...sent,
+    body: { ...sent.body, topics: sent.body.topics?.length ? sent.body.topics : null },
+  });
+  const limitations = () => [{ apis: ['Metadata'], request }];
+  expect(await run(['a/one', 'a/two', 'a/three'].map(listing), { limitations })).toMatchObject({
+    verdicts: ['pass', 'pass', 'pass'],
+    text: expect.stringContaining('survived. After kill and restart: 15 read back'),
+  });
+});
+
+test('a record that was served and is replaced after a restart is lost, whatever offsets Produce names', async () => {
+  const afterStop = async (subject) => {
+    const { entries } = (await subject.call('disk.list', { node: 1, path: '' })).ok;
+    await subject.call('disk.remove', {
+      node: 1,
+      path: entries.find(({ name }) => name.endsWith('-one-0')).name,
+    });
+  };
+  const raised = (api, path, field, stops) => ({
+    apis: [api],
+    response: (body) =>
+      withRows(body, path, (row) => ({ ...row, [field]: row[field] + (stops.length > 0 ? 100n : 0n) })),
+  });
+  const limitations = (stops) => [
+    raised('Produce', 'responses.partitionResponses', 'baseOffset', stops),
+    raised('Fetch', 'responses.partitions', 'highWatermark', stops),
+  ];
+  expect((await run([writing('a/one')], { afterStop, limitations })).text).toMatch(
+    /LOST: ACK-002.* 4 missing, 0 could/,
+  );
+});
+
+const unknown = (row) => ({ ...row, errorCode: 3, partitions: [] });
+
+test('a topic is unavailable, and not lost, if the broker knows no new one either', async () => {
+  const limitations = (stops) => [
+    { apis: ['Metadata'], response: (body) => (stops.length > 0 ? withRows(body, 'topics', unknown) : body) },
+  ];
+  expect(await run([writing('a/one')], { limitations })).toMatchObject({
+    verdicts: ['inconclusive'],
+    exitCode: 2,
+    text: expect.stringContaining('unavailable'),
+  });
+});
+
+test.each([
+  [45_000, 'pass', /survived.* 0 could not/],
+  [Infinity, 'fail', /WRONGLY: ACK-001\. After kill: \d+ read back, 0 could not/],
+])(
+  'two of three nodes that deny their topics for %s ms after a restart give %s',
+  async (ms, verdict, text) => {
+    const inner = await openEqualNodes(1);
+    let untilMs = 0;
+    const response = (body) =>
+      inner.virtualMs() < untilMs
+        ? withRows(body, 'topics', (row) => (row.name.endsWith('-one') ? unknown(row) : row))
+        : body;
+    const denying = withLimitations(inner, [{ apis: ['Metadata'], response }], 3);
+    const subjects = new Map();
+    const call = async (operation, args) => {
+      if (operation === 'node.start') untilMs = inner.virtualMs() + ms;
+      const subject =
+        subjects.get(args.connection) ?? (operation === 'wire.open' && args.node === 1 ? inner : denying);
+      const answer = await subject.call(operation, args);
+      if (operation === 'wire.open' && answer.ok) subjects.set(answer.ok.connection, subject);
+      return answer;
+    };
+    const { results } = await simRun({ ...inner, call }, [writing('a/one', { destructive: true })]);
+    expect([results[0].verdict, durabilityOf({ cases: results })?.text ?? results[0].reason]).toEqual([
+      verdict,
+      expect.stringMatching(text),
+    ]);
+  },
+);
+
+test('after a clean stop that fails, the kill is still tried and no case passes', async () => {
+  const answer = (_, { how }) => (how === 'clean' ? { error: { code: 'FAILED', message: 'x' } } : undefined);
+  expect(await run([writing('a/one')], { answer })).toMatchObject({
+    verdicts: ['inconclusive'],
+    text: expect.stringMatching(/^It is unknown.* After kill: 0 read back, 5 could not/),
+  });
+});
+
+const stopping = (stop) => ({
+  ...writing('a/one', { destructive: true }),
+  async run(context) {
+    await writing('a/one').run(context);
+    await stop(context.cluster);
+  },
+});
+
+/** The stop is performed as a kill, and gets this answer. */
+async function answered(ok, stop) {
+  const inner = await openSimulated(allProfiles);
+  const call = async (operation, args) => {
+    const answer = await inner.call(operation, args.powerLoss ? { node: args.node, how: 'kill' } : args);
+    return operation === 'node.stop' ? { ok: { ...answer.ok, ...ok() } } : answer;
+  };
+  const { results } = await simRun({ ...inner, call }, [stopping(stop)]);
+  return { ...results[0], text: durabilityOf({ cases: results }).text };
+}
+
+test.each([
+  [
+    { noEffect: 'no files' },
+    { verdict: 'untestable', leftOut: ['a power loss that removes data: no files'] },
+  ],
+  [
+    { lost: [] },
+    { verdict: 'pass', text: expect.stringMatching(/After kill: .* The power loss found nothing to remove/) },
+  ],
+  [{ skipped: ['topics'] }, { verdict: 'pass', leftOut: [expect.stringContaining('power loss of topics')] }],
+])('a power loss with %j is not taken for a whole one', async (ok, wanted) => {
+  expect(
+    await answered(
+      () => ok,
+      (cluster) => cluster.stop(1, 'kill', 'cut'),
+    ),
+  ).toMatchObject(wanted);
+});
+
+test.each([
+  [[true, false], 'timeout'],
+  [[true, true], 'inconclusive'],
+])('clean stops that hang (%j) give %s', async (hangs, verdict) => {
+  const ok = () => ({ bySignal: hangs.shift() });
+  expect(await answered(ok, (cluster) => cluster.stop(1, 'clean'))).toMatchObject({ verdict });
+});
+
+test.each([
+  ['broker.rack', []],
+  ['log.retention.ms', ['the check of acknowledged data: a node was started with another log.retention.ms']],
+])('after a start with %s the result leaves out %j', async (name, leftOut) => {
+  const restart = async (cluster) => {
+    await cluster.stop(1, 'clean');
+    await cluster.start(1, { [name]: '86400000' });
+  };
+  expect(await run([stopping(restart)])).toMatchObject({ verdicts: ['pass'], leftOut });
+});
+
+test('a case whose cluster another one has crashed runs again for its restart', async () => {
+  const crash = { kind: 'gone', how: 'crash', message: 'x' };
+  const crashing = { ...writing('a/two'), run: () => Promise.reject(new CaseEnded(crash)) };
+  expect(await run([writing('a/one'), crashing], { afterStop: wipe })).toMatchObject({
+    verdicts: ['fail ACK-001', 'crash'],
+  });
+});
+
+test.each([
+  ['has seen nothing', () => undefined, [], 2],
+  ['has seen a wrong value', (check) => check('GUA-013', 1, 'x', 'detail').equals(2), ['fail'], 1],
+  ['has missed a deadline', (check) => check('GUA-013', 9, 'x', 'duration').atMost(5), ['inconclusive'], 2],
+])('the summary names a failover case that %s when the time is up', async (_, act, verdicts, exitCode) => {
+  const limit = new AbortController();
+  const waiting = {
+    ...writing('a/two', { checks: ['GUA-013'], destructive: true }),
+    async run({ expect: check }) {
+      act(check);
+      limit.abort(timeIsUp);
+      await new Promise(() => undefined);
+    },
+  };
+  const cases = [writing('a/one'), waiting];
+  const subject = { ...(await openSimulated(allProfiles)), clock: 'real' };
+  const plan = () => cases.map((each) => ({ cases: [each], isBrief: false }));
+  const { results, leftOut } = endedInTime(
+    await simRun(subject, cases, {}, { signal: limit.signal, plan }),
+    cases,
+    1_000,
+  );
+  expect(results.slice(1).map(({ verdict }) => verdict)).toEqual(verdicts);
+  expect(summarise(results, [], false, undefined, leftOut).exitCode).toBe(exitCode);
+  expect(leftOutText({ leftOut })).toContain('Began and did not end: a/two.');
+  expect(leftOutText({ leftOut }).includes('No failover was decided')).toBe(exitCode === 2);
 });

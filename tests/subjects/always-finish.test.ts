@@ -120,7 +120,12 @@ test('a connection that stays open after acks=0 is known within seconds', async 
     if (answer.ok?.timedOut) waitedMs += args.timeoutMs;
     return answer;
   };
-  const { results } = await simRun({ ...inner, call }, [{ ...acksZero, axes: { version: [7] } }]);
+  const { results } = await simRun(
+    { ...inner, call },
+    [{ ...acksZero, axes: { version: [7] } }],
+    {},
+    { skipsRestarts: true },
+  );
   expect(results).toMatchObject([{ verdict: 'fail', attempt: 2 }]);
   expect(waitedMs).toBeLessThan(30_000);
 });
@@ -176,11 +181,10 @@ describe('a request without a response', () => {
     expect(attemptsOf(await simRun(virtual, [asking('a', 'ListGroups')]))).toEqual(['fail 1']);
   });
 
-  test('is confirmed for one value each of five cases', async () => {
+  test('is confirmed by a repetition, however many cases have failed', async () => {
     const cases = [...'abcdefg'].map((name) => asking(name, 'ListGroups', { axes: { round: [1, 2] } }));
     const { results } = await simRun(await ignoring((api) => api === 'ListGroups'), cases);
     expect(results.filter(({ verdict }) => verdict === 'fail')).toHaveLength(14);
-    const repeated = results.filter(({ attempt }) => attempt === 2);
-    expect(repeated.map(({ caseId }) => caseId.slice(4))).toEqual([...'abcde']);
+    expect(results.filter(({ attempt }) => attempt === 2)).toHaveLength(14);
   });
 });

@@ -47,7 +47,7 @@ export async function startForSoak(
     brokers: subject.capabilities.has('nodes') ? brokers : 1,
     release,
     timeoutScale,
-    probe: new VersionProbe([]),
+    probe: new VersionProbe(),
   });
   for (const line of unservedLines(session)) progress(line);
   const lacking = neededApis.filter((api) => session.common(api) === undefined);

@@ -103,7 +103,6 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
     const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
     const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
     const now = counted.length > 0 && client.clock === 'real' ? await client.now() : undefined;
-    if (now?.hurry) return;
     const playedMs = now ? now.monotonicMs - beganMs : 0;
     const isTimeUp = isLaterThan(Math.min(lastStepMs, playedMs + shrinkingMs));
     for (const first of counted) await shrink(plays, first, budget, isTimeUp);

@@ -206,7 +206,7 @@ function stageOf(context: CaseContext, play: Play, { check, advise, timedOut }: 
   const { client, topicName } = context;
   const eventually: Stage['eventually'] = async (read, isDone) => {
     const timeoutMs = timeoutsMs[play.isImpatient ? 'impatient' : 'patient'];
-    const value = await client.within(timeoutMs, read, isDone, { isDue: true });
+    const value = await client.within(timeoutMs, read, isDone);
     if (!isDone(value)) timedOut();
     return value;
   };

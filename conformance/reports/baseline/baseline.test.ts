@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { decide, notRepeatedInTime } from '../../runner/judging/attempts.ts';
+import { decide, excused } from '../../runner/judging/attempts.ts';
 import { exitCodeOf } from '../../runner/judging/verdicts.ts';
 import type { CaseResult, Verdict } from '../../runner/result.ts';
 import { checked, ended } from '../../self/made-results.ts';
@@ -47,7 +47,13 @@ const vacuous = result('untestable', [], {
 
 test.each<[string, CaseResult, CaseResult, CaseResult['expectation'], number]>([
   ['the same failure', failing, failing, 'expected', 0],
-  ['the same failure without time to repeat it', failing, notRepeatedInTime(failing), 'expected', 0],
+  [
+    'the same failure without time to repeat it',
+    failing,
+    excused(failing, 'neighbour', 'not-repeated', 'x'),
+    'expected',
+    0,
+  ],
   ['another error code', failing, otherCode, 'unexpected', 1],
   ['a crash in place of the failure', failing, result('crash'), 'unexpected', 1],
   ['one more requirement', failing, oneMore, 'new', 1],

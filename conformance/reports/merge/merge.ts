@@ -150,6 +150,9 @@ function leftOutOfAll(all: readonly LeftOut[], results: readonly CaseResult[]): 
     reason: union(({ reason }) => [reason]).join('; '),
     cases: union(({ cases }) => cases),
     partly: union(({ partly }) => partly),
+    ...(all.some(({ unfinished }) => unfinished) && {
+      unfinished: union(({ unfinished = [] }) => unfinished),
+    }),
     requirements: union(({ requirements }) => requirements).filter((id) => !checked.has(id)),
   };
 }

@@ -13,14 +13,9 @@ import { absence, goneEnding, probeAll } from '../../driver/session.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import type { Trace } from '../judging/verdicts.ts';
 import type { CaseRun } from './case-run.ts';
+import { cutOffEnding } from './cut-off.ts';
 
 type Outcome = Pick<Trace, 'ending' | 'fault'>;
-
-const cutOffEnding: Ending = {
-  kind: 'inconclusive',
-  cause: 'dismissed',
-  reason: 'the run ended during the case',
-};
 
 /** In a simulation the time in which this process waits for a processor does not count, so a busy machine changes no verdict. */
 function stopwatch(clock: 'virtual' | 'real'): () => number {
@@ -59,7 +54,8 @@ export async function outcomeOf(
     conclude?.();
     return { ending: end === 'cut off' ? cutOffEnding : await afterTheLimit(run, limitMs) };
   } catch (error) {
-    return await explained(error, run);
+    const explaining = explained(error, run);
+    return await (cutOff?.limit(explaining, { ending: cutOffEnding }) ?? explaining);
   } finally {
     clearTimeout(timer);
   }

@@ -75,7 +75,8 @@ export class CaseRun {
     this.execution = execution;
     // In ZooKeeper mode a case starts the controllers.
     this.caseSubject = new CaseSubject(subject, zookeeper === undefined ? [] : controllers, loss);
-    this.watched = { ...session, isStopped: this.caseSubject.isStopped };
+    const { isStopped, mayBeCutOff } = this.caseSubject;
+    this.watched = { ...session, isStopped, mayBeCutOff };
     this.session = { ...this.watched, subject: this.caseSubject.subject };
     this.client = new KafkaClient(this.session, this.transcript);
     this.client.preconditions = preconditions;
@@ -112,7 +113,7 @@ export class CaseRun {
       expect: makeExpect(definition.checks, (each) => this.#record(each), { mayEqualUndefined: isOwn }),
       axis,
       config: session.config ?? {},
-      violated: session.violated ?? [],
+      violated: [],
       evidence: (counter, amount = 1) => {
         this.#counters[counter] = (this.#counters[counter] ?? 0) + amount;
       },
@@ -160,11 +161,14 @@ export class CaseRun {
     caseSubject.isHalted = isViolation && execution.debugging?.haltsAt(requirement) === true;
     client.waits.hasFailed ||= isViolation;
     if (!execution.definition.isDrawn) client.waits.noteCheck(requirement, passed);
-    const hurried = client.waits.wasHurried && { afterShortenedWait: true };
-    this.#observations.push(passed ? observation : { ...this.#moment, ...observation, ...hurried });
+    this.#observations.push(passed ? observation : { ...this.#moment, ...observation });
     this.positions.push(this.transcript.position);
   }
 }
+
+/** Follows the prefix in each topic name of the case. */
+export const topicStemOf = ({ id }: CaseDefinition, axis: AxisValues): string =>
+  `${digest(id + JSON.stringify(axis)).slice(0, 6)}-${id.split('/').at(-1)!.slice(0, 120)}`;
 
 /** Topic names with the run's prefix. They stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide. */
 function topicNames({ definition, axis, prefix, session }: Execution): {
@@ -172,10 +176,9 @@ function topicNames({ definition, axis, prefix, session }: Execution): {
   given: Set<string>;
 } {
   const given = new Set<string>();
-  const mark = digest(definition.id + JSON.stringify(axis)).slice(0, 6);
-  const stem = definition.id.split('/').at(-1)!.slice(0, 120);
+  const stem = `${prefix}${topicStemOf(definition, axis)}`;
   const next = (suffix?: string): string => {
-    const name = suffix === undefined ? `${prefix}${mark}-${stem}` : `${prefix}${mark}-${stem}-${suffix}`;
+    const name = suffix === undefined ? stem : `${stem}-${suffix}`;
     if (name === session.existingTopic?.inPlaceOf) return session.existingTopic.name;
     given.add(name);
     return name;

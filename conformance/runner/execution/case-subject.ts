@@ -7,7 +7,7 @@
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
 import type { Subject } from '../../driver/operations.ts';
 
-export const disturbances: readonly string[] = [
+const disturbances: readonly string[] = [
   'node.stop',
   'node.pause',
   'node.isolate',
@@ -26,6 +26,7 @@ export class CaseSubject {
   readonly #down: Set<number>;
   #restartMs = 0;
   #hasDisturbed = false;
+  #hasCut = false;
   #undoneStop: Ending | undefined;
 
   /** `loss`: what another case has found out about the cluster. A case that retries would notice it only after its timeouts. */
@@ -45,6 +46,7 @@ export class CaseSubject {
       const isControl = operation === 'node.stop' || operation === 'node.start';
       if (isControl || operation === 'node.pause') this.#down.add(node!);
       this.#hasDisturbed ||= disturbances.includes(operation);
+      this.#hasCut ||= disturbances.includes(operation) && !isControl && operation !== 'node.pause';
       const beganMs = performance.now();
       const answer = await subject.call(operation, args);
       if (isControl) this.#restartMs += performance.now() - beganMs;
@@ -83,6 +85,8 @@ export class CaseSubject {
 
   /** Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of the subject. */
   readonly isStopped = (node: number): boolean => this.#down.has(node);
+
+  readonly mayBeCutOff = (): boolean => this.#hasCut;
 
   hasStoppedNode(): boolean {
     return this.#down.size > 0;

@@ -3,6 +3,7 @@
  *
  * Errors  a broken adapter is a `harness-fault`. If a broker ends, the case is inconclusive: that is not the client's fault.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { CheckedId, ClientCase } from '../../client/client-case.ts';
 import type { RunningClient } from '../../client/running-client.ts';
@@ -11,13 +12,12 @@ import type { ClientSubject } from '../../driver/client-adapter.ts';
 import { isAboutData } from '../../driver/consequences.ts';
 import type { Observation } from '../../driver/expectations.ts';
 import type { Session } from '../../driver/session.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { consequenceOfObservation } from '../judging/checks.ts';
 import type { Trace } from '../judging/verdicts.ts';
 import type { AxisValues } from '../plan.ts';
 import { type Executed, execute } from './execute.ts';
 import type { RunOptions } from './run-options.ts';
-
-const caseLimitMs = 180_000;
 
 export interface ClientSetting extends Pick<RunOptions, 'seed' | 'timeoutScale'> {
   readonly subject: ClientSubject;
@@ -59,7 +59,7 @@ export async function executeOnClient(
     seed,
     prefix: attempt === 1 ? 'ktck-' : `ktck-${attempt}-`,
     tidy: false,
-    limitMs: (definition.limitMs ?? caseLimitMs) * Math.max(1, timeoutScale),
+    limitMs: (definition.limitMs ?? thresholds.caseMs) * Math.max(1, timeoutScale),
   });
   await testBed.close();
   return { trace: earned(trace, subject), testBed, scenarios };

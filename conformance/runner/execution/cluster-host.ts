@@ -18,6 +18,7 @@ import {
   type Session,
 } from '../../driver/session.ts';
 import { stallAt } from '../../driver/stalls.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { ClusterWatch } from '../../timeline/cluster-watch.ts';
 import type { Claims } from '../claims.ts';
 import { CaseSubject } from './case-subject.ts';
@@ -26,8 +27,7 @@ import type { VersionProbe } from './version-probe.ts';
 
 type Config = Readonly<Record<string, string>>;
 
-/** How long a subject that the runner cannot start may take to come back by itself, in steps. */
-const [returnMs, returnStepMs] = [10_000, 500];
+const returnStepMs = 500;
 
 interface HostOptions {
   readonly timeoutScale: number;
@@ -45,6 +45,7 @@ export class ClusterHost {
   leftovers = 0;
   /** See `Session.answered`. */
   readonly answered = new Set<string>();
+  onStarted: (() => void) | undefined;
   readonly #options: HostOptions;
   #session: Session | undefined;
   #config: Config = {};
@@ -75,6 +76,11 @@ export class ClusterHost {
   /** Whether topics outlive the cluster, so that cases must delete theirs. */
   get keepsTopics(): boolean {
     return this.subject.keepsTopics ?? !this.subject.capabilities.has('lifecycle');
+  }
+
+  /** Whether its cluster runs, and no case has used it. */
+  get isUnused(): boolean {
+    return this.#isUnused;
   }
 
   /** Whether it has ever started a cluster. */
@@ -121,6 +127,7 @@ export class ClusterHost {
       );
       this.#isUnused = true;
       this.#hasStarted = true;
+      this.onStarted?.();
       return roundTripMs;
     } catch (error) {
       if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
@@ -149,11 +156,12 @@ export class ClusterHost {
   ): Promise<string | undefined> {
     const isSame =
       secured === this.#isSecured &&
-      brokers === this.#brokers &&
+      (brokers === this.#brokers || brokers === this.#session?.nodes.length) &&
       controllers === this.#controllers &&
       JSON.stringify(config) === JSON.stringify(this.#config);
     const isReady = this.#isUnused && isSame;
     this.#isUnused = false;
+    this.#brokers = brokers;
     return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
   }
 
@@ -181,7 +189,7 @@ export class ClusterHost {
     await this.discard();
     let why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
     if (this.subject.capabilities.has('lifecycle')) return why;
-    for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < returnMs; waitedMs += returnStepMs) {
+    for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < thresholds.returnMs; waitedMs += returnStepMs) {
       await this.subject.call('time.advance', { ms: returnStepMs });
       why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
     }

@@ -1,23 +1,43 @@
 /**
  * Ends the attempts that are under way when a run is interrupted or its time is up.
  *
- * Shape   they get a moment to report the wrong data that they have seen, and to delete their topics.
+ * Shape   they get a moment to delete their topics. After it they only report what they have seen.
  * Units   real milliseconds.
  */
+import type { Ending } from '../../driver/endings.ts';
 import { pollInRealTime } from '../../driver/waits.ts';
 
 const graceMs = 3_000;
 
+export const cutOffEnding: Ending = {
+  kind: 'inconclusive',
+  cause: 'dismissed',
+  reason: 'the run ended during the case',
+};
+
 export class CutOff {
   isDue = false;
-  #resolve = (): void => undefined;
+  #onDue = (): void => undefined;
+  #onExpired = (): void => undefined;
   readonly due = new Promise<void>((resolve) => {
-    this.#resolve = resolve;
+    this.#onDue = resolve;
+  });
+  readonly #expired = new Promise<void>((resolve) => {
+    this.#onExpired = resolve;
   });
 
   trigger(): void {
     this.isDue = true;
-    this.#resolve();
+    this.#onDue();
+  }
+
+  expire(): void {
+    this.#onExpired();
+  }
+
+  /** The result of the work, or `otherwise` when the moment is over. */
+  async limit<Result>(work: Promise<Result>, otherwise: Result): Promise<Result> {
+    return await Promise.race([work, this.#expired.then(() => otherwise)]);
   }
 }
 
@@ -42,6 +62,12 @@ export class AttemptsUnderWay {
   async end(): Promise<void> {
     this.#hasEnded = true;
     for (const cutOff of this.#cutOffs) cutOff.trigger();
+    await this.#untilNone();
+    for (const cutOff of this.#cutOffs) cutOff.expire();
+    await this.#untilNone();
+  }
+
+  async #untilNone(): Promise<void> {
     await pollInRealTime(() => this.#cutOffs.size === 0, Boolean, { timeoutMs: graceMs });
   }
 }

@@ -12,6 +12,7 @@ import type { Trace } from '../judging/verdicts.ts';
 import { crashEnding, outcomeOf } from './case-outcome.ts';
 import { CaseRun, type Execution } from './case-run.ts';
 import { circumstancesOf } from './circumstances.ts';
+import { CutOff, cutOffEnding } from './cut-off.ts';
 
 /** The observations and the transcript of one execution. */
 export interface Executed {
@@ -58,21 +59,26 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   const { caseSubject, client, transcript, session } = run;
   const seen = await observe(run);
   const endPosition = transcript.position;
-  const circumstances = await circumstancesOf(run, seen);
+  const { cutOff = new CutOff() } = execution;
+  const circumstances = await cutOff.limit(circumstancesOf(run, seen), [
+    { excuse: 'outage', ending: cutOffEnding },
+  ]);
   const trace = applyExcuses(seen, circumstances);
   const excuses = circumstances.map(({ excuse }) => excuse);
   if (!mayStartAgain(run, trace)) preconditions.again = undefined;
   if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
-  if (!preconditions.again) await handOver(run, trace);
-  const mayBeDown = excuses.includes('outage') || (execution.cutOff?.isDue && caseSubject.hasDisturbed);
+  if (!preconditions.again) await cutOff.limit(handOver(run, trace), undefined);
+  const mayBeDown = excuses.includes('outage') || (cutOff.isDue && caseSubject.hasDisturbed);
   const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
+  const deletesTopics = execution.tidy && !caseSubject.isHalted && !isDiscarded;
+  const created = deletesTopics ? [...run.names.given].filter((name) => client.hasCreated(name)) : [];
   return {
     trace,
     positions: run.positions,
     endPosition,
     frames: transcript.frames,
     transcript,
-    leftovers: await cleanUp(run, execution.tidy && !caseSubject.isHalted && !isDiscarded),
+    leftovers: await cutOff.limit(cleanUp(run, deletesTopics), created),
     scenarios: run.scenarios,
     waits: client.waits.ended,
     needsFullWaits: excuses.includes('shortened-wait'),

@@ -10,6 +10,7 @@ import type { Session } from '../../driver/session.ts';
 import type { Observed } from '../../timeline/timeline.ts';
 import type { Claims } from '../claims.ts';
 import type { Durations } from '../durations.ts';
+import type { Trouble } from '../judging/machine-trouble.ts';
 import type { Judgement } from '../judging/verdicts.ts';
 import type { AxisValues } from '../plan.ts';
 import type { CaseResult, Evidence } from '../result.ts';
@@ -69,8 +70,6 @@ export interface RunOptions {
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
-  /** See failed-run.ts. */
-  readonly mayHurry?: boolean | undefined;
   /** Work for the first cluster. The cases begin beside it, if the subject has several clusters. */
   readonly firstWork?: ((host: ClusterHost) => Promise<void>) | undefined;
   /** Shared clusters are discarded without the restarts of acknowledged/restarts.ts. */
@@ -85,8 +84,8 @@ export interface RunOptions {
   readonly probe?: VersionProbe | undefined;
   /** Another shard reports what the probe finds. */
   readonly isShard?: boolean;
-  /** May change an attempt before it counts. `startedMs` is its start by `performance.now()`. */
-  readonly review?: (result: CaseResult, startedMs: number) => CaseResult;
+  /** The times are those of `performance.now()`. */
+  readonly troubleBetween?: (fromMs: number, toMs: number) => Trouble | undefined;
   /** For the cases on the cluster of this subject. */
   readonly debugging?: (subject: Subject) => Debugging;
   readonly listener: RunListener;

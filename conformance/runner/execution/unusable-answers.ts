@@ -4,9 +4,11 @@
  * Shape   the case runs once more, on the reference broker. If it goes wrong there too, it is a `kit-fault`. Otherwise the subject's answers
  *         were the cause: the case fails if a check had failed or its last response lacks an entry, and is inconclusive if not.
  */
+
 import type { CaseDefinition } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import type { Claims } from '../claims.ts';
 import { missingEntry } from '../judging/missing-entries.ts';
 import { type Judgement, judge } from '../judging/verdicts.ts';
@@ -19,8 +21,6 @@ export type OpenReference = (claims: Claims) => Promise<Subject>;
 
 /** How the reason of such a case begins. */
 export const unusableAnswers = 'the case cannot use the answers of the subject';
-
-const limitMs = 180_000;
 
 interface Judged {
   readonly definition: CaseDefinition;
@@ -74,7 +74,7 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
       seed,
       prefix: 'ktck-',
       tidy: false,
-      limitMs,
+      limitMs: thresholds.caseMs,
     });
     return judge(definition, trace, claims).verdict === 'kit-fault';
   } catch (error) {

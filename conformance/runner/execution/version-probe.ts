@@ -4,18 +4,19 @@
  * Shape   it performs the case `metadata/usable-versions` without a result. If that fails, the run reports it by running the case
  *         again. All hosts of a run share one probe.
  */
+
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import { prefixOf } from '../../driver/operations.ts';
 import type { Learnt } from '../../driver/preconditions.ts';
 import { type UnservedVersions, usableRange } from '../../driver/ranges.ts';
 import type { Session } from '../../driver/session.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import type { AxisValues } from '../plan.ts';
 import { loadCases } from '../suite.ts';
 import { execute } from './execute.ts';
 
 export const probingCase = 'metadata/usable-versions';
-const limitMs = 180_000;
 
 /** Each API with unanswered versions takes some seconds, so a command can show it before the next one is tried. */
 export interface ProbeListener {
@@ -34,14 +35,12 @@ export class VersionProbe {
   readonly leftovers: string[] = [];
   /** How the cluster has ended under the probe, if it has. */
   loss: string | undefined;
-  readonly #open: string[];
+  /** The same for every selection of cases, because a case may use an API that it does not declare. */
+  readonly #open: string[] = ['topics', 'coordinators'];
   readonly #listener: ProbeListener | undefined;
 
-  /** The APIs of coordinators are tried only if one of the cases needs them, because that creates internal topics. */
-  constructor(cases?: readonly Pick<CaseDefinition, 'apis'>[], listener?: ProbeListener) {
+  constructor(listener?: ProbeListener) {
     this.#listener = listener;
-    const hasCoordinators = cases?.some(({ apis = {} }) => 'FindCoordinator' in apis) ?? true;
-    this.#open = hasCoordinators ? ['topics', 'coordinators'] : ['topics'];
   }
 
   get isDone(): boolean {
@@ -65,7 +64,7 @@ export class VersionProbe {
         seed: 1,
         prefix: `${prefixOf(subject.limits)}${digest(`probe${salt}`).slice(0, 8)}-`,
         tidy: subject.keepsTopics ?? !subject.capabilities.has('lifecycle'),
-        limitMs: Math.max(limitMs, deadlines.scaled(limitMs)),
+        limitMs: Math.max(thresholds.caseMs, deadlines.scaled(thresholds.caseMs)),
       });
       this.leftovers.push(...leftovers);
       const hasFailed = trace.observations.some(({ passed, excusedBy }) => !passed && !excusedBy);

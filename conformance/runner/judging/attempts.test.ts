@@ -6,6 +6,8 @@ import { expect, test } from 'vitest';
 import { checked, ended } from '../../self/made-results.ts';
 import { RunRecord } from '../scheduling/run-record.ts';
 import { attemptsOf, besideCrash, decide } from './attempts.ts';
+import { needsRepetition } from './repetitions.ts';
+import { resultOf } from './result-of.ts';
 
 const pass = checked((check) => check('LOG-012', 1).equals(1));
 const lose = (check) => check('LOG-012', [], 'x', 'log').equals(['a']);
@@ -52,8 +54,7 @@ test.each(kinds)('a loss and a crash count before and after %s', (_, other) => {
 
 test('an attempt counts if the run ends before its repetition', () => {
   const record = new RunRecord({ cases: [], subject: {}, listener: { judged: () => undefined } });
-  record.hold(checked(lose));
-  record.hold(ended(undecided('dismissed'), { id: 'a/c' }));
+  for (const own of [checked(lose), ended(undecided('dismissed'), { id: 'a/c' })]) record.add(own, { own });
   record.close();
   expect(record.results).toMatchObject([{ caseId: 'a/b', verdict: 'fail' }]);
 });
@@ -64,4 +65,29 @@ test('a loss is kept behind many other failures of its requirement', () => {
     lose(check);
   });
   expect(checks.at(-1).consequence).toBe('lost');
+});
+
+const wrong = checked((check) => check('META-014', 'a').equals('b'));
+const late = { own: ended(cut('no-answer')), mayBeSlow: true };
+const moved = (own) => ({ own, disturbance: { excuse: 'leader-moved', text: 'x' } });
+const stalled = (own) => ({ own, disturbance: { excuse: 'stalled', text: 'x' } });
+
+test.each([
+  ['one missed deadline', [late], 'inconclusive, again'],
+  ['two missed deadlines', [late, late], 'fail'],
+  ['a missed deadline and a pass', [late, { own: pass }], 'pass'],
+  ['a missed deadline and no topic', [late, { own: ended(undecided('no-topic')) }], 'inconclusive'],
+  ['a missed deadline of an overdue requirement', [{ ...late, mayBeSlow: false }], 'fail'],
+  ['a moved leader', [moved(wrong)], 'inconclusive, again'],
+  ['a moved leader and a pass', [moved(wrong), { own: pass }], 'pass'],
+  ['a moved leader and a missed deadline', [moved(wrong), late], 'inconclusive, again'],
+  ['a moved leader and the same failure', [moved(wrong), { own: wrong }], 'fail'],
+  ['a leader that moves twice', [moved(wrong), moved(wrong)], 'inconclusive'],
+  ['a loss beside a moved leader', [moved(checked(lose))], 'fail'],
+  ['a stall and a pass', [stalled(wrong), { own: pass }], 'pass'],
+  ['a broker that always stalls', [stalled(wrong), stalled(wrong)], 'fail'],
+  ['a loss beside a stall', [stalled(checked(lose))], 'fail'],
+])('the result after %s', (_, facts, wanted) => {
+  const attempts = facts.map((each, at) => ({ ...each, own: { ...each.own, attempt: at + 1 } }));
+  expect(`${resultOf(attempts).verdict}${needsRepetition(attempts) ? ', again' : ''}`).toBe(wanted);
 });

@@ -4,9 +4,11 @@
  * Shape   pure functions. A later pass changes an attempt as follows:
  *           wrong records or offsets, any wrong value under a rule about data, a crash   it still counts
  *           another wrong value, which another case may have caused                      inconclusive
- *           a missed deadline, a quota, a failed preparation, an end by the runner       pass
+ *           a missed deadline, a quota, a failed preparation, a moved leader             pass
  */
 import { errorCodes, errorRow, isErrorName } from '../../../spec/protocol/errors.ts';
+import type { Cause } from '../../driver/endings.ts';
+import type { Excuse } from '../../driver/meaning.ts';
 import type { Attempt, CaseResult, CheckResult, ReadBack } from '../result.ts';
 import { consequenceOfCheck, harmOf, isCutShort, showsWrongData } from './checks.ts';
 import { excusedChecks } from './excuses.ts';
@@ -32,7 +34,11 @@ export function totalReadBack(results: readonly CaseResult[]): ReadBack | undefi
   const sum = (count: 'found' | 'lost' | 'unread'): number =>
     all.reduce((total, each) => total + each[count], 0);
   const faults = [...new Set(all.flatMap((each) => each.faults))].sort();
-  return { found: sum('found'), lost: sum('lost'), unread: sum('unread'), faults };
+  const withoutEffect = [...new Set(all.flatMap((each) => each.withoutEffect ?? []))].filter(
+    (kind) => !faults.includes(kind),
+  );
+  const counts = { found: sum('found'), lost: sum('lost'), unread: sum('unread') };
+  return { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
 }
 
 function outcomeOf(attempts: readonly CaseResult[]): Record<'shown' | 'result', CaseResult> {
@@ -55,9 +61,11 @@ export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fai
 
 export const isVoid = (result: CaseResult): boolean => weightOf(result) === 'void';
 
+/** Whether a later pass would clear the attempt. */
+export const isExcusable = (result: CaseResult): boolean => weightOf(result) === 'excusable';
+
 /** Whether a busy machine explains the failure. */
-export const isLate = (result: CaseResult): boolean =>
-  result.verdict === 'fail' && weightOf(result) === 'excusable';
+export const isLate = (result: CaseResult): boolean => result.verdict === 'fail' && isExcusable(result);
 
 /** Whether other cases may have used up a limit or a quota that the case needs. */
 export const isCrowded = ({ verdict, ending }: CaseResult): boolean =>
@@ -124,23 +132,28 @@ function withFailuresOf(shown: CaseResult, others: readonly CaseResult[]): CaseR
   return { ...shown, checks: [...checks, ...added], reqs: [...new Set([...shown.reqs, ...violated])] };
 }
 
-function notRepeated(result: CaseResult): CaseResult {
-  const seen = failedChecks(result)[0]?.message ?? result.reason;
-  return {
-    ...result,
-    verdict: 'inconclusive',
-    attribution: 'environment',
-    checks: excusedChecks(result.checks, 'neighbour'),
-    ending: { cause: 'not-repeated' },
-    reason: `the case went wrong beside other cases, and passed alone: ${seen}`,
-  };
-}
+export const failedMessage = (result: CaseResult): string | undefined =>
+  failedChecks(result)[0]?.message ?? result.reason;
 
-/** A missed deadline that a repetition might have forgiven. */
-export const notRepeatedInTime = (result: CaseResult): CaseResult => ({
-  ...notRepeated(result),
-  reason: `the case missed a deadline, and the time ran out before its repetition: ${failedChecks(result)[0]?.message ?? result.reason}`,
+/** The attempt with a circumstance that explains its failure. */
+export const excused = (
+  result: CaseResult,
+  excuse: Excuse,
+  cause: Cause<'inconclusive'>,
+  reason: string,
+): CaseResult => ({
+  ...result,
+  verdict: 'inconclusive',
+  attribution: 'environment',
+  checks: excusedChecks(result.checks, excuse),
+  ending: { cause },
+  reason,
 });
+
+function notRepeated(result: CaseResult): CaseResult {
+  const reason = `the case went wrong beside other cases, and passed alone: ${failedMessage(result)}`;
+  return excused(result, 'neighbour', 'not-repeated', reason);
+}
 
 /** The result of a case that has run again in a later run on the same subject. */
 export function decideAcrossRuns(earlier: CaseResult, later: CaseResult): CaseResult {

@@ -89,7 +89,6 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(at !== undefined && { path: at }),
     ...(ambiguity !== undefined && { ambiguity }),
     ...(key !== undefined && { key }),
-    ...(observation.afterShortenedWait && { afterShortenedWait: true }),
     ...(clause !== undefined && { clause }),
     ...(difference && { difference }),
     ...(exchange && { exchange }),

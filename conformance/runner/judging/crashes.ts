@@ -3,7 +3,6 @@
  *
  * Shape   pure functions. A crash counts once, also if no case causes it again.
  */
-
 import type { CaseResult } from '../result.ts';
 import { besideCrash } from './attempts.ts';
 import { caseName } from './case-result.ts';
@@ -15,6 +14,16 @@ export interface Suspected {
   readonly askedNewKind: boolean;
 }
 
+export interface SharedEnd {
+  /** The names of the cases that were running, and of the most likely cause among them. */
+  readonly cases: readonly string[];
+  readonly likeliest: string;
+  /** Whether one of them has ended the subject when they ran again, one at a time. */
+  readonly repetition: 'none' | 'survived' | 'ended';
+}
+
+const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
 export const isOutage = ({ ending }: CaseResult): boolean => ending?.cause === 'stopped-serving';
 
 /** The most likely cause if repeating the cases does not show it: a case with an unanswered request of a new kind, else the first case. */
@@ -24,16 +33,22 @@ export function mostLikely<Case extends Suspected>(suspects: readonly Case[]): C
   return candidates.find(({ askedNewKind }) => askedNewKind) ?? candidates[0]!;
 }
 
-/** The attempts of the suspects, of which only the most likely one keeps its verdict. `wereRepeated`: each has run alone since. */
-export function withOneBlamed(suspects: readonly Suspected[], wereRepeated: boolean): CaseResult[] {
-  if (suspects.length === 1 && !wereRepeated) return [suspects[0]!.result];
-  const blamed = mostLikely(suspects);
-  const names = suspects.map(({ result }) => caseName(result.caseId, result.axes)).sort();
-  return suspects.map(({ result }) => {
-    if (result !== blamed.result) return besideCrash(result);
-    const reason = `${result.reason}; these cases were running and ${outcomeOf(result, wereRepeated)}: ${names.join(', ')}`;
-    return { ...result, reason, ending: { ...result.ending!, ...(wereRepeated && { isRace: true }) } };
-  });
+export const sharedEndOf = (
+  suspects: readonly Suspected[],
+  repetition: SharedEnd['repetition'],
+): SharedEnd => ({
+  cases: suspects.map(({ result }) => nameOf(result)).sort(),
+  likeliest: nameOf(mostLikely(suspects).result),
+  repetition,
+});
+
+/** Only the most likely case keeps its verdict, unless a repetition has shown the cause. */
+export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetition }: SharedEnd): CaseResult {
+  if (repetition === 'ended' || nameOf(result) !== likeliest) return besideCrash(result);
+  const wereRepeated = repetition === 'survived';
+  if (cases.length === 1 && !wereRepeated) return result;
+  const reason = `${result.reason}; these cases were running and ${outcomeOf(result, wereRepeated)}: ${cases.join(', ')}`;
+  return { ...result, reason, ending: { ...result.ending!, ...(wereRepeated && { isRace: true }) } };
 }
 
 function outcomeOf(result: CaseResult, wereRepeated: boolean): string {

@@ -23,6 +23,12 @@ const dataRules = {
     actual: 'gone',
     expected: 'it to remain',
   },
+  disputed: {
+    requirement: 'ACK-001',
+    at: 'an acknowledged topic',
+    actual: 'unknown to most brokers, although another one describes it',
+    expected: 'the brokers to agree',
+  },
   missing: {
     requirement: 'ACK-002',
     at: 'an acknowledged record',
@@ -97,7 +103,7 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
     key: violates!,
     actual: `${rule.actual} (${scope.name}: node ${event.node} ${text})`,
     difference: { kind: 'log', actual: rule.actual, expected: rule.expected, ...(records && { records }) },
-    consequence: isLoss ? 'lost' : otherwise,
+    consequence: violates === 'disputed' ? 'stall' : isLoss ? 'lost' : otherwise,
     trigger: isDueToFault ? 'node-loss' : 'fault',
     after: event.frames ? [event.frames] : [],
     ...(scope instanceof PartitionScope && { partition: `${scope.topic.name}-${scope.index}` }),
@@ -114,7 +120,7 @@ const understates = (check: CheckResult, { consequence }: Observation): boolean 
 
 /** A lost topic is always named, because it explains what the case has seen. */
 function reports(check: CheckResult, { key, consequence }: Observation): boolean {
-  if (!showsWrongData(check) || key === 'topic') return false;
+  if (!showsWrongData(check) || key === 'topic' || key === 'disputed') return false;
   if (check.exchange?.api === 'OffsetFetch') return key === 'commit' || key === 'outcome';
   return key !== 'commit' && (consequence !== 'lost' || check.consequence === 'lost');
 }
@@ -133,6 +139,8 @@ export const asDataChecks = (
         : check.verdict,
   }));
 
+const isFailed = ({ verdict }: CheckResult): boolean => verdict === 'fail';
+
 export function withDataChecks(result: CaseResult, checks: readonly CheckResult[]): CaseResult {
   if (checks.length === 0) return result;
   const verdict = verdictWith(result, checks);
@@ -148,7 +156,7 @@ export function withDataChecks(result: CaseResult, checks: readonly CheckResult[
     reqs: [...new Set([...result.reqs, ...checks.map(({ req }) => req)])],
     ...(verdict !== 'pass' && held.length > 0 && { held: { ...result.held, ...Object.fromEntries(held) } }),
   };
-  if (verdict === result.verdict && !checks.some(showsWrongData)) return whole;
+  if (verdict === result.verdict && !checks.some(isFailed)) return whole;
   const { knownFault: _fault, claimedNotExercised: _claimed, ...rest } = whole;
   return {
     ...rest,
@@ -160,7 +168,7 @@ export function withDataChecks(result: CaseResult, checks: readonly CheckResult[
 
 function verdictWith(result: CaseResult, checks: readonly CheckResult[]): CaseResult['verdict'] {
   const { verdict, reqs, reason } = result;
-  if (checks.some(showsWrongData)) return isGone(result) ? verdict : 'fail';
+  if (checks.some(isFailed)) return isGone(result) ? verdict : 'fail';
   // Such a case leaves all its checks to the checker.
   const isOpen =
     verdict === 'inapplicable' &&
@@ -168,23 +176,4 @@ function verdictWith(result: CaseResult, checks: readonly CheckResult[]): CaseRe
     checks.some((check) => check.verdict === 'pass' && reqs.includes(check.req));
   if (verdict !== 'pass' && !isOpen) return verdict;
   return checks.some((check) => check.verdict === 'warn') ? 'warn' : 'pass';
-}
-
-/** A case whose data could not be read has not passed. */
-export function withUnreadData(result: CaseResult, [first, ...others]: readonly string[]): CaseResult {
-  if (first === undefined || !['pass', 'warn', 'inapplicable'].includes(result.verdict)) return result;
-  const which = others.length === 0 ? first : `${first} and ${others.length} more`;
-  if (isOwnCase(result.caseId))
-    return {
-      ...result,
-      leftOut: [...(result.leftOut ?? []), `the final read of ${which}, which got no answer`],
-    };
-  return {
-    ...result,
-    verdict: 'inconclusive',
-    attribution: 'environment',
-    expectation: 'unexpected',
-    ending: { cause: 'not-read' },
-    reason: `after the faults had ended, ${which} could not be read back`,
-  };
 }

@@ -25,6 +25,8 @@ const explained = {
   machine: '',
   restriction: '',
   'auxiliary-setting': '',
+  stalled: '',
+  'leader-moved': 'more fewer offset',
   setting: 'more fewer offset',
   'no-background-work': 'more fewer offset',
   'undone-stop': 'tail more fewer offset',

@@ -37,6 +37,8 @@ export const canExplain: Readonly<Record<Excuse, readonly Symptom[]>> = {
   machine: ['no-data'],
   restriction: ['no-data'],
   'auxiliary-setting': ['no-data'],
+  stalled: ['no-data'],
+  'leader-moved': ofAnotherState,
   setting: ofAnotherState,
   'no-background-work': ofAnotherState,
   'undone-stop': [...ofAnotherState, 'missing-tail'],

@@ -1,7 +1,7 @@
 /**
  * Summarises a run: verdicts by level and mechanism, and the state of every requirement.
  *
- * Shape   a passed check covers its requirement only if the verdict of the case is `pass`, `fail` or `warn`.
+ * Shape   a passed check covers its requirement only if its case has run to its end, or has failed.
  */
 
 import type { Level } from '../../../spec/requirements/define.ts';
@@ -65,7 +65,7 @@ export function summarise(
     ...(leftOut === undefined ? {} : { leftOut }),
     ...(challenges.length === 0 ? {} : { challenges }),
     ...(knownFaults === 0 ? {} : { knownFaults }),
-    exitCode: exitCodeOf(results, strict),
+    exitCode: exitCodeOf(results, strict) || (lacksFailover(leftOut) ? 2 : 0),
   };
 }
 
@@ -88,6 +88,15 @@ function increase(counts: Counts, verdict: Verdict): void {
   counts[verdict] = (counts[verdict] ?? 0) + 1;
 }
 
+const isEvidence = ({ verdict, ending }: CaseResult): boolean =>
+  ['pass', 'fail', 'warn'].includes(verdict) || ending?.cause === 'not-read';
+
+const failover: RequirementId = 'GUA-013';
+
+/** Whether the time ran out before the run knew that a lost leader is replaced. */
+export const lacksFailover = (leftOut: LeftOut | undefined): boolean =>
+  leftOut?.requirements.includes(failover) ?? false;
+
 /** The state of one requirement. A failed check outweighs passed ones, and these outweigh cases that could not test it. */
 export function stateOf(id: string, results: readonly CaseResult[], claims?: Claims): RequirementState {
   const mine = results.filter((result) => result.reqs.includes(id));
@@ -96,13 +105,10 @@ export function stateOf(id: string, results: readonly CaseResult[], claims?: Cla
   if (claims && !mine.some(({ testedAs }) => isEnforced(requirement, { ...claims, ...testedAs })))
     return 'excluded';
   const checks = mine.flatMap((result) =>
-    result.checks
-      .filter((check) => check.req === id)
-      .map((check) => ({ check: check.verdict, whole: result.verdict })),
+    result.checks.filter((check) => check.req === id).map((check) => ({ check: check.verdict, result })),
   );
   if (checks.some(({ check }) => check === 'fail')) return 'covered-fail';
   if (checks.some(({ check }) => check === 'warn')) return 'covered-warn';
-  const evidence: readonly Verdict[] = ['pass', 'fail', 'warn'];
-  if (checks.some(({ check, whole }) => check === 'pass' && evidence.includes(whole))) return 'covered-pass';
+  if (checks.some(({ check, result }) => check === 'pass' && isEvidence(result))) return 'covered-pass';
   return mine.every((result) => result.verdict === 'inapplicable') ? 'excluded' : 'untestable';
 }

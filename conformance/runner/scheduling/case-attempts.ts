@@ -1,4 +1,4 @@
-/** Runs one attempt of a case on a cluster, judges it with its acknowledged data, and gives it to the record. */
+/** Runs one attempt of a case on a cluster, and gives the record all that is known about it. */
 import type { CaseDefinition } from '../../case.ts';
 import type { Ending } from '../../driver/endings.ts';
 import type { Session } from '../../driver/session.ts';
@@ -13,11 +13,13 @@ import { LastRequests, RequestKinds } from '../execution/request-kinds.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';
 import { caseName, caseResult } from '../judging/case-result.ts';
-import { isViolation, showsWrongData } from '../judging/checks.ts';
+import { showsWrongData } from '../judging/checks.ts';
 import { isOutage, type Suspected } from '../judging/crashes.ts';
+import { resultOfAttempt } from '../judging/result-of.ts';
 import type { AxisValues } from '../plan.ts';
 import type { CaseResult } from '../result.ts';
 import { Job, type Jobs } from './jobs.ts';
+import { isOverdue } from './overdue-states.ts';
 import type { RunRecord } from './run-record.ts';
 import type { Participant } from './shared-faults.ts';
 
@@ -25,8 +27,6 @@ import type { Participant } from './shared-faults.ts';
 export interface Planned {
   readonly definition: CaseDefinition;
   readonly axis: AxisValues;
-  /** It has run beside other cases, which may have used up a limit or a quota. */
-  readonly isAlone?: boolean;
   /** Its topics stay for the restart of the cluster. */
   readonly isWorkload?: boolean;
   /** See overdue-states.ts. */
@@ -34,6 +34,8 @@ export interface Planned {
 }
 
 export interface FinishedAttempt extends Planned, Suspected {
+  /** By the checks of the case itself; `result` also has its acknowledged data. */
+  readonly own: CaseResult;
   /** Whether it had passed on its job. */
   readonly hasWaited: boolean;
   /** It has ended early after a fault, with whatever verdict. */
@@ -93,6 +95,8 @@ export class CaseAttempts {
     const attempt = (this.#attempts.get(name) ?? 0) + (given.existingTopic ? 0 : 1);
     this.#attempts.set(name, attempt);
     listener.started(definition, axis);
+    record.begin(name);
+    const beganMs = performance.now();
     const startedAt = record.elapsedMs;
     const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);
     const { ending, counters, leftOut, isAfterFault } = executed.trace;
@@ -111,7 +115,7 @@ export class CaseAttempts {
     );
     const evidence = listener.keepEvidence({ executed, judgement, recorder, observed: data.observed });
     const timing = { startedAt, durationMs: record.elapsedMs - startedAt, attempt };
-    const own = caseResult({
+    const judged = caseResult({
       definition,
       axis,
       judgement,
@@ -122,18 +126,24 @@ export class CaseAttempts {
       run: options,
     });
     const before = this.#lastRequests.note(host.session, definition.id, executed.frames).join(', ') || 'none';
-    const result = data.judge(
-      isOutage(own)
-        ? { ...own, reason: `${own.reason}; the last requests that it answered: ${before}` }
-        : own,
-    );
-    const hasWrongData = result.checks.some(showsWrongData);
-    if (hasWrongData || !cutOff.isDue) record.hold(result);
-    // No repetition disproves wrong data.
-    if (host.subject.clock === 'real' && !result.knownFault && hasWrongData) listener.failing?.(result);
+    const own = isOutage(judged)
+      ? { ...judged, reason: `${judged.reason}; the last requests that it answered: ${before}` }
+      : judged;
+    const facts = { own, data: data.facts(own, data.isKept), disturbance: data.disturbance };
+    const result = resultOfAttempt(facts);
+    // A signal that interrupts the run may also have reached the broker.
+    if (!cutOff.isDue || record.isTimeUp || result.checks.some(showsWrongData))
+      record.add(own, {
+        ...facts,
+        trouble: options.troubleBetween?.(beganMs, performance.now()),
+        mayBeSlow: host.subject.clock === 'real' && !isOverdue(result, given.overdue ?? {}),
+      });
+    if (!cutOff.isDue) record.noteEnded(name);
     return {
       definition,
       axis,
+      isWorkload: planned.isWorkload ?? false,
+      own,
       result,
       askedNewKind: this.#kinds.note(executed.frames),
       hasWaited: place instanceof Job && place.wasPassedOn,
@@ -150,22 +160,20 @@ export class CaseAttempts {
     attempt: number,
   ): Promise<{ executed: Executed; recorder: Recorder; data: DataAttempt }> {
     const { definition, axis } = planned;
-    const { options, record } = this.#parts;
+    const { options } = this.#parts;
     // The topics of earlier attempts may still exist.
     const prefix = attempt === 1 ? this.#parts.prefix : `${this.#parts.prefix}${attempt}-`;
     const naming = { prefix, tidy: host.keepsTopics };
-    const placed = place instanceof Job ? place.watching(host.subject) : place.subject;
-    const subject = record.failures.subjectFor(definition, placed);
-    const violated = definition.isDrawn && host.subject.clock === 'real' ? violatedIn(record.results) : [];
+    const subject = place instanceof Job ? place.watching(host.subject) : place.subject;
     const recorder = new Recorder(
-      { ...host.session, subject, answered: [...host.answered], violated, ...given },
+      { ...host.session, subject, answered: [...host.answered], ...given },
       naming,
     );
     const data = new DataAttempt(host, planned, {
       options,
       prefix,
       cutOff,
-      subject: place instanceof Job ? placed : host.subject,
+      subject: place instanceof Job ? subject : host.subject,
       awaitOthers: place instanceof Job ? undefined : place.awaitEnd,
     });
     const executed = await execute({
@@ -200,11 +208,3 @@ export class CaseAttempts {
     return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
   }
 }
-
-const violatedIn = (results: readonly CaseResult[]): string[] => [
-  ...new Set(
-    results
-      .flatMap(({ checks, knownFault }) => (knownFault ? [] : checks.filter(isViolation)))
-      .map(({ req }) => req),
-  ),
-];

@@ -1,7 +1,8 @@
 /**
  * Runs groups of cases on the clusters of a subject, as many at a time as the subject and the machine allow.
  *
- * Shape   the clusters together have as many nodes as the run has jobs. While there is room, further ones start one by one.
+ * Shape   the clusters together have as many nodes as the run has jobs, and more while there is room. They are added one by one: after the
+ *         start of one, the cases get as much time as it has taken before the next is added.
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -37,6 +38,7 @@ export class ClusterPool {
   #openAnother: Subject['openAnother'];
   #isClosed = false;
   #settledAtMs = 0;
+  #mayAddAtMs = 0;
 
   constructor(options: RunOptions, jobs: number) {
     this.#options = options;
@@ -86,7 +88,8 @@ export class ClusterPool {
 
   #admits({ nodes }: Task): boolean {
     if (this.#running.size === 0) return true;
-    if (this.#idle.length === 0 && this.#openAnother === undefined) return false;
+    const mayAdd = this.#openAnother !== undefined && performance.now() >= this.#mayAddAtMs;
+    if (this.#idle.length === 0 && !mayAdd) return false;
     const total = this.#nodes + nodes;
     if (total <= this.#jobs) return true;
     const isSettled = performance.now() >= this.#settledAtMs;
@@ -110,8 +113,9 @@ export class ClusterPool {
     // The first host is never dropped, so it has priority. Otherwise the index is -1: the one that was used last.
     const [idle] = this.#idle.splice(this.#idle.indexOf(this.first), 1);
     const host = idle ?? (await this.#open());
-    if (await task.run(host)) {
-      await host.stop();
+    if (await task.run(host).finally(() => host.onStarted?.())) {
+      // The first work leaves its cluster to the first cases.
+      if (!host.isUnused) await host.stop();
       this.#idleSinceMs.set(host, performance.now());
       this.#idle.push(host);
       return true;
@@ -122,7 +126,13 @@ export class ClusterPool {
   }
 
   async #open(): Promise<ClusterHost> {
+    const openedMs = performance.now();
+    this.#mayAddAtMs = Infinity;
     const host = new ClusterHost(await this.#openAnother!(), this.#options);
+    host.onStarted = () => {
+      host.onStarted = undefined;
+      this.#mayAddAtMs = 2 * performance.now() - openedMs;
+    };
     this.#others.add(host);
     if (this.#isClosed) await this.close();
     return host;

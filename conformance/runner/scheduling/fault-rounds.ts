@@ -2,13 +2,13 @@
  * Runs destructive cases in rounds with shared faults (shared-faults.ts).
  *
  * Shape   a pass is final, and so is a refusal before the first fault. Any other case runs again, alone on a
- *         new cluster, and attempts.ts decides between its attempts.
+ *         new cluster, and the record has all its attempts.
  * Units   real milliseconds.
  */
 
 import type { ClusterHost } from '../execution/cluster-host.ts';
-import { besideCrash, isCrowded } from '../judging/attempts.ts';
-import { type Suspected, withOneBlamed } from '../judging/crashes.ts';
+import { isCrowded } from '../judging/attempts.ts';
+import type { Suspected } from '../judging/crashes.ts';
 import type { CaseResult } from '../result.ts';
 import type { RunRecord } from './run-record.ts';
 import { FaultRound, type Participant } from './shared-faults.ts';
@@ -28,7 +28,7 @@ export interface RoundParts<Case> {
   /** Also records the result. */
   runAlone(planned: Case): Promise<void>;
   /** Like `runAlone`, on another cluster and without waiting for it. Absent if the subject has only one. */
-  readonly runElsewhere: ((planned: Case, isRepetition: boolean) => void) | undefined;
+  readonly runElsewhere: ((planned: Case) => void) | undefined;
   leaveOut(planned: readonly Case[], why: string): void;
 }
 
@@ -61,14 +61,11 @@ async function repeatAlone<Case>(
     if (!record.mayGoOn() || (await host.replace()) !== undefined) return;
     const { result } = await runAgain(each);
     if (crashed.includes(each)) afterCrash.push(result);
-    else record.keep(result);
+    else record.complete(result.caseId, result.axes);
   }
   const isCauseFound = afterCrash.some(({ verdict }) => verdict === 'crash');
-  const first = isCauseFound
-    ? crashed.map(({ result }) => besideCrash(result))
-    : withOneBlamed(crashed, true);
-  for (const result of first) record.hold(result);
-  for (const result of afterCrash) record.keep(result);
+  record.addSharedEnd(crashed, isCauseFound ? 'ended' : 'survived');
+  for (const result of afterCrash) record.complete(result.caseId, result.axes);
 }
 
 /** Records the results that count, and returns the other cases. */
@@ -88,19 +85,19 @@ async function runRound<Case>(
     round.leave(participant);
     if (next) return await run(planned, next, tries + 1);
     const isUnaffected = !participant.hasMetFault && isRefusal(result);
-    if (participant.isLate && runElsewhere) runElsewhere(planned, false);
+    if (participant.isLate && runElsewhere) runElsewhere(planned);
     else if (participant.isDismissed) dismissed.push(planned);
-    else if (result.verdict === 'pass' || isUnaffected) record.keep(result);
+    else if (result.verdict === 'pass' || isUnaffected) record.complete(result.caseId, result.axes);
     else {
       isSpoiled = true;
-      if (runElsewhere && result.verdict !== 'crash') runElsewhere(planned, true);
+      if (runElsewhere && result.verdict !== 'crash') runElsewhere(planned);
       else failed.push(attempted);
     }
   };
   await Promise.all(cases.map(async (planned, at) => await run(planned, participants[at]!)));
   // The run may end before the repetitions.
   const crashed = failed.filter(({ result }) => result.verdict === 'crash');
-  for (const result of withOneBlamed(crashed, false)) record.hold(result);
+  record.addSharedEnd(crashed, 'none');
   return { dismissed, failed, isSpoiled };
 }
 

@@ -23,23 +23,29 @@ export function endedInTime(
   return { ...rest, leftOut };
 }
 
-/** The requirements of the cases that ran. */
+/** The requirements of the cases that were decided. */
 export const testedRequirements = (results: readonly CaseResult[]): Set<string> =>
-  new Set(results.filter(({ verdict }) => !without.includes(verdict)).flatMap(({ reqs }) => reqs));
+  new Set(
+    results
+      .filter(({ verdict }) => !without.includes(verdict) && verdict !== 'inconclusive')
+      .flatMap(({ reqs }) => reqs),
+  );
 
 function leftOutOf(
-  { results, partly = [] }: RunOutcome,
+  { results, partly = [], unfinished = [] }: RunOutcome,
   selected: readonly CaseFacts[],
   limitMs: number,
 ): LeftOut {
   const ran = new Set(results.map(({ caseId }) => caseId));
   const missing = selected.filter(({ id }) => !ran.has(id));
   const checked = testedRequirements(results);
-  const requirements = new Set<string>(missing.flatMap(({ checks }) => checks));
+  const open = selected.filter(({ id }) => !ran.has(id) || partly.includes(id));
+  const requirements = new Set<string>(open.flatMap(({ checks }) => checks));
   return {
     reason: `--budget ${limitMs / 1000}s`,
     cases: missing.map(({ id }) => id),
     partly: partly.filter((id) => ran.has(id)),
+    ...(unfinished.length > 0 && { unfinished }),
     requirements: [...requirements].filter((id) => !checked.has(id)).sort(),
   };
 }

@@ -1,8 +1,7 @@
 /**
  * Keeps the versions of a case from waiting for the same deadline one after the other.
  *
- * Shape   after a case has waited long without passing, its other axis values run at the same time. Those of a destructive case cannot,
- *         so its other versions are left out.
+ * Shape   after a case has waited long without passing, its other axis values run at the same time, unless it needs a cluster to itself.
  * Units   real milliseconds, scaled like the deadlines.
  */
 import type { CaseDefinition } from '../../case.ts';
@@ -12,15 +11,13 @@ import type { CaseResult, Verdict } from '../result.ts';
 
 /** A case that shares a cluster and gets its answers takes a fraction of this. */
 const longMs = 5_000;
-/** Includes the stops and starts of nodes. */
-const longDestructiveMs = 60_000;
 const withoutPass: readonly Verdict[] = ['fail', 'warn', 'inconclusive'];
 
 /** Few enough for any broker to serve them at the same time. */
 export const mostAtOnce = 32;
 
-export function failedSlowly(definition: CaseDefinition, result: CaseResult, session: Session): boolean {
-  const limitMs = session.deadlines.scaled(definition.destructive ? longDestructiveMs : longMs);
+export function failedSlowly(result: CaseResult, session: Session): boolean {
+  const limitMs = session.deadlines.scaled(longMs);
   return (
     session.subject.clock === 'real' && withoutPass.includes(result.verdict) && result.durationMs >= limitMs
   );

@@ -19,10 +19,12 @@ const rebalanceMs = 60_000;
 
 const findsByCase = grouped(Object.entries(finds), ([name]) => name.split('[')[0]!);
 
+const firstFailover = 'guarantees/killed-leader';
+
 /** A restart of all nodes, and a failover after each kind of fault. No result matters more, so they run first. */
 export const firstCases: readonly string[] = [
   'guarantees/whole-restart',
-  'guarantees/killed-leader',
+  firstFailover,
   'guarantees/empty-disk',
   'guarantees/paused-leader',
   'guarantees/acknowledged-data',
@@ -76,6 +78,16 @@ export function groupsInOrder(groups: readonly Group[], msOf: TimeOf, jobs: numb
     if (first) return Number.MAX_SAFE_INTEGER - firstCases.indexOf(first.id);
     return mayDamage(group) ? 0 : sum(group.cases.map(worthOf)) / timeOfGroup(group, msOf, jobs);
   });
+}
+
+export const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
+  Object.keys(config).length === 0 && controllers === undefined && !secured;
+
+/** With a time limit, two clusters may be all that start. So a failover comes first, and then the many cases that share an ordinary cluster. */
+export function withQuickStart(ordered: readonly Group[]): Group[] {
+  const failover = ordered.find(({ cases }) => cases.some(({ id }) => id === firstFailover));
+  const quick = ordered.find((group) => group.shared && isOrdinary(group) && !mayDamage(group));
+  return failover && quick ? [...new Set([failover, quick, ...ordered])] : [...ordered];
 }
 
 /** For a whole run on several clusters: the less productive half starts with its longest groups, so that none of them runs alone at the end. */

@@ -6,14 +6,14 @@
  *         outcome the case runs again and waits in full.
  * Units   real milliseconds.
  */
+
 import type { CaseDefinition } from '../../case.ts';
 import type { Waits } from '../../driver/operations.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import type { EndedWait, Overdue } from '../../driver/waits.ts';
 import { caseName } from '../judging/case-result.ts';
 import { isViolation } from '../judging/checks.ts';
 import type { CaseResult } from '../result.ts';
-
-const leastMs = 15_000;
 
 /** The waits of one run. */
 export class OverdueStates {
@@ -25,7 +25,7 @@ export class OverdueStates {
   readonly #missed = new Map<string, (string | undefined)[]>();
 
   constructor(stated: Waits = {}) {
-    this.#leastMs = Math.max(leastMs, ...Object.values(stated).map((ms) => 2 * ms));
+    this.#leastMs = Math.max(thresholds.overdueMs, ...Object.values(stated).map((ms) => 2 * ms));
   }
 
   get limits(): Overdue {

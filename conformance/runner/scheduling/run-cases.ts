@@ -3,25 +3,22 @@
  *
  * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
  *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
- *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A failure that only a deadline decided
- *         runs again after the other cases, and one in a round with shared faults runs again alone. The record gets every attempt.
+ *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A case that needs a repetition
+ *         runs again after the others, and one in a round with shared faults runs again alone. The record gets every attempt.
  *         Where the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
 import { isWorkload } from '../execution/acknowledged/restarts.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
-import { besideCrash, isCrowded, isGone } from '../judging/attempts.ts';
+import { isCrowded, isGone } from '../judging/attempts.ts';
 import { caseName } from '../judging/case-result.ts';
-import { isOutage, mostLikely, withOneBlamed } from '../judging/crashes.ts';
-import { isSecured } from '../plan.ts';
+import { mostLikely } from '../judging/crashes.ts';
 import type { CaseResult } from '../result.ts';
 import { CaseAttempts, type FinishedAttempt, type Planned, type RunParts } from './case-attempts.ts';
 import { runInRounds } from './fault-rounds.ts';
 import type { Job } from './jobs.ts';
 import { KeptAttempts } from './kept-attempts.ts';
-import { failedSlowly, isOtherVersion, mostAtOnce } from './long-waits.ts';
-import { isOverdue } from './overdue-states.ts';
-import { Repetitions } from './repetitions.ts';
+import { failedSlowly, mostAtOnce } from './long-waits.ts';
 
 /** The cases that may be under way on one cluster for each job, however much room there is. */
 const casesPerJob = 16;
@@ -31,26 +28,26 @@ const mostLeftovers = 100;
 /** Runs the cases on another cluster of the same kind, as soon as one can start. */
 export type HandOver = (planned: readonly Planned[]) => void;
 
-/** Cases that run again, or get their result, after the others of their cluster. */
-interface Postponed {
+/** What one cluster still has to do. */
+interface Work {
+  readonly host: ClusterHost;
+  readonly queue: Planned[];
+  /** Cases that run again after the others. */
+  readonly repetitions: Planned[];
+  /** The same, one at a time, because others may have used up a limit or a quota. */
   readonly crowded: Planned[];
-  /** See repetitions.ts. */
-  readonly late: FinishedAttempt[];
   readonly kept: KeptAttempts;
+  readonly handOver: HandOver | undefined;
+  width: number;
 }
 
 /** Runs cases and records their results. */
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #attempts: CaseAttempts;
-  readonly #repetitions: Repetitions;
 
   constructor(parts: RunParts) {
     this.#parts = parts;
-    this.#repetitions = new Repetitions(
-      parts.options.jobs > 1 && parts.options.subject.openAnother !== undefined,
-      parts.record.failures,
-    );
     this.#attempts = new CaseAttempts(parts);
   }
 
@@ -65,30 +62,48 @@ export class CaseRunner {
     const queue = this.#withWorkload(host, planned);
     share?.(queue);
     const kept = new KeptAttempts(host, this.#parts);
-    const postponed: Postponed = { crowded: [], late: [], kept };
-    const { crowded, late } = postponed;
+    const work: Work = { host, queue, repetitions: [], crowded: [], kept, handOver, width };
+    let why = await this.#runWithRepetitions(work);
+    if (why === undefined && this.#parts.record.mayGoOn()) {
+      queue.push(...kept.takeReplaced().map(again));
+      why = await this.#runWithRepetitions(work);
+    }
+    if (why !== undefined) this.leaveOut(host, [...queue.splice(0), ...work.crowded], why);
+    if (why !== undefined)
+      for (const each of work.repetitions) this.#parts.record.complete(each.definition.id, each.axis);
+    await kept.finish();
+  }
+
+  /** Returns the reason if there is no cluster for the rest. */
+  async #runWithRepetitions(work: Work): Promise<string | undefined> {
+    const { host, queue, repetitions, crowded, handOver } = work;
     let why: string | undefined;
-    while (queue.length > 0 && why === undefined) {
-      const { suspects, isSpoiled } = await this.#runUntilGone(host, queue, width, postponed, handOver);
-      if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) break;
-      if (suspects.length === 0 && !isSpoiled) continue;
+    const hasNext = (): boolean =>
+      why === undefined &&
+      queue.length + repetitions.length + crowded.length > 0 &&
+      this.#parts.record.mayGoOn();
+    while (hasNext()) {
+      if (queue.length === 0) queue.push(...repetitions.splice(0));
+      if (queue.length === 0) {
+        work.width = 1;
+        queue.push(...crowded.splice(0));
+      }
+      const { suspects, isSpoiled } = await this.#runUntilGone(work);
+      if (suspects.length === 0 && !(isSpoiled && hasNext())) continue;
       handOver?.(queue.splice(Math.ceil(queue.length / 2)));
-      why = suspects.length > 0 ? await this.#afterCrash(host, suspects, queue) : await host.replace();
+      why = suspects.length > 0 ? await this.#afterCrash(work, suspects) : await host.replace();
       // Another crash must not make these begin their waits once more.
       handOver?.(takeFrom(queue, (each) => suspects.some((one) => one === each && one.hasWaited)));
     }
-    why = await this.#repeatLate(host, late, why);
-    if (why !== undefined) this.leaveOut(host, [...queue.splice(0), ...crowded], why);
-    else if (crowded.length > 0) await this.runAll(host, crowded, 1);
-    await kept.finish();
+    return why;
   }
 
   /** Marks the last value of each case, which has the newest versions. */
   #withWorkload({ session }: ClusterHost, planned: readonly Planned[]): Planned[] {
     if (this.#parts.options.skipsRestarts) return [...planned];
-    const fitting = planned.filter((each) => !each.isAlone && isWorkload(each.definition, session));
+    const fitting = planned.filter((each) => isWorkload(each.definition, session));
     const last = new Set(new Map(fitting.map((each) => [each.definition, each])).values());
-    return planned.map((each) => ({ ...each, isWorkload: last.has(each) }));
+    return planned.map((each) => ({ ...each, isWorkload: each.isWorkload || last.has(each) }));
   }
 
   async runWithSharedFaults(
@@ -97,128 +112,92 @@ export class CaseRunner {
     handOver?: HandOver,
   ): Promise<void> {
     const { record, options, jobs } = this.#parts;
+    const runAlone = async (each: Planned): Promise<FinishedAttempt> =>
+      await jobs.use(async (job) => await this.#attempts.run(host, each, job));
     await runInRounds(planned, {
       host,
       record,
       size: Math.min(mostAtOnce, casesPerJob * options.jobs),
       runInRound: async (each, participant) =>
         await this.#attempts.run(host, each, participant, { overdue: record.overdue.limits }),
-      runAgain: async (each) => await jobs.use(async (job) => await this.#attempts.run(host, each, job)),
+      runAgain: async (each) => {
+        const first = await runAlone(each);
+        const isOpen = record.needsRepetition(first.result) && (await host.replace()) === undefined;
+        return isOpen ? await runAlone(each) : first;
+      },
       runAlone: async (each) => await this.runAll(host, [each], 1),
-      runElsewhere: handOver && ((each, isRepetition) => handOver([{ ...each, isAlone: isRepetition }])),
+      runElsewhere: handOver && ((each) => handOver([each])),
       leaveOut: (rest, why) => this.leaveOut(host, rest, why),
     });
   }
 
-  /** Records the cases, after a repetition where there is a cluster for it. Takes and returns the reason why there is none. */
-  async #repeatLate(
-    host: ClusterHost,
-    late: readonly FinishedAttempt[],
-    gone?: string,
-  ): Promise<string | undefined> {
-    const { record, jobs, options } = this.#parts;
-    let why = gone;
-    let open = late;
-    while (open.length > 0 && why === undefined && record.mayGoOn()) {
-      const due = this.#repetitions.nextRepetitions(open, isSerial(open[0]!) ? 1 : options.jobs);
-      if (due.length === 0) break;
-      if (due[0]!.definition.destructive) why = await host.replace();
-      if (why !== undefined) break;
-      const again = await Promise.all(
-        due.map((each) => jobs.use(async (job) => await this.#attempts.run(host, each, job))),
-      );
-      const gone = again.filter(({ result }) => isGone(result));
-      const others = again.map(({ result }) => result).filter((result) => !isGone(result));
-      for (const result of [...others, ...withOneBlamed(gone, false)]) {
-        this.#repetitions.note(result);
-        record.keep(result);
-      }
-      open = open.filter((each) => !due.includes(each));
-      if (gone.length > 0) why = await host.replace();
-    }
-    if (!record.isCutOff) for (const { result } of open) record.keep(result);
-    return why;
+  async #attempt({ host, kept }: Work, planned: Planned, job: Job): Promise<FinishedAttempt> {
+    const overdue = planned.needsFullWaits ? {} : this.#parts.record.overdue.limits;
+    const found = await this.#attempts.run(host, planned, job, { overdue });
+    kept.add(found);
+    return found;
+  }
+
+  /** Completes the case of an attempt that has not lost the subject, or lets it run again. */
+  #dispose({ queue, crowded, repetitions, width }: Work, found: FinishedAttempt): void {
+    const { record } = this.#parts;
+    if (found.needsFullWaits) queue.unshift({ ...again(found), needsFullWaits: true });
+    else if (width > 1 && isCrowded(found.result)) crowded.push(again(found));
+    else if (record.needsRepetition(found.result)) repetitions.push(again(found));
+    else record.complete(found.definition.id, found.axis);
   }
 
   /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject. */
-  async #runUntilGone(
-    host: ClusterHost,
-    queue: Planned[],
-    width: number,
-    { crowded, late, kept }: Postponed,
-    handOver: HandOver | undefined,
-  ): Promise<{ suspects: FinishedAttempt[]; isSpoiled: boolean }> {
+  async #runUntilGone(work: Work): Promise<{ suspects: FinishedAttempt[]; isSpoiled: boolean }> {
+    const { host, queue, width, handOver } = work;
     const { record, jobs } = this.#parts;
     const suspects: FinishedAttempt[] = [];
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
-    const runAndKeep = async (planned: Planned, job: Job): Promise<FinishedAttempt> => {
-      const overdue = planned.needsFullWaits ? {} : record.overdue.limits;
-      const found = await this.#attempts.run(host, planned, job, { overdue });
-      if (found.kept) kept.add(found.kept);
-      const mayRepeat =
-        host.subject.clock === 'real' && !planned.isAlone && !isOverdue(found.result, overdue);
+    const run = async (planned: Planned, job: Job): Promise<FinishedAttempt> => {
+      const found = await this.#attempt(work, planned, job);
       if (isGone(found.result)) suspects.push(found);
-      else if (found.needsFullWaits) queue.unshift({ ...planned, needsFullWaits: true });
-      else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
-      else if (mayRepeat && this.#repetitions.needsRepetition(found)) late.push(found);
-      else kept.record(found.result, found.kept);
+      else this.#dispose(work, found);
       if ((suspects.length > 0 && width > 1) || host.leftovers >= mostLeftovers) handOver?.(queue.splice(0));
       return found;
     };
     const runNext = async (job: Job): Promise<void> => {
       if (!hasNext()) return; // It may have changed during the wait for the job.
-      const found = await runAndKeep(queue.shift()!, job);
-      if (!found.needsFullWaits && failedSlowly(found.definition, found.result, host.session))
-        await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await runAndKeep(each, job)));
-      // A broker that was too busy to accept a connection may stay so.
-      isSpoiled ||= found.result.ending?.cause === 'machine';
-      isSpoiled ||=
-        found.definition.destructive === true && (found.leavesFault || mayHaveEndedEarly(found.result));
+      const found = await run(queue.shift()!, job);
+      if (!found.needsFullWaits && failedSlowly(found.result, host.session))
+        await Promise.all(this.#takeSiblings(found, queue).map(async (each) => await run(each, job)));
+      isSpoiled ||= spoilsCluster(found);
     };
     await jobs.repeat(hasNext, width, runNext, width === 1 ? 1 : casesPerJob * width);
     return { suspects, isSpoiled };
   }
 
-  /** Takes the other values of a case that has failed slowly out of the queue, and returns those that can run at the same time. */
-  #takeSiblings({ definition, axis }: Planned, queue: Planned[]): Planned[] {
-    const isAlone = definition.destructive === true || definition.mayCrash === true;
-    const siblings = queue
-      .filter(
-        (each) => each.definition === definition && (!isAlone || isOtherVersion(definition, axis, each.axis)),
-      )
-      .slice(0, this.#parts.record.mayGoOn() ? mostAtOnce : 0);
-    for (const sibling of siblings) queue.splice(queue.indexOf(sibling), 1);
-    if (!isAlone) return siblings;
-    const reason = `${caseName(definition.id, axis)} timed out; select this version alone to run it`;
-    for (const sibling of siblings)
-      this.#parts.record.refuse(definition, sibling.axis, {
-        verdict: 'untestable',
-        cause: 'declined',
-        reason,
-      });
-    return [];
+  /** Takes the other values of a case that has failed slowly out of the queue, if they can run at the same time. */
+  #takeSiblings({ definition }: Planned, queue: Planned[]): Planned[] {
+    if (definition.destructive || definition.mayCrash || !this.#parts.record.mayGoOn()) return [];
+    const siblings = queue.filter((each) => each.definition === definition).slice(0, mostAtOnce);
+    return takeFrom(queue, (each) => siblings.includes(each));
   }
 
   /** Replaces the cluster and records the suspects; returns the reason if no new cluster could be started. */
   async #afterCrash(
-    host: ClusterHost,
+    work: Work,
     suspects: readonly FinishedAttempt[],
-    queue: Planned[],
     isRepetition = false,
   ): Promise<string | undefined> {
+    const { host } = work;
     const { record } = this.#parts;
-    const results = withOneBlamed(suspects, false);
     // The run may end before the repetitions.
-    for (const result of results) record.hold(result);
+    record.addSharedEnd(suspects, 'none');
     const refused = await host.replace();
-    // An earlier case may have caused an outage, so even a single suspect runs again.
-    const isUnclear = suspects.length > 1 || (!isRepetition && isOutage(suspects[0]!.result));
-    if (isUnclear && refused === undefined)
-      return await this.#repeatAlone(host, suspects, queue, isRepetition);
+    // An earlier case or a busy machine may have caused a timeout, so even a single suspect runs again.
+    const isUnclear =
+      suspects.length > 1 ||
+      (!isRepetition && suspects[0]!.result.verdict === 'timeout' && host.subject.clock === 'real');
+    if (isUnclear && refused === undefined) return await this.#repeatAlone(work, suspects, isRepetition);
     const blamed = mostLikely(suspects);
-    record.keep(results[suspects.indexOf(blamed)]!);
+    record.complete(blamed.definition.id, blamed.axis);
     if (refused === undefined) return undefined;
     const why = `the subject ended during ${caseName(blamed.definition.id, blamed.axis)} and did not come back: ${refused}`;
     const others = suspects.filter((each) => each !== blamed);
@@ -232,35 +211,30 @@ export class CaseRunner {
    * Once the cause is found, the others go back into the queue.
    */
   async #repeatAlone(
-    host: ClusterHost,
+    work: Work,
     suspects: readonly FinishedAttempt[],
-    queue: Planned[],
     isRepetition: boolean,
   ): Promise<string | undefined> {
     const { record, jobs } = this.#parts;
     const rank = ({ hasWaited, askedNewKind, result }: FinishedAttempt): number =>
       isRepetition ? -result.startedAt : 2 * Number(hasWaited) - Number(askedNewKind);
     const open = suspects.toSorted((a, b) => rank(a) - rank(b));
-    const again: FinishedAttempt[] = [];
-    const hasNext = (): boolean => open.length > 0 && !again.some(({ result }) => isGone(result));
+    const repeated: FinishedAttempt[] = [];
+    const hasNext = (): boolean => open.length > 0 && !repeated.some(({ result }) => isGone(result));
     const runNext = async (job: Job): Promise<void> => {
-      if (!hasNext()) return;
-      const suspect = open.shift()!;
-      const found = await this.#attempts.run(host, suspect, job, { overdue: record.overdue.limits });
-      again.push(found.needsFullWaits ? await this.#attempts.run(host, suspect, job) : found);
+      if (hasNext()) repeated.push(await this.#attempt(work, again(open.shift()!), job));
     };
     const hasWaitedLong = (): boolean =>
-      again.some(({ definition, result }) => failedSlowly(definition, result, host.session));
+      repeated.some(({ result }) => failedSlowly(result, work.host.session));
     // Without overlap, each suspect could wait in full for the same cause.
     if (isRepetition) await jobs.single().repeat(() => hasNext() && !hasWaitedLong(), 1, runNext);
     await jobs.single().repeat(hasNext, mostAtOnce, runNext);
-    queue.unshift(...open);
-    const gone = again.filter(({ result }) => isGone(result));
-    const first =
-      gone.length > 0 ? suspects.map(({ result }) => besideCrash(result)) : withOneBlamed(suspects, true);
-    for (const result of first) record.hold(result);
-    for (const each of again) if (!gone.includes(each)) record.keep(each.result);
-    return gone.length > 0 ? await this.#afterCrash(host, gone, queue, true) : undefined;
+    work.queue.unshift(...open);
+    const gone = repeated.filter(({ result }) => isGone(result));
+    record.addSharedEnd(suspects, gone.length > 0 ? 'ended' : 'survived');
+    for (const each of repeated) if (!gone.includes(each)) this.#dispose(work, each);
+    if (gone.length > 0) return await this.#afterCrash(work, gone, true);
+    return repeated.some(spoilsCluster) ? await work.host.replace() : undefined;
   }
 
   /** Records cases that cannot run because there is no cluster. */
@@ -282,8 +256,16 @@ function takeFrom(queue: Planned[], isWanted: (planned: Planned) => boolean): Pl
   return taken;
 }
 
-const isSerial = ({ definition }: Planned): boolean =>
-  definition.destructive === true || definition.mayCrash === true || isSecured(definition);
+const again = ({ definition, axis, isWorkload = false }: Planned): Planned => ({
+  definition,
+  axis,
+  isWorkload,
+});
+
+/** A broker that was too busy to accept a connection may stay so. */
+const spoilsCluster = ({ definition, result, leavesFault }: FinishedAttempt): boolean =>
+  result.ending?.cause === 'machine' ||
+  (definition.destructive === true && (leavesFault || mayHaveEndedEarly(result)));
 
 /** At its end a case has undone what it did to the nodes. */
 const mayHaveEndedEarly = ({ verdict }: CaseResult): boolean =>

@@ -6,10 +6,12 @@
  *         a client that works without faults.
  * Units   real milliseconds.
  */
+
 import type { ClientCase } from '../../client/client-case.ts';
 import { faultOfTheClient, sentenceIn } from '../../client/expect-none.ts';
 import { plainUsesFor } from '../../client/plain-use.ts';
 import type { ClientSubject } from '../../driver/client-adapter.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import { clientEvidence } from '../execution/client-evidence.ts';
 import {
   type ClientExecuted,
@@ -27,11 +29,6 @@ import type { AxisValues } from '../plan.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
 import type { RunOutcome } from './run.ts';
 import { type EachOptions, runEach } from './run-each.ts';
-
-/** After so many repetitions with the same verdict, only a violation is repeated, and only if the runner has delayed its case. */
-const mostConfirmed = 5;
-/** One answer that is this late can make the client's own timeouts expire; the shortest is 3 s. */
-const harmfulDelayMs = 2_000;
 
 export interface ClientRunOptions
   extends EachOptions<ClientCase>,
@@ -83,7 +80,6 @@ class ClientRun {
   readonly #plainUses = new Map<string, Promise<string | undefined>>();
   #begun = 0;
   #running = 0;
-  #confirmed = 0;
 
   constructor(options: ClientRunOptions) {
     this.#options = options;
@@ -95,14 +91,11 @@ class ClientRun {
       wrongDataIn(first.trace).length > 0 || !dependsOnTime(first) || (first.wasAlone && !wasTooSlow(first));
     if (isFinal) return await this.#result(planned, first);
     return async () => {
-      const { totalMs, isNoticeable } = first.testBed.delay;
-      const mayBeUnfair = isNoticeable && first.trace.observations.some(({ passed }) => !passed);
-      if (this.#confirmed >= mostConfirmed && !mayBeUnfair) return await this.#result(planned, first);
+      const { totalMs } = first.testBed.delay;
       this.#options.note(
         `Repeating ${caseName(planned.definition.id, planned.axis)} alone: a timeout may have decided it, and the runner had added ${seconds(totalMs)}.`,
       );
       const again = await this.#attempt(planned, first);
-      if (dependsOnTime(again)) this.#confirmed += 1;
       return decide([await this.#result(planned, withoutSilence(first)), await this.#result(planned, again)]);
     };
   }
@@ -202,7 +195,7 @@ function dependsOnTime({ trace, testBed: { clients, delay } }: ClientExecuted): 
 }
 
 const wasTooSlow = ({ testBed: { clients, delay } }: ClientExecuted): boolean =>
-  delay.longestMs > harmfulDelayMs || clients.some(({ deadline }) => deadline === 'cut short');
+  delay.longestMs > thresholds.blockedMs || clients.some(({ deadline }) => deadline === 'cut short');
 
 /** A stall is a missed deadline of the runner, and an error may be one of the client. */
 const missedDeadline = { kind: 'duration', actual: 'late', expected: 'in time', isAbove: true } as const;

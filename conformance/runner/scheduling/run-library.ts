@@ -4,12 +4,14 @@
  * Shape   a case whose operations the library does not offer is inapplicable, with the reason.
  * Errors  after ten faults of the adapter the remaining cases are untestable.
  */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import type { LibrarySubject } from '../../driver/library/subject.ts';
 import { appliesTo } from '../../driver/releases.ts';
+import { thresholds } from '../../driver/thresholds.ts';
 import type { LibraryCase } from '../../library/library-case.ts';
 import { isEnforced } from '../claims.ts';
 import { type Exchange, performCase } from '../execution/perform-case.ts';
@@ -20,7 +22,6 @@ import type { CaseResult, Evidence } from '../result.ts';
 import type { RunOutcome } from './run.ts';
 import { type Axis, type EachOptions, runEach } from './run-each.ts';
 
-const mostFaults = 10;
 const shownExchanges = 5;
 
 export interface LibraryRunOptions extends EachOptions<LibraryCase> {
@@ -69,8 +70,9 @@ function refusalOf(
     const reason = `${subject.source} runs in the process of ktck, which cannot kill it: give defineLibrary a function kill`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
-  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < mostFaults) return undefined;
-  const reason = `${subject.source} broke the contract ${mostFaults} times`;
+  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < thresholds.adapterFaults)
+    return undefined;
+  const reason = `${subject.source} broke the contract ${thresholds.adapterFaults} times`;
   return { verdict: 'untestable', cause: 'subject-gone', reason };
 }
 

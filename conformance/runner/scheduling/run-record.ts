@@ -1,17 +1,20 @@
 /**
- * Collects the results of a run and decides whether it continues.
+ * Collects the facts of all attempts, has a case judged when it is complete, and decides whether the run continues.
  *
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
 
 import type { CaseDefinition } from '../../case.ts';
 import type { RunOptions } from '../execution/run-options.ts';
-import { decide, isLate, isVoid, notRepeatedInTime } from '../judging/attempts.ts';
+import { hasFailed, isVoid } from '../judging/attempts.ts';
 import { caseName, caseResult, refusedResult } from '../judging/case-result.ts';
+import { showsWrongData } from '../judging/checks.ts';
+import { type SharedEnd, type Suspected, sharedEndOf } from '../judging/crashes.ts';
+import { needsRepetition } from '../judging/repetitions.ts';
+import { type AttemptFacts, resultOf } from '../judging/result-of.ts';
 import { judge } from '../judging/verdicts.ts';
 import type { AxisValues, Refusal } from '../plan.ts';
 import type { CaseResult, NotRun } from '../result.ts';
-import { FailedRun } from './failed-run.ts';
 import { OverdueStates } from './overdue-states.ts';
 
 const failures: readonly CaseResult['verdict'][] = ['fail', 'crash', 'timeout', 'kit-fault', 'harness-fault'];
@@ -26,11 +29,12 @@ const interrupted = 'interrupted';
 export const stopReason = ({ reason }: AbortSignal): string =>
   typeof reason === 'string' ? reason : interrupted;
 
+const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
 export class RunRecord {
   readonly results: CaseResult[] = [];
   readonly leftovers = new Set<string>();
   readonly overdue: OverdueStates;
-  readonly failures: FailedRun;
   readonly #options: RunOptions;
   readonly #beganMs = performance.now();
   #stoppedEarly: string | undefined;
@@ -38,12 +42,14 @@ export class RunRecord {
   readonly #leftOut = new Set<string>();
   readonly #names = new Set<string>();
   /** The attempts of cases that have no result yet, by name and number. */
-  readonly #attempts = new Map<string, Map<number, CaseResult>>();
+  readonly #attempts = new Map<string, Map<number, AttemptFacts>>();
+  /** Those of them that do not run again, and await the restart of a cluster. */
+  readonly #complete = new Set<string>();
+  readonly #running = new Set<string>();
   #isClosed = false;
 
   constructor(options: RunOptions) {
     this.#options = options;
-    this.failures = new FailedRun(options);
     this.overdue = new OverdueStates(options.subject.waits);
   }
 
@@ -57,6 +63,15 @@ export class RunRecord {
     return this.#stoppedEarly === timeIsUp || this.#stoppedEarly === interrupted;
   }
 
+  get isTimeUp(): boolean {
+    return this.#stoppedEarly === timeIsUp;
+  }
+
+  /** The cases that have begun and not ended. */
+  get unfinished(): string[] {
+    return [...this.#running];
+  }
+
   get elapsedMs(): number {
     return Math.round(performance.now() - this.#beganMs);
   }
@@ -66,25 +81,75 @@ export class RunRecord {
     return this.#stoppedEarly === undefined;
   }
 
-  /** Notes an attempt, or what has become known about it. It counts even if the case never runs again. */
-  hold(attempt: CaseResult): void {
-    const name = caseName(attempt.caseId, attempt.axes);
-    this.#attempts.set(name, (this.#attempts.get(name) ?? new Map()).set(attempt.attempt, attempt));
+  begin(name: string): void {
+    this.#running.add(name);
   }
 
-  /** Gives the case its result, from this attempt and the others. */
-  keep(attempt: CaseResult): void {
-    if (this.#isClosed) return; // The case was still running when the run was interrupted.
-    this.hold(attempt);
-    const name = caseName(attempt.caseId, attempt.axes);
-    const reviewed = (each: CaseResult): CaseResult =>
-      this.#options.review?.(each, this.#beganMs + each.startedAt) ?? each;
-    const result = decide([...this.#attempts.get(name)!.values()].map(reviewed));
+  noteEnded(name: string): void {
+    this.#running.delete(name);
+  }
+
+  /** Notes an attempt, or what has become known about it. It counts even if the case never runs again. */
+  add(attempt: CaseResult, facts: Partial<AttemptFacts>): void {
+    const name = nameOf(attempt);
+    if (this.#isClosed || (this.#names.has(name) && facts.own === undefined)) return;
+    const attempts = this.#attempts.get(name) ?? new Map<number, AttemptFacts>();
+    attempts.set(attempt.attempt, { own: attempt, ...attempts.get(attempt.attempt), ...facts });
+    this.#attempts.set(name, attempts);
+    this.#judgeIfDue(name);
+  }
+
+  /** The subject has ended while these cases were running. */
+  addSharedEnd(suspects: readonly Suspected[], repetition: SharedEnd['repetition']): void {
+    for (const { result } of suspects) this.add(result, { sharedEnd: sharedEndOf(suspects, repetition) });
+  }
+
+  needsRepetition(attempt: CaseResult): boolean {
+    return this.#options.subject.clock === 'real' && needsRepetition(this.#factsOf(nameOf(attempt)));
+  }
+
+  /** The case does not run again. It gets its result as soon as its data has been read. */
+  complete(caseId: string, axis: AxisValues): void {
+    this.#complete.add(caseName(caseId, axis));
+    this.#judgeIfDue(caseName(caseId, axis));
+  }
+
+  /** Forgets the attempt if it is the only one of its case, and has passed. */
+  withdraw(attempt: CaseResult): boolean {
+    const name = nameOf(attempt);
+    if (attempt.verdict !== 'pass' || this.#attempts.get(name)?.size !== 1) return false;
+    this.#complete.delete(name);
+    return this.#attempts.delete(name);
+  }
+
+  #factsOf(name: string): AttemptFacts[] {
+    return [...(this.#attempts.get(name)?.values() ?? [])];
+  }
+
+  #judgeIfDue(name: string): void {
+    const attempts = this.#factsOf(name);
+    if (attempts.length === 0) return;
+    const { failFast, listener, subject } = this.#options;
+    const result = resultOf(attempts);
+    const isComplete = this.#complete.has(name);
+    const isPending = attempts.some(({ data }) => data?.isPending);
+    if (isComplete && (!isPending || (failFast && hasFailed(result)))) {
+      this.#keep(result);
+      return;
+    }
+    // No repetition disproves wrong data.
+    const isCertain = isComplete ? hasFailed(result) : result.checks.some(showsWrongData);
+    if (isCertain && !result.knownFault && subject.clock === 'real') listener.failing?.(result);
+    if (isComplete) this.overdue.noteResult(result);
+  }
+
+  #keep(result: CaseResult): void {
+    const name = nameOf(result);
     this.#attempts.delete(name);
+    this.#complete.delete(name);
     this.results.push(result);
     this.#names.add(name);
     this.overdue.noteResult(result);
-    this.failures.note(result);
     this.#options.listener.judged(result);
     if (this.#options.failFast && failures.includes(result.verdict) && !result.knownFault)
       this.#stoppedEarly ??= 'the first failure (--fail-fast)';
@@ -95,8 +160,9 @@ export class RunRecord {
   }
 
   #keepWithoutRun(result: CaseResult): void {
-    const earlier = this.#attempts.get(caseName(result.caseId, result.axes));
-    this.keep({ ...result, attempt: (earlier?.size ?? 0) + 1 });
+    const own = { ...result, attempt: (this.#factsOf(nameOf(result)).at(-1)?.own.attempt ?? 0) + 1 };
+    this.add(own, { own });
+    this.complete(own.caseId, own.axes);
   }
 
   /** Whether the case has a result with these axis values. */
@@ -137,17 +203,12 @@ export class RunRecord {
   }
 
   /** For a case that still awaits its repetition, or the restart of its cluster. */
-  #keepUnfinished(attempts: readonly CaseResult[]): void {
-    const telling = attempts.filter((each) => !isVoid(each));
-    const [first] = telling;
-    if (first === undefined) return;
-    const isTimeUp = this.#stoppedEarly === timeIsUp;
+  #keepUnfinished(attempts: readonly AttemptFacts[]): void {
+    const result = resultOf(attempts);
     // Only the report of a run with a time limit lists unfinished cases. From any other, `--continue` would take them as complete.
-    const isUnlisted = this.#options.signal?.aborted && !isTimeUp;
-    if (isUnlisted && telling.every(({ verdict }) => unremarkable.includes(verdict))) return;
-    const mayBeSlow = this.#options.subject.clock === 'real' && !this.failures.areMany;
-    const isDoubtful = isTimeUp && mayBeSlow && telling.length === 1 && isLate(first);
-    this.keep(isDoubtful ? notRepeatedInTime(first) : first);
+    const isUnlisted = this.#options.signal?.aborted && !this.isTimeUp;
+    const isOpen = unremarkable.includes(result.verdict) && (isUnlisted || this.#running.has(nameOf(result)));
+    if (!isVoid(result) && !isOpen) this.#keep(result);
   }
 
   /** Ends the record; returns how many cases did not run, and why. */

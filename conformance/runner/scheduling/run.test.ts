@@ -171,7 +171,7 @@ describe('after one version has timed out', () => {
     const { promise: together, resolve } = Promise.withResolvers<void>();
     let arrived = 0;
     const run: CaseDefinition['run'] = async ({ axis, expect: checked }) => {
-      if (axis.version === 0) await delay(more.destructive ? 700 : 400);
+      if (axis.version === 0) await delay(400);
       else if (++arrived === 3) resolve();
       if (axis.version !== 0) await together;
       checked('META-001', axis.version, 'the version').notEquals(0);
@@ -185,9 +185,12 @@ describe('after one version has timed out', () => {
     expect(verdictsOf(outcome)).toEqual(['waits fail', 'waits pass', 'waits pass', 'waits pass']);
   });
 
-  test('those of a destructive case are left out, with the reason', async () => {
-    const { results } = await outcomeOf({ lifecycle: true }, [waiting({ destructive: true })], oneByOne);
-    expect(results.map(({ verdict }) => verdict)).toEqual(['fail', 'untestable', 'untestable', 'untestable']);
-    expect(results[1]!.reason).toContain('metadata/waits[version=0] timed out');
+  test('those of a destructive case still run', async () => {
+    const run = async ({ axis, expect: checked }) => {
+      if (axis.version === 0) await delay(400);
+      checked('META-001', axis.version, 'the version').notEquals(0);
+    };
+    const outcome = await outcomeOf({ lifecycle: true }, [waiting({ destructive: true, run })], oneByOne);
+    expect(verdictsOf(outcome)).toEqual(['waits fail', 'waits pass', 'waits pass', 'waits pass']);
   });
 });

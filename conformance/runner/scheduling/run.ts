@@ -37,8 +37,10 @@ import {
   casesInOrder,
   groupsInOrder,
   isFirst,
+  isOrdinary,
   longestFirst,
   type TimeOf,
+  withQuickStart,
   withShortEnd,
 } from './order.ts';
 import { briefMsOf } from './passes.ts';
@@ -53,6 +55,8 @@ export interface RunOutcome {
   readonly notRun?: NotRun;
   /** Cases that ran with only some of their axis values, because the run was stopped. */
   readonly partly?: readonly string[];
+  /** Cases that had begun when it was stopped. */
+  readonly unfinished?: readonly string[];
   readonly leftOut?: LeftOut;
   readonly clients?: readonly ClientCell[] | undefined;
 }
@@ -61,9 +65,6 @@ export interface RunOutcome {
 interface PlannedGroup extends Group {
   readonly isBrief: boolean;
 }
-
-const isOrdinary = ({ config, controllers, secured }: Group): boolean =>
-  Object.keys(config).length === 0 && controllers === undefined && !secured;
 
 export class Run {
   readonly #options: RunOptions;
@@ -107,7 +108,7 @@ export class Run {
       await this.#runGroups(passes.flatMap((pass) => this.#groupsOf(pass)));
       if (subject.clock === 'real' && this.#record.isCutOff) await this.#underWay.end();
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
-      const { results, leftovers, stoppedEarly } = this.#record;
+      const { results, leftovers, stoppedEarly, unfinished } = this.#record;
       // An attempt that still awaits a restart or a repetition counts, but its case is not complete.
       const partly = this.#options.plan ? this.#partly() : [];
       const notRun = this.#record.close();
@@ -117,6 +118,7 @@ export class Run {
         ...(stoppedEarly === undefined ? {} : { stoppedEarly }),
         ...(notRun === undefined ? {} : { notRun }),
         ...(partly.length === 0 ? {} : { partly }),
+        ...(unfinished.length === 0 ? {} : { unfinished }),
       };
     } finally {
       await this.#pool.close();
@@ -150,7 +152,8 @@ export class Run {
       ...[...parts.values()].flatMap((part) => groupCases(part, subject, this.#jobs > 1)),
     ];
     const ranked = groupsInOrder(groups, msOf, this.#jobs);
-    const all = this.#pool.hasSeveralClusters && !plan ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
+    const whole = this.#pool.hasSeveralClusters ? withShortEnd(ranked, msOf, this.#jobs) : ranked;
+    const all = plan ? withQuickStart(ranked) : whole;
     return all.map((group) => ({ ...group, isBrief }));
   }
 

@@ -9,7 +9,6 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts
 import { OperationFailed } from '../../driver/endings.ts';
 import type { Subject } from '../../driver/operations.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { foundIn } from '../../reports/found-text.ts';
 import { crashingSubject } from '../../self/crashing.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
@@ -270,6 +269,31 @@ test('the values of a destructive case are spread over clusters when nothing els
   expect(await verdictsOf(open(), [cases[0]], { hasRoom: () => true })).toEqual(Array(4).fill('0 pass'));
 });
 
+test('no cluster is added while another one starts', async () => {
+  const starts = { now: 0, most: 0 };
+  const open = (): Subject => {
+    const inner = noting([]);
+    const call = async (operation, args) => {
+      if (operation !== 'cluster.start') return await inner.call(operation, args);
+      starts.most = Math.max(starts.most, ++starts.now);
+      await setImmediate();
+      starts.now--;
+      return await inner.call(operation, args);
+    };
+    return { ...inner, call, openAnother: async () => open() };
+  };
+  const { cases, gate } = meeting(4, { destructive: true });
+  const waiting = cases.map((each) => ({ ...each, run: (context) => each.run(context).then(() => gate) }));
+  expect(await verdictsOf(open(), waiting, { jobs: 8 })).toHaveLength(4);
+  expect(starts.most).toBe(1);
+});
+
+test('the first cases use the cluster of the first work', async () => {
+  const log: string[] = [];
+  await verdictsOf(noting(log), [make('a', async () => 'right')], { firstWork: async () => undefined });
+  expect(log).toEqual(['cluster']);
+});
+
 test('the cases begin beside the first work', async () => {
   const { cases, gate } = meeting(1);
   const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
@@ -287,7 +311,7 @@ test('on a busy machine the clusters have as many nodes as there are jobs', asyn
   expect(opened).toBe(2);
 });
 
-test('beside other clusters an inconclusive case that disturbs nodes runs again', async () => {
+test('an inconclusive case runs again', async () => {
   const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
   let runs = 0;
   const prepares = async ({ client }: CaseContext) =>
@@ -370,31 +394,6 @@ test('after a crash the remaining cases do not wait for the search for its cause
     make('c', async () => resolve() ?? 'right'),
   ];
   expect(await verdictsOf(open(), cases)).toEqual(['a pass', 'b crash', 'c pass']);
-});
-
-test.each([
-  ['less after five failed cases', { failed: 5 }, 'fail'],
-  ['in full after four', { failed: 4 }, 'pass'],
-  ['in full after a fault', { failed: 5, hasFault: true }, 'pass'],
-  ['in full in verify, and with a baseline', { failed: 5, mayHurry: false }, 'pass'],
-  ['in full if the others have only missed deadlines', { failed: 5, areLate: true }, 'pass'],
-])('a case waits %s', async (_, { failed, hasFault, areLate, mayHurry = true }, verdict) => {
-  const { subject, clock } = withSkippedSleeps();
-  const fails = async ({ client }: CaseContext) =>
-    areLate ? await client.waitFor(promised('META-002', 'it'), async () => undefined) : 'wrong';
-  const slow = async ({ client, cluster }: CaseContext): Promise<string> => {
-    if (hasFault) await cluster.restart(1, 'kill');
-    const dueMs = clock.nowMs + 60_000;
-    return (await client.eventually(async () => clock.nowMs >= dueMs, Boolean)) ? 'right' : 'wrong';
-  };
-  const cases = [...Array(failed).fill(fails), slow].map((body, at) =>
-    make(`${at}`, body, { destructive: true }),
-  );
-  const results = [];
-  const listener = { judged: (result) => results.push(result) };
-  await verdictsOf(subject, cases, { jobs: 1, mayHurry, listener });
-  expect(results.at(-1).verdict).toBe(verdict);
-  if (verdict === 'fail') expect(foundIn(results.at(-1).checks[0])).toContain('ktck verify waits in full');
 });
 
 describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {

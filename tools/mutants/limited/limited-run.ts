@@ -77,7 +77,7 @@ export async function runLimited(
   const inner = await (mutant ? openMutant(mutant, 'builtin:mutant', 1) : openSimulated(claims));
   const subject = withLimitations(inner, limitations, brokers);
   const cases = [selected].flat();
-  const probe = limitations.some(({ unserved }) => unserved) ? new VersionProbe(cases) : undefined;
+  const probe = limitations.some(({ unserved }) => unserved) ? new VersionProbe() : undefined;
   const options = {
     select: [],
     allowCrash: false,

@@ -3,10 +3,13 @@
  *
  * Units   milliseconds of the journal.
  */
+
 import type { CaseDefinition } from '../../../case.ts';
 import { absence, type Session } from '../../../driver/session.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
 import { type AcknowledgedData, acknowledgedData } from '../../../timeline/acknowledged-data.ts';
-import { faultKinds } from '../../../timeline/faults.ts';
+import type { Disturbance } from '../../../timeline/disturbances.ts';
+import { failedFault, faultKinds, kindOf } from '../../../timeline/faults.ts';
 import type { Journal } from '../../../timeline/journal.ts';
 import type { ReadBack } from '../../result.ts';
 import { tidyUp } from '../execute.ts';
@@ -14,8 +17,8 @@ import { endFaults } from './end-faults.ts';
 import { FinalRead } from './final-read.ts';
 import { Reader, withoutResult } from './reader.ts';
 
-/** "Eventually" in chapter 39. */
-const recoveryMs = 60_000;
+/** Each topic name of the attempt has its prefix and, after it, its stem. No other attempt has both. */
+type Naming = Readonly<Record<'prefix' | 'stem', string>>;
 
 export class CaseData {
   readonly journal: Journal;
@@ -23,70 +26,94 @@ export class CaseData {
   readonly names = new Set<string>();
   /** Of the last read after a fault. */
   readBack: ReadBack | undefined;
-  /** What that read has left undecided, such as `partition orders-0`. */
-  undecided: string[] = [];
+  /** Why that read has left data undecided. */
+  whyUnread: string | undefined;
+  /** That read got an answer for all data. */
+  isAvailable = true;
+  readonly leftOut: string[] = [];
+  /** No further read follows. */
+  isFinal = false;
   readonly #session: Session;
-  readonly #prefix: string;
-  readonly #stem: string;
-  readonly #mayLoseData: boolean;
+  readonly #naming: Naming;
+  readonly #statedLoss: string | undefined;
   readonly #controlNames: string[] = [];
+  /** The topics and groups that the cluster did not return before its restart. */
+  #unserved = 0;
 
-  /** `stem` begins with `prefix`, and no other attempt has it. */
-  constructor(
-    { mayLoseData }: CaseDefinition,
-    session: Session,
-    journal: Journal,
-    { prefix, stem }: Record<'prefix' | 'stem', string>,
-  ) {
-    this.#mayLoseData = mayLoseData !== undefined;
+  constructor({ mayLoseData }: CaseDefinition, session: Session, journal: Journal, naming: Naming) {
+    this.#statedLoss = mayLoseData;
     this.#session = { ...session, journal };
     this.journal = journal;
-    this.#prefix = prefix;
-    this.#stem = stem;
+    this.#naming = naming;
   }
 
   get acknowledged(): AcknowledgedData {
-    const isOwn = (topic: string): boolean =>
-      topic.includes(this.#prefix) && !this.#controlNames.includes(topic);
-    return acknowledgedData(this.journal, this.#session, (topic) => !this.#mayLoseData && isOwn(topic));
+    return acknowledgedData(this.journal, this.#session, (topic) => this.#isOwn(topic), this.#statedLoss);
   }
 
   /** Ends the faults, starts the node that has crashed, and reads. Without all nodes it does not wait for a recovery. */
   async readAfterFaults(crashed: number | undefined): Promise<void> {
     if (this.acknowledged.topics.length === 0) return;
-    const refusal = await endFaults(this.journal.watch, this.#session, crashed);
-    await this.read(refusal === undefined && (await absence(this.#session)) === undefined);
+    const refusal = await endFaults(
+      this.journal.watch,
+      this.#session,
+      crashed === undefined ? [] : [crashed],
+    );
+    const mayRecover = refusal === undefined && (await absence(this.#session)) === undefined;
+    await this.read(mayRecover ? this.#deadlineMs : 0);
   }
 
   /** With a value, it afterwards writes this to each partition. */
-  async read(mayRecover: boolean, value?: string): Promise<void> {
+  async read(deadlineMs = this.#deadlineMs, value?: string): Promise<void> {
     await this.#withRead(async (read) => {
-      await (mayRecover ? read.until(this.deadlineMs) : read.once()).catch(withoutResult);
+      await read.until(deadlineMs).catch(withoutResult);
       this.#count(read);
       if (value !== undefined && read.isDone) await read.writeEverywhere(value);
     });
   }
 
   /** The cluster is not asked: all counts as unread. */
-  async giveUp(): Promise<void> {
+  async giveUp(why: string): Promise<void> {
     await this.#withRead(async (read) => this.#count(read));
+    this.whyUnread = `its data was not read back after a restart, because ${why}`;
   }
 
   /** Writes to each partition. From now on the cluster must keep what it returns, whatever other faults it has. */
   async readBeforeRestart(value: string): Promise<void> {
     await this.#withRead(async (read) => await read.writeEverywhere(value));
     await this.#withRead(async (read) => {
-      await read.once().catch(withoutResult);
+      await read.untilServed().catch(withoutResult);
       const { topics, partitions, groups } = read.open;
       const { length: findings } = this.acknowledged.findings;
-      for (const scope of partitions) scope.isUnreadable = true;
       for (const scope of this.acknowledged.partitions) {
-        scope.isUnreadable ||= findings > 0;
-        scope.log.requireServed(read.beganMs);
+        scope.isUnreadable ||= findings > 0 || partitions.has(scope);
+        scope.log.requireServed(read.beganMs, read.wallMs);
       }
       for (const topic of topics) topic.acknowledged = undefined;
       for (const offset of [...groups].flatMap(({ offsets }) => offsets)) offset.forget();
+      this.#unserved = topics.size + groups.size;
+      if (!read.isDone) this.leftOut.push('the data that the broker did not return even before the restart');
     });
+  }
+
+  /** Asks each broker once more for the leaders and coordinators of the case, so that a move shows. */
+  async askForRoles(): Promise<void> {
+    if (this.journal.calls.length > 0 || this.#session.nodes.length === 1) return;
+    const { coordinated } = this.journal.scopes();
+    const names = this.acknowledged.topics.map(({ name }) => name);
+    const reader = new Reader(this.#session);
+    const ask = async (node: number): Promise<void> => {
+      if (!(await reader.describe(node, names))) return;
+      for (const scope of coordinated) await reader.locate(node, scope);
+    };
+    await Promise.all(reader.running.map(ask));
+    await reader.client.dispose().catch(withoutResult);
+  }
+
+  get disturbance(): Disturbance | undefined {
+    const { disturbances, hasPlayedNode } = this.journal.scopes();
+    const brokers = this.#session.nodes.map(({ id }) => id);
+    return hasPlayedNode ? undefined : disturbances.find(brokers, this.journal.calls);
   }
 
   /** The control topics that a read has created. */
@@ -103,16 +130,23 @@ export class CaseData {
   }
 
   /** The time that the case has waited since the last repair counts. */
-  get deadlineMs(): number {
+  get #deadlineMs(): number {
     const { subject, deadlines } = this.#session;
-    const waitMs = Math.max(recoveryMs, 2 * (subject.waits?.failoverMs ?? 0));
+    const waitMs = Math.max(thresholds.recoveryMs, 2 * (subject.waits?.failoverMs ?? 0));
     const repairedMs = Math.max(...this.journal.calls.map(({ doneMs = 0 }) => doneMs));
     return repairedMs + Math.max(waitMs, deadlines.scaled(waitMs));
   }
 
+  /** A case that starts again with other topics adds `b-` to its prefix. */
+  #isOwn(topic: string): boolean {
+    const [, name] = topic.split(this.#naming.prefix);
+    return name?.replace(/^(b-)+/, '').startsWith(this.#naming.stem) ?? false;
+  }
+
   async #withRead(work: (read: FinalRead) => Promise<void>): Promise<void> {
     const reader = new Reader(this.#session);
-    this.#controlNames.push(`${this.#stem}-control-${this.#controlNames.length}`);
+    const { prefix, stem } = this.#naming;
+    this.#controlNames.push(`${prefix}control-${this.#controlNames.length}-${stem}`);
     await work(new FinalRead(reader, this.journal, this.acknowledged, this.#controlNames.at(-1)!)).catch(
       withoutResult,
     );
@@ -120,20 +154,33 @@ export class CaseData {
   }
 
   #count(read: FinalRead): void {
-    const counts = { found: 0, lost: 0, unread: 0 };
+    const { topics, partitions, groups } = read.open;
+    const counts = { found: 0, lost: 0, unread: this.#unserved + topics.size + groups.size };
     const isOld = ({ sentMs }: { readonly sentMs: number }): boolean => sentMs < read.beganMs;
     for (const scope of this.acknowledged.partitions) {
+      const { log } = scope;
       const unread = read.unreadIn(scope).filter(isOld).length;
-      counts.found += scope.log.requiredAt(read.wallMs).filter(isOld).length - unread;
-      counts.unread += unread;
-      counts[scope.isUnreadable ? 'unread' : 'lost'] += scope.log.lost;
+      const lost = scope.isUnreadable ? log.lostOfServed : log.lost;
+      counts.found += log.requiredAt(read.wallMs).filter(isOld).length - unread;
+      counts.lost += lost;
+      counts.unread += unread + log.unserved + log.lost - lost;
     }
-    this.readBack = { ...counts, faults: faultKinds(this.journal.calls) };
-    const { topics, partitions, groups } = read.open;
-    this.undecided = [
+    const { calls } = this.journal;
+    const { faults, withoutEffect } = faultKinds(calls);
+    const failed = failedFault(calls);
+    // What was read has not survived the fault that was asked for.
+    if (failed) [counts.found, counts.unread] = [0, counts.unread + counts.found];
+    this.readBack = { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
+    const [first, ...others] = [
       ...[...partitions].map(({ name }) => name),
       ...[...topics].map(({ name }) => `topic ${name}`),
       ...[...groups].map(({ group }) => group.name),
     ];
+    const which = others.length === 0 ? first : `${first} and ${others.length} more`;
+    this.isAvailable = first === undefined;
+    this.whyUnread = this.isAvailable
+      ? failed &&
+        `its data was not read back after a ${kindOf(failed)}, because ${failed.operation} failed with ${failed.error}`
+      : `after the faults had ended, ${which} stayed unavailable and could not be read back`;
   }
 }

@@ -1,29 +1,25 @@
-/** Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the verdict. */
+/** Joins the checker of acknowledged data to one attempt of a case: the final read after it, and the facts for its result. */
 import { ofAcknowledgedData } from '../../../../spec/requirements/ack.ts';
-import { digest } from '../../../driver/chance.ts';
 import type { Observation } from '../../../driver/expectations.ts';
 import type { Subject } from '../../../driver/operations.ts';
 import type { UnmetSetting } from '../../../driver/preconditions.ts';
 import type { Session } from '../../../driver/session.ts';
+import type { Disturbance } from '../../../timeline/disturbances.ts';
+import { faultWithoutEffect, incompleteFaults, kindOf } from '../../../timeline/faults.ts';
 import { Journal } from '../../../timeline/journal.ts';
 import { untilEnded } from '../../../timeline/node-output.ts';
-import { caseName, checkWithoutSecrets } from '../../judging/case-result.ts';
+import { checkWithoutSecrets } from '../../judging/case-result.ts';
 import { isViolation } from '../../judging/checks.ts';
-import {
-  asDataChecks,
-  dataObservations,
-  isReported,
-  withDataChecks,
-  withUnreadData,
-} from '../../judging/data-checks.ts';
+import { asDataChecks, dataObservations, isReported } from '../../judging/data-checks.ts';
+import type { DataFacts } from '../../judging/data-outcome.ts';
 import { applyExcuses } from '../../judging/excuses.ts';
 import { judge, type Trace } from '../../judging/verdicts.ts';
 import type { CaseResult } from '../../result.ts';
-import type { Execution } from '../case-run.ts';
+import { type Execution, topicStemOf } from '../case-run.ts';
 import { unmetSetting } from '../circumstances.ts';
 import type { ClusterHost } from '../cluster-host.ts';
 import type { CutOff } from '../cut-off.ts';
-import type { RunOptions } from '../run-options.ts';
+import type { JudgedRun, RunOptions } from '../run-options.ts';
 import { CaseData } from './case-data.ts';
 import { isWorthKeeping } from './restarts.ts';
 
@@ -44,17 +40,19 @@ export class DataAttempt {
   readonly data: CaseData;
   /** Its topics stay for the restart of the cluster. */
   isKept = false;
+  disturbance: Disturbance | undefined;
+  refusal: DataFacts['refusal'];
   readonly #attempted: Attempted;
   readonly #surroundings: Surroundings;
   #unmet: readonly UnmetSetting[] = [];
+  #whyOff: string | undefined;
   #observations: readonly Observation[] = [];
-  #own: CaseResult | undefined;
 
   constructor({ watch, session }: ClusterHost, attempted: Attempted, surroundings: Surroundings) {
     const { definition, axis } = attempted;
     const { prefix, subject } = surroundings;
     const journal = new Journal(watch, session);
-    const stem = `${prefix}${digest(caseName(definition.id, axis)).slice(0, 6)}`;
+    const stem = topicStemOf(definition, axis);
     this.observed = { journal, session };
     this.data = new CaseData(definition, { ...session, subject }, journal, { prefix, stem });
     this.#attempted = attempted;
@@ -62,7 +60,7 @@ export class DataAttempt {
   }
 
   readonly afterCase: NonNullable<Execution['afterCase']> = async (
-    { ending, isAfterFault },
+    { ending, isAfterFault, observations },
     names,
     unmet,
   ) => {
@@ -71,6 +69,12 @@ export class DataAttempt {
     const crashed = ending?.kind === 'gone' && ending.how === 'crash' ? ending.node : undefined;
     if (crashed !== undefined) await untilEnded(this.observed.session.subject, crashed);
     this.#unmet = unmet;
+    const hasFailed = ending?.kind === 'unexpected' || observations.some(({ passed }) => !passed);
+    // In a simulation no node stalls unless a case wants it.
+    if (hasFailed && ending?.kind !== 'gone' && this.observed.session.subject.clock === 'real') {
+      await Promise.race([data.askForRoles(), cutOff.due]);
+      this.disturbance = data.disturbance;
+    }
     if (cutOff.isDue) return await this.conclude();
     if (isAfterFault && data.journal.calls.length > 0) {
       // The other cases of a round may still need the fault.
@@ -91,37 +95,43 @@ export class DataAttempt {
 
   /** Takes the findings so far, while the cluster is as they have found it. */
   async conclude(): Promise<void> {
-    const { acknowledged, readBack, undecided } = this.data;
-    const observations = dataObservations(acknowledged, readBack !== undefined && undecided.length === 0);
+    const { acknowledged, readBack, whyUnread } = this.data;
+    const observations = dataObservations(acknowledged, readBack !== undefined && whyUnread === undefined);
+    this.#whyOff = acknowledged.whyOff;
     const settings = this.#unmet.map(unmetSetting).filter(({ excuse }) => excuse === 'retention-setting');
     this.#observations = applyExcuses({ observations, counters: {} }, settings).observations;
     const debugging = this.#surroundings.options.debugging?.(this.observed.session.subject);
     await debugging?.isHeldAfter(this.#attempted, { observations: this.#observations, counters: {} });
   }
 
-  /** The result of the case with the findings. After the restart it is asked again, for the same result. */
-  judge(own = this.#own!): CaseResult {
+  /** `own` has the checks of the case. After each restart it is asked again. */
+  facts(own: CaseResult, isPending: boolean): DataFacts {
     const { definition } = this.#attempted;
     const { claims, listener } = this.#surroundings.options;
-    const { readBack, undecided, journal } = this.data;
-    this.#own = own;
+    const { readBack, whyUnread, isAvailable, journal, leftOut } = this.data;
     const observations = this.#observations.filter((each) => !isReported(each, own));
     const trace: Trace = { observations, counters: {} };
     const judgement = judge({ ...definition, checks: ofAcknowledgedData }, trace, claims);
     const checks = asDataChecks(definition, judgement.checks.map(checkWithoutSecrets));
-    const result = withUnreadData(withDataChecks(own, checks), undecided);
-    const judged = {
+    const isWrong = checks.some(isViolation);
+    const judged: JudgedRun = {
       executed: { trace, frames: [] },
-      judgement: { ...judgement, verdict: result.verdict },
+      judgement: { ...judgement, verdict: isWrong ? judgement.verdict : 'inconclusive' },
       observed: this.observed,
     };
-    const added =
-      checks.some(isViolation) || result.ending?.cause === 'not-read' ? listener.keepEvidence(judged) : [];
+    const evidence = isWrong || !isAvailable ? listener.keepEvidence(judged) : [];
     if (this.isKept) journal.dropFrames();
-    // The later output of a node contains the earlier one.
-    const earlier = own.evidence.filter(
-      ({ of }) => of === undefined || !added.some((each) => each.of === of),
-    );
-    return { ...result, evidence: [...added, ...earlier], ...(readBack && { readBack }) };
+    const off = this.#whyOff === undefined ? [] : [`the check of acknowledged data: ${this.#whyOff}`];
+    const idle = faultWithoutEffect(journal.calls);
+    return {
+      checks,
+      evidence,
+      readBack,
+      whyUnread,
+      leftOut: [...off, ...leftOut, ...incompleteFaults(journal.calls)],
+      noEffect: idle && `the ${kindOf(idle)} removed nothing: ${idle.noEffect}`,
+      refusal: this.refusal,
+      isPending,
+    };
   }
 }

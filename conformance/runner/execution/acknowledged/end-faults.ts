@@ -10,11 +10,11 @@ import type { ClusterWatch, ControlCall } from '../../../timeline/cluster-watch.
 import { lastingFaults } from '../../../timeline/faults.ts';
 import { withoutResult } from './reader.ts';
 
-/** Returns why a node has not started. Cases that have shared their faults may call it at the same time. */
+/** Returns why a node has not started. The nodes in `mayHaveEnded` are started too if they have. Cases that have shared their faults may call it at the same time. */
 export const endFaults = async (
   watch: ClusterWatch,
   session: Session,
-  crashed?: number,
+  mayHaveEnded: readonly number[],
 ): Promise<string | undefined> =>
   await watch.whenIdle(async () => {
     const lasting = lastingFaults(watch.calls);
@@ -22,8 +22,8 @@ export const endFaults = async (
     const stopped = lasting
       .filter(({ operation }) => operation === 'node.stop')
       .map(({ args }) => args.node!);
-    if (crashed !== undefined && !stopped.includes(crashed) && (await hasEnded(session.subject, crashed)))
-      stopped.push(crashed);
+    for (const node of mayHaveEnded)
+      if (!stopped.includes(node) && (await hasEnded(session.subject, node))) stopped.push(node);
     const brokers = stopped.filter((node) => session.nodes.some(({ id }) => id === node));
     const others = stopped.filter((node) => !brokers.includes(node));
     return (await startAll(session.subject, others)) ?? (await startAll(session.subject, brokers));

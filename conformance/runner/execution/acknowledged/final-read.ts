@@ -2,16 +2,17 @@
  * Reads back what the cluster has acknowledged to one case, once its faults have ended.
  *
  * Shape   what is absent may only be late, or the broker may never return such data. So it counts as lost only after a
- *         control: a new record, commit or topic that the same node does return. A topic or an offset that is still wrong at the
+ *         control: a new record, commit or topic that the same node does return. A committed offset that is still wrong at the
  *         deadline is lost too. Whatever else remains could not be read.
  * Units   milliseconds of the journal.
  */
+import { thresholds } from '../../../driver/thresholds.ts';
 import type { AcknowledgedData } from '../../../timeline/acknowledged-data.ts';
 import type { CommittedOffset } from '../../../timeline/committed-offset.ts';
 import type { Journal } from '../../../timeline/journal.ts';
 import type { RequiredRecord } from '../../../timeline/partition-log.ts';
 import type { PartitionScope } from '../../../timeline/partition-scope.ts';
-import type { TopicState } from '../../../timeline/topic-state.ts';
+import type { PartitionCount, TopicState } from '../../../timeline/topic-state.ts';
 import type { Reader } from './reader.ts';
 
 /** A record that the leader has acknowledged during the read. */
@@ -22,8 +23,6 @@ interface Control {
 
 type Group = AcknowledgedData['groups'][number];
 
-/** For so long a wrong response must last before a control decides. */
-const graceMs = 5_000;
 const [firstPauseMs, longestPauseMs] = [50, 2_000];
 
 export class FinalRead {
@@ -62,41 +61,43 @@ export class FinalRead {
     return Object.values(this.open).every(({ size }) => size === 0);
   }
 
-  /** Reads until all is decided. */
+  /** Reads until all is decided. After the deadline there is still time for a control. */
   async until(deadlineMs: number): Promise<void> {
-    const endMs = Math.max(deadlineMs, this.beganMs + this.#graceMs);
-    for (let pauseMs = firstPauseMs; !this.isDone; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
-      const isLast = this.#journal.nowMs() >= endMs;
-      await this.once(isLast);
-      if (isLast || this.isDone) return;
-      await this.#reader.client.sleep(pauseMs);
-    }
+    await this.#repeat(Math.max(deadlineMs, this.beganMs + 2 * this.#settleMs), async (isLast) => {
+      const { topics, partitions, groups } = this.open;
+      for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
+      for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
+      for (const group of groups) if (await this.#decideCommits(group, isLast)) groups.delete(group);
+    });
   }
 
-  async once(isLast = false): Promise<void> {
-    const { topics, partitions, groups } = this.open;
-    this.#passBeganMs = this.#journal.nowMs();
-    await this.#describeTopics();
-    for (const topic of topics) if (await this.#decideTopic(topic, isLast)) topics.delete(topic);
-    for (const scope of partitions) if (await this.#decideRecords(scope, isLast)) partitions.delete(scope);
-    for (const group of groups) if (await this.#decideCommits(group, isLast)) groups.delete(group);
+  /** Before a fault: finds out what the cluster returns, and takes nothing for lost. */
+  async untilServed(): Promise<void> {
+    await this.#repeat(this.beganMs + this.#settleMs, async () => {
+      const { topics, partitions, groups } = this.open;
+      for (const topic of topics) if (this.#isKnown(topic)) topics.delete(topic);
+      for (const scope of partitions) if (await this.#isServed(scope)) partitions.delete(scope);
+      for (const group of groups)
+        if ((await this.#fetchCommits(group)).wrong?.length === 0) groups.delete(group);
+    });
   }
 
   /** Writes a record to each partition, and commits a further offset for each group. */
   async writeEverywhere(value: string): Promise<void> {
+    const { topics } = this.#journal.scopes();
     if (this.#passes === 0) await this.#describeTopics();
-    for (const scope of this.#data.topics.flatMap(({ name }) =>
-      this.#journal.scopes().topics.partitionsOf(name),
-    )) {
-      const leader = this.#leaderOf(scope);
-      if (leader !== undefined && !scope.isUnreadable) await this.#reader.write(leader, scope, value);
+    const all = this.#data.topics.flatMap(({ name }) => topics.partitionsOf(name));
+    const refused = await this.#writeTo(
+      all.filter(({ isUnreadable }) => !isUnreadable),
+      value,
+    );
+    // Without a new record, a loss of the latest writes would not show.
+    if (refused.length > 0) await this.#describeTopics();
+    await this.#writeTo(refused, value);
+    for (const { group, offsets } of this.#data.groups) {
+      const first = offsets[0]!;
+      if (Number.isSafeInteger(first.offset)) await this.#reader.commit(group.id, first, first.offset! + 1);
     }
-    for (const {
-      group,
-      offsets: [first],
-    } of this.#data.groups)
-      if (Number.isSafeInteger(first!.offset))
-        await this.#reader.commit(group.id, first!, first!.offset! + 1);
   }
 
   unreadIn({ log }: PartitionScope): RequiredRecord[] {
@@ -104,8 +105,30 @@ export class FinalRead {
     return log.requiredAt(this.wallMs).filter((record) => !this.#wasRead(record) || log.isHeldBack(record));
   }
 
-  get #graceMs(): number {
-    return Math.max(graceMs, this.#reader.session.deadlines.scaled(graceMs));
+  get #settleMs(): number {
+    return Math.max(thresholds.settleMs, this.#reader.session.deadlines.scaled(thresholds.settleMs));
+  }
+
+  async #repeat(endMs: number, pass: (isLast: boolean) => Promise<void>): Promise<void> {
+    for (let pauseMs = firstPauseMs; !this.isDone; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+      this.#passBeganMs = this.#journal.nowMs();
+      const isLast = this.#passBeganMs >= endMs;
+      await this.#describeTopics();
+      await pass(isLast);
+      if (isLast || this.isDone) return;
+      await this.#reader.client.sleep(pauseMs);
+    }
+  }
+
+  /** Returns the partitions that have not acknowledged it. */
+  async #writeTo(scopes: readonly PartitionScope[], value: string): Promise<PartitionScope[]> {
+    const refused: PartitionScope[] = [];
+    for (const scope of scopes) {
+      const leader = this.#leaderOf(scope);
+      if (leader === undefined || (await this.#reader.write(leader, scope, value)) === undefined)
+        refused.push(scope);
+    }
+    return refused;
   }
 
   #wasRead({ readAtMs = 0 }: RequiredRecord): boolean {
@@ -119,7 +142,7 @@ export class FinalRead {
   #hasLasted(suspect: object): boolean {
     const nowMs = this.#journal.nowMs();
     if (!this.#suspectSinceMs.has(suspect)) this.#suspectSinceMs.set(suspect, nowMs);
-    return nowMs - this.#suspectSinceMs.get(suspect)! >= this.#graceMs;
+    return nowMs - this.#suspectSinceMs.get(suspect)! >= this.#settleMs;
   }
 
   /** Asks every broker. If they name different leaders, each is believed in turn. */
@@ -135,18 +158,30 @@ export class FinalRead {
     this.#journal.scopes();
   }
 
+  /** The answers of this pass. */
+  #viewsOf({ views, acknowledged }: TopicState): Record<'having' | 'lacking', [number, PartitionCount][]> {
+    const fresh = [...views].filter(([, { event }]) => event.atMs > this.#passBeganMs);
+    const having = fresh.filter(([, { count }]) => count >= (acknowledged?.count ?? 0));
+    return { having, lacking: fresh.filter((view) => !having.includes(view)) };
+  }
+
   /** A single broker that lacks a topic has another bug than a loss. */
+  #isKnown(topic: TopicState): boolean {
+    return 2 * this.#viewsOf(topic).having.length >= this.#reader.running.length;
+  }
+
+  /** A topic is lost if no broker describes it, and most of them say so. */
   async #decideTopic(topic: TopicState, isLast: boolean): Promise<boolean> {
     const { acknowledged } = topic;
-    if (acknowledged === undefined) return true;
-    const views = [...topic.views].filter(([, { event }]) => event.atMs > this.#passBeganMs);
-    const lacking = views.filter(([, { count }]) => count < acknowledged.count);
-    const { length: brokers } = this.#reader.running;
-    if (2 * lacking.length <= brokers)
-      return 2 * (views.length - lacking.length) >= brokers && views.length > 0;
+    if (acknowledged === undefined || this.#isKnown(topic)) return true;
+    const { having, lacking } = this.#viewsOf(topic);
+    if (2 * lacking.length <= this.#reader.running.length) return false;
     const [node, { count, event }] = lacking[0]!;
-    if (!isLast && !(this.#hasLasted(topic) && (await this.#knowsNewerTopic(node, this.#passBeganMs))))
-      return false;
+    const isLost = having.length === 0;
+    const isDecided = isLost
+      ? this.#hasLasted(topic) && (await this.#knowsNewerTopic(node, this.#passBeganMs))
+      : isLast;
+    if (!isDecided) return false;
     const { topics } = this.#journal.scopes();
     const scope = topics.partition(topic.name, count);
     scope.contradict({
@@ -154,8 +189,9 @@ export class FinalRead {
       earlier: acknowledged.event,
       text: event.text,
       about: 'data',
-      violates: 'topic',
+      violates: isLost ? 'topic' : 'disputed',
     });
+    if (!isLost) return true;
     for (const { log, index } of topics.partitionsOf(topic.name))
       if (index >= count) log.lose(log.requiredAt(this.wallMs));
     topic.acknowledged = count === 0 ? undefined : { count, event };
@@ -173,6 +209,17 @@ export class FinalRead {
     return false;
   }
 
+  async #isServed(scope: PartitionScope): Promise<boolean> {
+    const leader = this.#leaderOf(scope);
+    if (leader !== undefined) await this.#scan(leader, scope);
+    return this.unreadIn(scope).length === 0 && !this.#mayBeCut(scope);
+  }
+
+  /** A batch may be served whole although the log ends within it. The next write then replaces its last records. */
+  #mayBeCut({ log }: PartitionScope): boolean {
+    return log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
+  }
+
   async #decideRecords(scope: PartitionScope, isLast: boolean): Promise<boolean> {
     const { log, topic, index } = scope;
     if (topic.acknowledged === undefined || (index >= topic.acknowledged.count && log.lost > 0)) return true;
@@ -184,9 +231,7 @@ export class FinalRead {
     const control = this.#controls.get(scope);
     if (control)
       return isComplete ? unread.length === 0 : await this.#decideByControl(leader, scope, control, isLast);
-    // A batch may be served whole although the log ends within it. The next write then replaces its last records.
-    const mayBeCut = log.requiredAt(this.wallMs).some(({ offset }) => offset >= log.highWatermark);
-    if (isComplete && !mayBeCut) return unread.length === 0;
+    if (isComplete && !this.#mayBeCut(scope)) return unread.length === 0;
     const value = `new record ${Math.round(this.#journal.nowMs())}`;
     const offset = await this.#reader.write(leader, scope, value);
     if (offset !== undefined) this.#controls.set(scope, { offset, value });
@@ -230,15 +275,21 @@ export class FinalRead {
     return !hasTransactions || (await this.#reader.scan(leader, scope, from, 1));
   }
 
-  async #decideCommits({ group, offsets }: Group, isLast: boolean): Promise<boolean> {
+  /** Without `wrong` there was no answer that could be compared. */
+  async #fetchCommits({ group, offsets }: Group): Promise<{ isStable: boolean; wrong?: CommittedOffset[] }> {
     const sinceMs = this.#journal.nowMs();
     const isStable = await this.#reader.fetchOffsets(group.id, offsets);
     const { states } = this.#journal.scopes().topics;
     // The offsets of a lost topic are no loss of their own.
-    if (offsets.some(({ topic }) => this.open.topics.has(states.get(topic)!))) return false;
+    if (offsets.some(({ topic }) => this.open.topics.has(states.get(topic)!))) return { isStable };
     const due = offsets.filter(({ topic }) => states.get(topic)!.acknowledged);
-    if (due.some(({ fetched }) => (fetched?.sentMs ?? 0) < sinceMs)) return false;
-    const wrong = due.filter(({ fetched }) => fetched!.contradiction);
+    if (due.some(({ fetched }) => (fetched?.sentMs ?? 0) < sinceMs)) return { isStable };
+    return { isStable, wrong: due.filter(({ fetched }) => fetched!.contradiction) };
+  }
+
+  async #decideCommits({ group, offsets }: Group, isLast: boolean): Promise<boolean> {
+    const { isStable, wrong } = await this.#fetchCommits({ group, offsets });
+    if (wrong === undefined) return false;
     if (wrong.length === 0) return true;
     if (!isLast && !this.#hasLasted(group)) return false;
     group.isUnreadable =

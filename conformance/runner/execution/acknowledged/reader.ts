@@ -3,7 +3,12 @@
  *
  * Errors  whatever keeps a request from a usable response gives `undefined`.
  */
-import { NONE, OFFSET_OUT_OF_RANGE } from '../../../../spec/protocol/generated/error-codes.ts';
+
+import {
+  INVALID_REPLICATION_FACTOR,
+  NONE,
+  OFFSET_OUT_OF_RANGE,
+} from '../../../../spec/protocol/generated/error-codes.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../../driver/data-requests.ts';
 import { CaseEnded, OperationFailed } from '../../../driver/endings.ts';
 import { FailoverClient } from '../../../driver/failover-client.ts';
@@ -11,18 +16,21 @@ import { KafkaClient } from '../../../driver/kafka-client.ts';
 import { AdapterFault } from '../../../driver/library/subject.ts';
 import { SubjectUnavailable } from '../../../driver/operations.ts';
 import { runningNodes, type Session } from '../../../driver/session.ts';
+import { thresholds } from '../../../driver/thresholds.ts';
 import { zeroTopicId } from '../../../driver/topics.ts';
 import { Transcript } from '../../../driver/transcript.ts';
 import { byName } from '../../../testkit/cluster/metadata.ts';
 import { offsetsOf, requireStableIn } from '../../../testkit/groups/commits.ts';
 import { batch } from '../../../testkit/records/batches.ts';
 import type { CommittedOffset } from '../../../timeline/committed-offset.ts';
+import type { CoordinatedScope } from '../../../timeline/coordinated-scope.ts';
 import type { PartitionScope } from '../../../timeline/partition-scope.ts';
 import { batchesOf } from '../../../timeline/records.ts';
 import type { Api, RequestOf, ResponseOf } from '../../../wire/messages.ts';
 import { grouped } from '../../grouped.ts';
 
-const timeoutMs = 5_000;
+/** The `timeout_ms` of its requests. */
+const timeoutMs = thresholds.probeMs / 2;
 
 /** For `catch`: rethrows only a bug of the runner. */
 export function withoutResult(error: unknown): undefined {
@@ -38,7 +46,7 @@ export class Reader extends FailoverClient {
 
   constructor(session: Session) {
     super(new KafkaClient(session, new Transcript()), {
-      responseTimeoutMs: 2 * timeoutMs,
+      responseTimeoutMs: thresholds.probeMs,
       recoveryTimeoutMs: 0,
       intervalMs: 0,
     });
@@ -60,9 +68,23 @@ export class Reader extends FailoverClient {
     return response;
   }
 
+  /** With one replica or, where that is refused, with as many as there are nodes. Without CreateTopics it asks for the topic by name. */
   async createTopic(node: number, name: string): Promise<void> {
-    const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-    await this.#send(node, 'CreateTopics', 7, () => ({ topics, timeoutMs }));
+    const { limits, nodes } = this.session;
+    if (!this.client.versions('CreateTopics'))
+      return void (await this.#send(node, 'Metadata', 9, () => ({ topics: [{ name }] })));
+    for (const replicationFactor of [limits?.replicationFactor ?? 1, nodes.length]) {
+      const topics = [{ name, numPartitions: 1, replicationFactor }];
+      const response = await this.#send(node, 'CreateTopics', 7, () => ({ topics, timeoutMs }));
+      if (response?.topics[0]?.errorCode !== INVALID_REPLICATION_FACTOR) return;
+    }
+  }
+
+  async locate(node: number, { keyType, id: key }: CoordinatedScope): Promise<void> {
+    await this.#send(node, 'FindCoordinator', 3, (version) => ({
+      key,
+      ...(version >= 1 && { keyType: keyType === 'group' ? 0 : 1 }),
+    }));
   }
 
   /** Fetches from this offset to the end. Returns whether the node has answered as the leader. */

@@ -91,7 +91,10 @@ async function recheckAttempt(
         : []),
       evidence,
     ]);
-    if (result.ending?.cause === 'not-read' && !hasFailed(own)) return result;
+    const cause = result.ending?.cause;
+    // Nor does it show what the runner has seen after the case.
+    if (cause === 'leader-moved' || cause === 'stalled' || (cause === 'not-read' && !hasFailed(own)))
+      return result;
     const again = withDataChecks(own, ofData);
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
   } catch (error) {

@@ -4,9 +4,9 @@
  * Shape   pure functions.
  */
 
-import { hasFailed, isGone, mayMeanLoss } from '../../conformance/runner/judging/attempts.ts';
-import { excusedChecks, explainsCheck } from '../../conformance/runner/judging/excuses.ts';
-import type { CaseResult, CheckResult, ClientCell } from '../../conformance/runner/result.ts';
+import type { CaseResult, CheckResult, ClientCell } from '../result.ts';
+import { hasFailed, isGone, mayMeanLoss } from './attempts.ts';
+import { excusedChecks, explainsCheck } from './excuses.ts';
 
 export interface Trouble {
   readonly kind: 'disk' | 'blocked';
