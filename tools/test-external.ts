@@ -15,7 +15,6 @@ import { text } from 'node:stream/consumers';
 import { duration } from '../cli/duration.ts';
 import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
-import type { SubjectRun } from '../cli/run/run-report.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import {
@@ -25,9 +24,6 @@ import {
 } from '../conformance/ledger/verdict-file.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { isClaimed } from '../conformance/runner/claims.ts';
-import { caseName } from '../conformance/runner/judging/case-result.ts';
-import { showsWrongData } from '../conformance/runner/judging/checks.ts';
-import type { Verdict } from '../conformance/runner/result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
@@ -43,7 +39,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every axis (about an hour)
   npm run test:external -- --brief               everything, the first value of each axis
-  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, with few restarts; a minor failure runs once more
+  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, with few restarts
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
@@ -111,10 +107,9 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
     };
     const goesOn =
       asked.continue && ['report.json', 'events.ndjson'].some((file) => existsSync(join(out, file)));
-    const first = await (goesOn
+    const outcome = await (goesOn
       ? continuedRun(request, out, mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
       : runSubject(request));
-    const outcome = quick && first.report && first.exitCode !== 0 ? await onceMore(request, first) : first;
     if (!outcome.report) return { failed: 'no report was written' };
     const committed = readVerdicts(folder, file);
     const { report, frames } = outcome;
@@ -130,28 +125,6 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
     if (error instanceof SubjectUnavailable) return { skipped: error.message };
     throw error;
   }
-}
-
-/**
- * Repeats the cases of a short run that did not pass. One that passes then depends on chance or on a busy machine: it does not fail the
- * change that is being checked, but it is named, because the case has a fault. `npm run flakiness` looks for such cases.
- * Wrong data and a crash count when they were seen once.
- */
-async function onceMore(request: RunRequest, first: SubjectRun): Promise<SubjectRun> {
-  const settled: readonly Verdict[] = settledVerdicts.sound;
-  const failed = first.report!.cases.filter(({ verdict }) => !settled.includes(verdict));
-  const isSerious = failed.some(
-    ({ verdict, checks, knownFault }) => !knownFault && (verdict === 'crash' || checks.some(showsWrongData)),
-  );
-  if (failed.length === 0 || isSerious) return first;
-  const select = failed.map(({ caseId, axes }) => caseName(caseId, axes));
-  screen.write(`\nRetrying the cases that did not pass: ${select.join(', ')}\n`);
-  return await runSubject({
-    ...request,
-    selection: { ...request.selection, select },
-    out: `${first.folder}-again`,
-    progress: new Progress(screen),
-  });
 }
 
 function compared(
