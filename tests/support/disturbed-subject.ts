@@ -1,0 +1,89 @@
+/** Simulated subjects on which something happens that the runner has not asked for. */
+
+import type { Subject } from '../../conformance/driver/operations.ts';
+import { withRows } from '../../conformance/self/limited/limitation.ts';
+import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import type { Tree } from '../../conformance/wire/tree.ts';
+import * as code from '../../spec/protocol/generated/error-codes.ts';
+
+/** The runner then treats it like processes: it repeats cases, and looks for stalls. */
+export const asReal = (subject: Subject): Subject => ({ ...subject, clock: 'real' });
+
+const inRows =
+  (path: string, fields: Tree) =>
+  (body: Tree): Tree =>
+    withRows(body, path, (row) => ({ ...row, ...fields }));
+
+const timedOut = { errorCode: code.REQUEST_TIMED_OUT };
+const notLeader = { errorCode: code.NOT_LEADER_OR_FOLLOWER };
+const loading = { errorCode: code.COORDINATOR_LOAD_IN_PROGRESS };
+const unavailable = { errorCode: code.COORDINATOR_NOT_AVAILABLE, nodeId: -1 };
+
+/** A request that changes something gets an error after which it may have taken effect. */
+const retriableErrors: Readonly<Record<string, (body: Tree) => Tree>> = {
+  CreateTopics: inRows('topics', timedOut),
+  Produce: inRows('responses.partitionResponses', { ...timedOut, baseOffset: -1n }),
+  OffsetCommit: inRows('topics.partitions', timedOut),
+  Fetch: inRows('responses.partitions', { ...notLeader, highWatermark: -1n, records: new Uint8Array(0) }),
+  ListOffsets: inRows('topics.partitions', notLeader),
+  Metadata: inRows('topics', { errorCode: code.LEADER_NOT_AVAILABLE, partitions: [] }),
+  FindCoordinator: (body) =>
+    body.coordinators ? inRows('coordinators', unavailable)(body) : { ...body, ...unavailable },
+  OffsetFetch: (body) =>
+    body.groups ? inRows('groups', { ...loading, topics: [] })(body) : { ...body, ...loading, topics: [] },
+};
+
+export interface Counted {
+  readonly subject: Subject;
+  /** The names of the requests or operations so far. */
+  readonly seen: readonly string[];
+}
+
+/** The response with this number, from 0, has a retriable error. */
+export function withOneError(inner: Subject, number: number): Counted {
+  const seen: string[] = [];
+  const limitations = Object.entries(retriableErrors).map(([api, refuse]) => ({
+    apis: [api],
+    response: (body: Tree): Tree => (seen.push(api) === number + 1 ? refuse(body) : body),
+  }));
+  return { subject: withLimitations(inner, limitations), seen };
+}
+
+/** The operation with this number, from 0, fails without any effect. */
+export function withOneFailedOperation(inner: Subject, number: number): Counted {
+  const seen: string[] = [];
+  const call: Subject['call'] = async (operation, args) =>
+    /^node\.|^wire\.open/.test(operation) && seen.push(operation) === number + 1
+      ? { error: { code: 'FAILED', definite: true, message: 'the command exited with 1' } }
+      : await inner.call(operation, args);
+  return { subject: { ...inner, call }, seen };
+}
+
+const sliceMs = 250;
+
+/** The node is paused for `ms` before the request with this number, from 0, is sent. */
+export function withStall(inner: Subject, number: number, node: number, ms: number): Counted {
+  const seen: string[] = [];
+  let untilMs: number | undefined;
+  const resume = async (): Promise<void> => {
+    untilMs = undefined;
+    await inner.call('node.resume', { node });
+  };
+  const call = async (operation: string, args: Record<string, number>): Promise<object> => {
+    if (operation === 'wire.send' && seen.push(operation) === number + 1) {
+      if ('ok' in (await inner.call('node.pause', { node }))) untilMs = inner.virtualMs!() + ms;
+    }
+    if (
+      untilMs !== undefined &&
+      (inner.virtualMs!() >= untilMs || /^(node\.(?!alive)|cluster\.)/.test(operation))
+    )
+      await resume();
+    const time = { 'wire.receive': 'timeoutMs', 'time.advance': 'ms' }[operation];
+    if (untilMs === undefined || time === undefined || args[time]! <= sliceMs)
+      return await inner.call(operation as never, args as never);
+    const answer = await call(operation, { ...args, [time]: sliceMs });
+    const isOver = time === 'timeoutMs' && !('ok' in answer && 'timedOut' in (answer.ok as object));
+    return isOver ? answer : await call(operation, { ...args, [time]: args[time]! - sliceMs });
+  };
+  return { subject: { ...inner, call: call as Subject['call'] }, seen };
+}
