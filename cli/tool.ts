@@ -6,6 +6,12 @@ import type { ToolFacts } from '../conformance/runner/execution/header.ts';
 
 const root = new URL('..', import.meta.url);
 
+/** The root of the clone, or of the installed package. */
+export const packageFolder: string = fileURLToPath(root);
+
+/** A clone runs the sources, the package a bundle. */
+export const isClone: boolean = import.meta.url.endsWith('.ts');
+
 /** The folder of the guides, in a clone and in the installed package. */
 export const guidesFolder = (): string => fileURLToPath(new URL('docs/guides', root));
 
@@ -17,8 +23,10 @@ export function toolVersion(): string {
 /** The version and the commit. An installed package has none: git would name the commit of the project around it. */
 export function toolFacts(): ToolFacts {
   const version = toolVersion();
-  if (!import.meta.url.endsWith('.ts')) return { version, commit: 'released' };
-  const cwd = fileURLToPath(root);
-  const asked = spawnSync('git', ['rev-parse', '--short=12', 'HEAD'], { cwd, encoding: 'utf8' });
+  if (!isClone) return { version, commit: 'released' };
+  const asked = spawnSync('git', ['rev-parse', '--short=12', 'HEAD'], {
+    cwd: packageFolder,
+    encoding: 'utf8',
+  });
   return { version, commit: asked.status === 0 ? asked.stdout.trim() : 'released' };
 }

@@ -15,8 +15,8 @@ import {
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
+import { chapterIndex } from '../conformance/ledger/parts.ts';
 import { ambiguitiesPage } from '../conformance/ledger/render.ts';
-import { chapterIndex } from '../docs/builder/parts.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
 import { findsFile } from './mutants/finds.ts';

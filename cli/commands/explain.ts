@@ -1,16 +1,17 @@
 /**
- * `ktck explain <id>`: a requirement, a case, an API or a subject file in words, with everything that is linked to it.
+ * `ktck explain <id>`: a requirement, a case, an API, a word or a subject file in words, with everything that is linked to it.
  *
- * Shape   code and mutants of a requirement are collected from the sources. The published package has none, so these two sections
- *         appear only in a clone.
+ * Shape   code and mutants of a requirement are collected from the sources. The published package has the code, but no mutants.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { nameOfCapability } from '../../conformance/driver/capability-names.ts';
+import type { MutantEntry } from '../../conformance/ledger/model.ts';
+import { casesOfRequirement } from '../../conformance/ledger/own-cases.ts';
+import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { asTyped } from '../../conformance/runner/command-line.ts';
 import { grouped } from '../../conformance/runner/grouped.ts';
 import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/judging/known-faults.ts';
@@ -25,56 +26,66 @@ import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { codeLines, marksOfRequirement, shownPath } from '../explain/code-lines.ts';
+import { section, wrap } from '../explain/layout.ts';
+import { knownWords, wordLines } from '../explain/words.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
 import { apiNamed, requirementsNamed, simplestCases } from '../run/named-requirements.ts';
+import { isClone, packageFolder } from '../tool.ts';
 
-type Explained = Omit<CaseDefinition, 'run'>;
+/** Cases for libraries and clients have `operations`. */
+type Explained = Omit<CaseDefinition, 'run'> & { readonly operations?: readonly string[] };
 
 const examples = `
 Examples:
   ktck explain PRD-002
   ktck explain produce/invalid-acks
   ktck explain InitProducerId
+  ktck explain compaction
+  ktck explain ISR
   ktck explain ktck.subject.yaml`;
 
 /** The command. */
 export function explainCommand(): Command {
   return withOwnCases(new Command('explain'))
-    .description('explain a requirement, a case, an API or a subject file')
-    .argument('<id>', 'requirement such as PRD-002, id of a case, name of an API, or a file')
+    .description('explain a requirement, a case, an API, a term or a subject file')
+    .argument('<id>', 'requirement such as PRD-002, id of a case, name of an API, a term of Kafka, or a file')
     .addHelpText('after', helpText(examples))
-    .action(async (id: string) => {
-      const suite: readonly Explained[] = [...(await loadSuite()), ...clientCases];
-      const replacement = replacedCases.get(id);
-      if (replacement) process.stdout.write(`${id} is the cell ${replacement.cell}.\n\n`);
-      const definition = suite.find((each) => each.id === (replacement?.caseId ?? id.split('[')[0]));
-      const known = id.toUpperCase() in requirements ? (id.toUpperCase() as RequirementId) : undefined;
-      const api = apiNamed(id);
-      if (definition) process.stdout.write(explainCase(definition));
-      else if (known) process.stdout.write(await explainRequirement(known, suite));
-      else if (api) process.stdout.write(explainApi(api, await loadSuite()));
-      else if (existsSync(id))
-        process.stdout.write(await (await import('../subjects/explain-file.ts')).explainFile(id));
-      else
-        throw new CommandError(
-          exitCodes.usage,
-          `There is no requirement, case, API or file called "${id}"${didYouMean(
-            id,
-            apis.map(({ name }) => name),
-          )}: ${asTyped('ktck list')} shows the cases, with "requirements" the requirements.`,
-        );
-    });
+    .action(async (id: string) => void process.stdout.write(await explanationOf(id)));
+}
+
+export async function explanationOf(id: string): Promise<string> {
+  const ofBrokers = await loadSuite();
+  const suite: readonly Explained[] = [...ofBrokers, ...clientCases, ...libraryCases];
+  const replacement = replacedCases.get(id);
+  const definition = suite.find((each) => each.id === (replacement?.caseId ?? id.split('[')[0]));
+  if (definition)
+    return `${replacement ? `${id} is the cell ${replacement.cell}.\n\n` : ''}${explainCase(definition)}`;
+  if (Object.hasOwn(requirements, id.toUpperCase()))
+    return await explainRequirement(id.toUpperCase() as RequirementId, suite);
+  const api = apiNamed(id);
+  const ofWord = wordLines(id, ofBrokers).join('\n');
+  if (api) return [explainApi(api, ofBrokers), ofWord].filter(Boolean).join('\n');
+  // A folder such as `log` does not hide the word.
+  if (existsSync(id) && (ofWord === '' || statSync(id).isFile()))
+    return await (await import('../subjects/explain-file.ts')).explainFile(id);
+  if (ofWord !== '') return ofWord;
+  const names = [...apis.map(({ name }) => name), ...knownWords(), ...suite.map((each) => each.id)];
+  throw new CommandError(
+    exitCodes.usage,
+    `There is no requirement, case, API, term or file called "${id}"${didYouMean(id, names)}: ${asTyped('ktck list')} shows the cases, with "requirements" the requirements.`,
+  );
 }
 
 /** A requirement with its cases. */
-export async function explainRequirement(id: RequirementId, suite: readonly Explained[]): Promise<string> {
+async function explainRequirement(id: RequirementId, suite: readonly Explained[]): Promise<string> {
   const requirement: Requirement = requirements[id];
   const { level, profile, harm, trigger, title, text, why, applies, source, observed, ambiguity, status } =
     requirement;
   const until = applies.until ? ` until ${applies.until}` : '';
-  const cases = suite.filter((definition) => definition.checks.includes(id));
-  const { code, mutants } = await inSources(id);
+  const mutants = await mutantsOf(id);
+  const { own, others } = casesOfRequirement(id, suite, mutants);
   return [
     `${id}  ${title}`,
     `${level} · profile ${profile} · harm: ${harm} · trigger: ${trigger} · since ${applies.since}${until} · ${applies.modes.join(', ')} · chapter ${mechanismOfRequirement(id)}`,
@@ -95,25 +106,21 @@ export async function explainRequirement(id: RequirementId, suite: readonly Expl
     ),
     ...section(
       'Cases',
-      cases.map((definition) => `${definition.id} — ${definition.why}`),
+      [...own, ...others].map((definition) => `${definition.id} — ${definition.why}`),
     ),
-    ...section('Implemented in', code),
-    ...section('Mutants', mutants),
+    ...section('Implemented in', marksOfRequirement(id).flatMap(codeLines)),
+    ...section(
+      'Mutants',
+      mutants.map((mutant) => `${mutant.id} in ${mutant.file}, killed by ${mutant.killedBy}`),
+    ),
   ].join('\n');
 }
 
-/** Where the reference implements a requirement, and its mutants; both empty in the published package. */
-async function inSources(id: RequirementId): Promise<{ code: string[]; mutants: string[] }> {
-  const root = fileURLToPath(new URL('../..', import.meta.url));
-  if (!existsSync(join(root, 'cli/commands/explain.ts'))) return { code: [], mutants: [] };
+async function mutantsOf(id: RequirementId): Promise<MutantEntry[]> {
+  if (!isClone) return [];
   // It reads the clone with functions that Node.js 20 does not have.
-  const { readMarks, readMutants } = await import('../../conformance/ledger/collect.ts');
-  const marks = readMarks(root).filter((mark) => mark.id === id);
-  const mutants = (await readMutants(root)).filter((mutant) => mutant.requirement === id);
-  return {
-    code: marks.map((mark) => `${mark.path}:${mark.line}`),
-    mutants: mutants.map((mutant) => `${mutant.id} in ${mutant.file}, killed by ${mutant.killedBy}`),
-  };
+  const { readMutants } = await import('../../conformance/ledger/collect.ts');
+  return (await readMutants(packageFolder)).filter((mutant) => mutant.requirement === id);
 }
 
 const shownCases = 10;
@@ -152,8 +159,8 @@ function explainApi({ name, key, releases }: ApiRow, suite: readonly CaseDefinit
       cases.length === 0
         ? []
         : [
-            `${asTyped(`ktck repro ${name}`)}      its requests and responses on the reference, field by field`,
-            `${asTyped(`ktck run --req ${name}`)}  all its cases on your broker`,
+            `${asTyped(`ktck repro ${name} --frames`)}  its requests and responses on the reference, field by field`,
+            `${asTyped(`ktck run --req ${name}`)}       all its cases on your broker`,
           ],
     ),
   ].join('\n');
@@ -177,10 +184,10 @@ function fieldLines(field: FieldSchema, indent: string): string[] {
 }
 
 /** A case with its requirements. */
-export function explainCase(definition: Explained): string {
+function explainCase(definition: Explained): string {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]) => `${name}: ${axisText(axis)}`);
   const needs = Object.entries(definition.minEvidence ?? {}).map(([counter, need]) => `${counter} ≥ ${need}`);
-
+  const path = `conformance/suites/${definition.id}.case.ts`;
   return [
     definition.id,
     `${levelOf(definition)}${definition.destructive ? ' · destructive' : ''}${definition.mayCrash ? ' · may crash' : ''}`,
@@ -189,15 +196,30 @@ export function explainCase(definition: Explained): string {
     '',
     ...section(
       'Requirements',
-      definition.checks.map((id) => `${id} (${requirements[id].level}) ${requirements[id].title}`),
+      definition.checks.flatMap((id) => [
+        `${id} (${requirements[id].level}) ${requirements[id].title}`,
+        ...marksOfRequirement(id)
+          .slice(0, 1)
+          .flatMap(codeLines)
+          .map((line) => `    ${line}`),
+      ]),
     ),
+    ...section('Operations', definition.operations ?? []),
     ...section('Needs', (definition.needs ?? []).map(nameOfCapability)),
     ...section('Waits for', definition.waitsFor ?? []),
     ...section('Configuration', settingsOf(definition.config)),
     ...section('Optional configuration', settingsOf(definition.optionalConfig)),
     ...section('Axes', axes),
     ...section('Minimum evidence', needs),
+    ...section('Source', existsSync(join(packageFolder, path)) ? [shownPath(path)] : []),
+    ...section('Next', [asTyped(commandOf(definition))]),
   ].join('\n');
+}
+
+function commandOf({ id, operations, mayCrash }: Explained): string {
+  if (operations === undefined) return `ktck repro ${id}${mayCrash ? ' --allow-crash' : ''}`;
+  const scheme = libraryCases.some((each) => each.id === id) ? 'stdio' : 'client';
+  return `ktck repro ${id} '${scheme}:COMMAND'    with the command of your adapter`;
 }
 
 const settingsOf = (config: CaseDefinition['config'] = {}): string[] =>
@@ -207,15 +229,3 @@ const axisText = (axis: NonNullable<CaseDefinition['axes']>[string]): string =>
   'api' in axis
     ? `versions ${axis.from ?? 'lowest'} to ${axis.to ?? 'highest'} of ${axis.api}`
     : axis.join(', ');
-
-const section = (title: string, lines: readonly string[]): string[] =>
-  lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`), ''];
-
-function wrap(text: string): string {
-  const lines: string[] = [''];
-  for (const word of text.split(/\s+/)) {
-    if (lines.at(-1)!.length + word.length > 100) lines.push('');
-    lines[lines.length - 1] += `${lines.at(-1) === '' ? '' : ' '}${word}`;
-  }
-  return lines.join('\n');
-}

@@ -10,25 +10,15 @@ import { pathToFileURL } from 'node:url';
 import { exemptions } from '../../spec/requirements/exemptions.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import type { CaseDefinition } from '../case.ts';
-import type {
-  Ambiguity,
-  CaseEntry,
-  Chapter,
-  Ledger,
-  Mark,
-  MutantEntry,
-  Product,
-  VerdictEntry,
-} from './model.ts';
+import type { Ambiguity, CaseEntry, Ledger, MutantEntry, Product, VerdictEntry } from './model.ts';
 import { productName } from './product-page.ts';
+import { readChapters, readMarks } from './sources.ts';
 import type { CommittedVerdicts } from './verdict-file.ts';
 
 export const lockPath = 'spec/requirements/lock.json';
 export const verdictsPath = 'docs/generated/verdicts';
 export const clientVerdictsPath = 'docs/generated/client-verdicts';
-const anId = /\b[A-Z]{3,5}-\d{3}\b/g;
 
-const lines = (root: string, path: string): string[] => readFileSync(join(root, path), 'utf8').split('\n');
 const files = (root: string, pattern: string): string[] => globSync(pattern, { cwd: root }).sort();
 
 /** Every exported array of the modules that match, flattened: how mutants and ambiguities are registered. */
@@ -39,32 +29,6 @@ async function exportedArrays<Entry>(root: string, pattern: string): Promise<Ent
     for (const value of Object.values(module)) if (Array.isArray(value)) found.push(...(value as Entry[]));
   }
   return found;
-}
-
-function readChapter(root: string, path: string): Chapter {
-  const text = lines(root, path);
-  const splices = text.flatMap((line, index) =>
-    [...line.matchAll(/\{\{([A-Z]{3,5}-\d{3})\}\}/g)].map((found) => ({
-      id: found[1]!,
-      path,
-      line: index + 1,
-    })),
-  );
-  const title = text.find((line) => line.startsWith('# '))?.slice(2) ?? path;
-  return { path, slug: basename(path, '.md').replace(/^\d+-/, ''), title, splices };
-}
-
-/** Marks of one source file: ids after `@requirement` up to the end of the line, and ids in a `//` comment. */
-export function marksOf(path: string, text: readonly string[]): Mark[] {
-  return text.flatMap((line, index) => {
-    const declared = /@requirement\s+(.*)$/.exec(line)?.[1];
-    const atLine = /\/\/.*$/.exec(line)?.[0];
-    const place = { path, line: index + 1 };
-    if (declared !== undefined) {
-      return (declared.match(anId) ?? []).map((id): Mark => ({ ...place, id, kind: 'declaration' }));
-    }
-    return (atLine?.match(anId) ?? []).map((id): Mark => ({ ...place, id, kind: 'line' }));
-  });
 }
 
 async function readCases(root: string): Promise<CaseEntry[]> {
@@ -97,12 +61,6 @@ const verdictsOf = ({ verdicts }: Product): VerdictEntry[] =>
     state,
   }));
 
-/** Every place in the reference and in the example client that names a requirement. */
-export const readMarks = (root: string): Mark[] =>
-  files(root, '{reference,conformance/client/example}/**/*.ts')
-    .filter((path) => !/\.test\.ts$|\/generated\//.test(path))
-    .flatMap((path) => marksOf(path, lines(root, path)));
-
 export const readMutants = (root: string): Promise<MutantEntry[]> =>
   exportedArrays(root, 'conformance/mutants/*.ts');
 
@@ -113,7 +71,7 @@ export async function collectLedger(root: string): Promise<Ledger> {
   const lock = existsSync(join(root, lockPath)) ? JSON.parse(readFileSync(join(root, lockPath), 'utf8')) : {};
   return {
     requirements: new Map(Object.entries(requirements)),
-    chapters: files(root, 'spec/text/[0-9]*.md').map((path) => readChapter(root, path)),
+    chapters: readChapters(root),
     marks: readMarks(root),
     cases: await readCases(root),
     vectors: JSON.parse(readFileSync(join(root, 'spec/vectors/evidence.json'), 'utf8')),

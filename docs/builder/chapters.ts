@@ -5,9 +5,9 @@
  */
 import { basename } from 'node:path';
 import type { Ledger } from '../../conformance/ledger/model.ts';
+import { inReadingOrder } from '../../conformance/ledger/parts.ts';
 import { scenarios } from '../simulator/scenarios/index.ts';
 import { chapterSlug } from './links.ts';
-import { inReadingOrder } from './parts.ts';
 import { requirementPath, type SitePage } from './site-page.ts';
 
 export function chapterPages(ledger: Ledger): SitePage[] {

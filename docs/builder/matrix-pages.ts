@@ -11,8 +11,8 @@ import {
   requirementTable,
 } from '../../conformance/ledger/matrix.ts';
 import type { Chapter, Ledger } from '../../conformance/ledger/model.ts';
+import { inReadingOrder } from '../../conformance/ledger/parts.ts';
 import { productPath } from '../../conformance/ledger/product-page.ts';
-import { inReadingOrder } from './parts.ts';
 import type { SitePage } from './site-page.ts';
 
 /** By the beginning of a cell. */

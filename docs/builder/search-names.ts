@@ -1,5 +1,6 @@
 /** Collects the names that the search knows, in the order in which it lists pages of the same name. */
-import { descriptionOf, plainText } from './head.ts';
+import { glossaryRows } from '../../conformance/ledger/glossary.ts';
+import { descriptionOf } from './head.ts';
 import type { NamedPage } from './page-names.ts';
 import type { SitePage } from './site-page.ts';
 
@@ -19,19 +20,10 @@ export function searchNames(pages: readonly SitePage[]): NamedPage[] {
   return [...named, ...termsOf(pages.find(({ slug }) => slug === 'glossary')!.text)];
 }
 
-/** A row of the glossary has one or more terms in its first cell. */
-function termsOf(glossary: string): NamedPage[] {
-  return glossary.split(/^## /m).flatMap((section) => {
-    const anchor = section
-      .split('\n')[0]!
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-');
-    return [...section.matchAll(/^\| (.+?) \| (.+?) \|.*$(?!\n\|--)/gm)].map(([, terms, meaning]) => ({
-      url: `glossary.html#${anchor}`,
-      title: `Glossary: ${plainText(terms!)}`,
-      names: plainText(terms!).split(', '),
-      summary: plainText(meaning!),
-    }));
-  });
-}
+const termsOf = (glossary: string): NamedPage[] =>
+  glossaryRows(glossary).map(({ anchor, terms, meaning }) => ({
+    url: `glossary.html#${anchor}`,
+    title: `Glossary: ${terms.join(', ')}`,
+    names: terms,
+    summary: meaning,
+  }));

@@ -3,7 +3,7 @@
  * which they were written, and stay, because they are part of their addresses.
  */
 import { basename } from 'node:path';
-import type { Chapter } from '../../conformance/ledger/model.ts';
+import type { Chapter } from './model.ts';
 
 /** Part → slug of a chapter → other names. */
 export const parts: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -76,7 +76,9 @@ export function inReadingOrder<Entry extends { readonly slug: string }>(
   );
   const unlisted = chapters.find(({ slug }) => !listed.some((entry) => entry.slug === slug));
   if (unlisted)
-    throw new Error(`The chapter ${unlisted.slug} belongs to no part: add it in docs/builder/parts.ts.`);
+    throw new Error(
+      `The chapter ${unlisted.slug} belongs to no part: add it in conformance/ledger/parts.ts.`,
+    );
   return listed.flatMap((entry) =>
     chapters.filter(({ slug }) => slug === entry.slug).map((chapter) => ({ ...chapter, ...entry })),
   );

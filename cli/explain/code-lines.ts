@@ -1,0 +1,32 @@
+/** The lines of the reference that implement a requirement, in a clone and in the installed package. */
+import { join, relative } from 'node:path';
+import type { Mark } from '../../conformance/ledger/model.ts';
+import { linesOf, readMarks } from '../../conformance/ledger/sources.ts';
+import { isClone, packageFolder } from '../tool.ts';
+
+/** A file of the package as a user can open it from here. npm runs the commands of a clone in its root. */
+export function shownPath(path: string): string {
+  if (isClone) return path;
+  const absolute = join(packageFolder, path);
+  const fromHere = relative(process.cwd(), absolute);
+  return fromHere.startsWith('..') ? absolute : fromHere;
+}
+
+let marks: readonly Mark[] | undefined;
+
+/** Deciding lines come before declarations. */
+export function marksOfRequirement(id: string): Mark[] {
+  marks ??= readMarks(packageFolder);
+  const own = marks.filter((mark) => mark.id === id);
+  return [...own.filter(({ kind }) => kind === 'line'), ...own.filter(({ kind }) => kind !== 'line')];
+}
+
+export const placeOf = ({ path, line }: Mark): string => `${shownPath(path)}:${line}`;
+
+/** The place of a mark, and below it the code: its own line, or the first one after the comment that has it. */
+export function codeLines(mark: Mark): string[] {
+  const code = linesOf(packageFolder, mark.path)
+    .slice(mark.line - 1)
+    .find((line) => !/^\s*(\/\/|\/?\*|$)/.test(line));
+  return [placeOf(mark), `    ${code?.trim() ?? ''}`];
+}

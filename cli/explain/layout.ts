@@ -1,0 +1,13 @@
+/** The parts of an explanation as text. */
+
+export const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`), ''];
+
+export function wrap(text: string, columns = 100): string {
+  const lines: string[] = [''];
+  for (const word of text.split(/\s+/)) {
+    if (lines.at(-1) !== '' && lines.at(-1)!.length + word.length > columns) lines.push('');
+    lines[lines.length - 1] += `${lines.at(-1) === '' ? '' : ' '}${word}`;
+  }
+  return lines.join('\n');
+}

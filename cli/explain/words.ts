@@ -1,0 +1,92 @@
+/** Explains a word such as `ISR` or `compaction`: its meaning in the glossary, its chapter, and the code of that chapter. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import { type GlossaryRow, glossaryRows, plainText } from '../../conformance/ledger/glossary.ts';
+import type { Chapter } from '../../conformance/ledger/model.ts';
+import { inReadingOrder } from '../../conformance/ledger/parts.ts';
+import { readChapters } from '../../conformance/ledger/sources.ts';
+import { type Tour, toursIn, toursPath } from '../../conformance/ledger/tours.ts';
+import { asTyped } from '../../conformance/runner/command-line.ts';
+import { grouped } from '../../conformance/runner/grouped.ts';
+import { simplestCases } from '../run/named-requirements.ts';
+import { packageFolder } from '../tool.ts';
+import { marksOfRequirement, shownPath } from './code-lines.ts';
+import { section, wrap } from './layout.ts';
+
+const shownFiles = 6;
+
+const read = (path: string): string => readFileSync(join(packageFolder, path), 'utf8');
+
+/** Case, punctuation and a plural do not count. */
+const plain = (name: string): string =>
+  name
+    .toLowerCase()
+    .replace(/[^a-z0-9]/g, '')
+    .replace(/s$/, '');
+
+const namedChapters = (): (Chapter & { readonly names: readonly string[] })[] =>
+  inReadingOrder(readChapters(packageFolder)).map((chapter) => ({
+    ...chapter,
+    names: [chapter.slug, chapter.title, ...chapter.otherNames],
+  }));
+
+const glossary = (): GlossaryRow[] => glossaryRows(read('docs/glossary.md'));
+
+export const knownWords = (): string[] => [
+  ...namedChapters().flatMap(({ names }) => names),
+  ...glossary().flatMap(({ terms }) => terms),
+];
+
+/** No lines for an unknown word. A synonym in the glossary also finds the chapter, as `HW` does. */
+export function wordLines(word: string, suite: readonly CaseDefinition[]): string[] {
+  const has = (names: readonly string[], wanted: string): boolean => names.map(plain).includes(plain(wanted));
+  const rows = glossary().filter(({ terms }) => has(terms, word));
+  const all = namedChapters();
+  const chapters = [word, ...rows.flatMap(({ terms }) => terms)]
+    .map((wanted) => all.filter(({ names }) => has(names, wanted)))
+    .find(({ length }) => length > 0);
+  return [
+    ...rows.flatMap(({ terms, meaning }) => [wrap(`${terms.join(', ')}: ${meaning}`), '']),
+    ...(chapters ?? []).flatMap((chapter) => chapterLines(chapter, suite)),
+  ];
+}
+
+function chapterLines({ path, title, splices }: Chapter, suite: readonly CaseDefinition[]): string[] {
+  const ids = splices.map(({ id }) => id);
+  const purpose = read(path)
+    .replace(/^#.*$/gm, '')
+    .split(/\n\s*\n/)
+    .find((block) => /^\s*\w/.test(block));
+  const tour = toursIn(read(toursPath)).find(({ chapters }) => chapters.includes(path));
+  const caseId = tour?.caseId ?? [ids.slice(0, 1), ids].flatMap((some) => simplestCases(suite, some))[0]?.id;
+  return [
+    `${title}: ${shownPath(path)}, with ${ids.length} requirements`,
+    '',
+    wrap(plainText(purpose ?? '')),
+    '',
+    ...(tour ? tourLines(tour) : section('The files that implement most of them', fileLines(ids))),
+    ...section('Next', [
+      ...(caseId ? [asTyped(`ktck repro ${caseId}`)] : []),
+      ...ids.slice(0, 1).map((id) => asTyped(`ktck explain ${id}`)),
+    ]),
+  ];
+}
+
+const tourLines = ({ anchor, steps }: Tour): string[] =>
+  section(
+    `Read in this order (${shownPath(toursPath)}#${anchor})`,
+    steps.flatMap(({ path, text }) => [
+      shownPath(path),
+      ...wrap(text, 94)
+        .split('\n')
+        .map((line) => `    ${line}`),
+    ]),
+  );
+
+const fileLines = (ids: readonly string[]): string[] =>
+  [...grouped(ids.flatMap(marksOfRequirement), ({ path }) => path)]
+    .map(([path, marks]) => ({ path, marked: [...new Set(marks.map(({ id }) => id))] }))
+    .sort((a, b) => b.marked.length - a.marked.length)
+    .slice(0, shownFiles)
+    .map(({ path, marked }) => `${shownPath(path)}  ${marked.join(' ')}`);
