@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { explanationOf } from './commands/explain.ts';
 import { parseSubjectFile } from './subjects/subject-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-cli-'));
@@ -14,11 +15,13 @@ const out = join(folder, 'report');
 function ktck(
   args: readonly string[],
   input = '',
+  cwd = '.',
 ): { status: number | null; stdout: string; stderr: string } {
   const command = join(import.meta.dirname, 'ktck.ts');
   return spawnSync(process.execPath, [command, ...args], {
     encoding: 'utf8',
     input,
+    cwd,
     env: { ...process.env, NO_COLOR: '1' },
   });
 }
@@ -86,6 +89,34 @@ test('explain shows the code, the cases and the mutants of a requirement', () =>
   expect(stdout).toMatch(
     /^Mutants:\n {2}PRD-002-a in reference\/partitions\/produce\/produce\.ts, killed by /m,
   );
+});
+
+test.each([
+  ['CTL-010', /control-fence\.ts:\d+\n +if .* \/\/ CTL-010$/m],
+  ['log/flipped-bit', /RCV-003 .*\n +reference\/storage\/log\/.*Operations:\n {2}log\.open/s],
+  ['compaction', /17-compaction\.md.*batch-filter\.ts.*repro compaction\/last-value-stays/s],
+  ['hw', /^HW, high watermark: .*24-isr\.md/s],
+  ['retention', /15-retention\.md.*retention\/retention\.ts {2}RET-/s],
+  ['LeaderAndIsr', /^LeaderAndIsr, API key 4.*31-leader-and-isr\.md/s],
+])('explain %s leads to the code', async (word, text) => {
+  expect(await explanationOf(word)).toMatch(text);
+});
+
+test('repro --no-frames shows the refusals of a case with their requirements, on one screen', () => {
+  const { stdout } = ktck(['repro', 'leader-and-isr/stale-epochs', '--no-frames'], '', folder);
+  expect(stdout).toMatch(/→ node 1: LeaderAndIsr v7 .*\n +← STALE_BROKER_EPOCH .*\n {2}✓ CTL-010 /);
+  expect(stdout).toMatch(/← STALE_CONTROLLER_EPOCH .*\n {2}✓ CTL-011 /);
+  expect(stdout.split('\n').length).toBeLessThan(40);
+});
+
+test('repro --no-frames shows a failed check below its exchange', () => {
+  const { status, stdout } = ktck(
+    ['repro', 'produce/invalid-acks[version=9]', 'builtin:mutant/PRD-002-a', '--no-frames'],
+    '',
+    folder,
+  );
+  expect(stdout).toMatch(/Produce v9 \{acks: -2,[^→✓]*✗ PRD-002 .*NONE, expected INVALID_REQUIRED_ACKS/);
+  expect(status).toBe(1);
 });
 
 test('decode --ndjson answers every line', () => {

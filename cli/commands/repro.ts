@@ -1,18 +1,26 @@
-/** `ktck repro <case>`: runs one case and prints every frame, decoded, beside its bytes. */
+/**
+ * `ktck repro <case>`: runs one case and tells what happened.
+ *
+ * Shape   a terminal gets the exchanges that decide the checks. A pipe gets every frame, decoded, beside its bytes.
+ */
 
 import { Command } from 'commander';
 import { accountLines, frameTitle } from '../../conformance/reports/account-text.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
 import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
 import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
-import { repeatFolder } from '../../conformance/runner/command-line.ts';
+import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
+import { grouped } from '../../conformance/runner/grouped.ts';
 import { caseName } from '../../conformance/runner/judging/case-result.ts';
 import { traceFrame } from '../../conformance/runner/judging/checked-field.ts';
+import { isViolation } from '../../conformance/runner/judging/checks.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
+import { CheckedAttempts } from '../repro/checked-exchanges.ts';
+import { shortStory } from '../repro/short-story.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { reproChoice } from '../run/repro-choice.ts';
 import { runSubject } from '../run/run-subject.ts';
@@ -21,24 +29,27 @@ import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjec
 import { addClaims, type ClaimFlags, claimsIn, integer, positiveNumber } from './run.ts';
 
 const examples = `
+In a terminal it shows the exchanges that decide the checks; in a pipe or a file every frame.
 For a requirement or an API it repeats a failure of the subject's last report, or else runs the simplest cases and shows one.
 
 Examples:
   ktck repro GUA-014 --subject ktck.subject.yaml
   ktck repro InitProducerId
   ktck repro produce/invalid-acks
+  ktck repro produce/invalid-acks --frames
   ktck repro 'produce/invalid-acks[version=9]' apache-kafka@4.3.1 --seed 7`;
 
 interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
   timeoutScale?: number;
   seed?: number;
   allowCrash?: boolean;
+  frames?: boolean;
 }
 
 /** The command. */
 export function reproCommand(): Command {
   return addDebugFlags(addClaims(addSubjectFlags(withOwnCases(new Command('repro')))))
-    .description('run one case and show every frame that it sends and receives')
+    .description('run one case and show what it sent, received and checked')
     .argument(
       '<case>',
       'id of the case, optionally with axis values in brackets; or a requirement, or an API',
@@ -50,6 +61,8 @@ export function reproCommand(): Command {
     .option('--seed <n>', 'random seed (default: 1, or that of the repeated failure)', integer)
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
+    .option('--frames', 'show every frame, field by field (default unless the output is a terminal)')
+    .option('--no-frames', 'show only the exchanges that decide the checks')
     .addHelpText('after', helpText(examples))
     .action(reproAction);
 }
@@ -69,12 +82,13 @@ async function subjectOf(
 
 async function reproAction(pattern: string, address: string | undefined, flags: ReproFlags): Promise<void> {
   const screen = standardScreen();
-  const { subject: file, adapter, ...rest } = flags;
+  const { subject: file, adapter, frames: showsFrames = !process.stdout.isTTY, ...rest } = flags;
   if ((address ?? file ?? adapter) === undefined && isFile(usualName))
     screen.write(`This runs on the reference. For your broker, add --subject ${usualName}.\n`);
   const subject = await subjectOf(address, flags);
   const { select, note, ...chosen } = await reproChoice(pattern, subject.address);
   if (note) screen.write(`${note}\n`);
+  const attempts = new CheckedAttempts();
   const outcome = await runSubject({
     ...subject,
     ...chosen,
@@ -85,12 +99,14 @@ async function reproAction(pattern: string, address: string | undefined, flags: 
     out: repeatFolder,
     jobs: 1,
     keepEveryFrame: true,
+    ...(!showsFrames && { moreEvidence: attempts.keep }),
     progress: new Progress(screen, [], { showsFailures: flags.hold ?? false }),
     argv: process.argv.slice(2),
   });
   const results = outcome.report?.cases ?? [];
-  for (const result of note ? mostTelling(results) : results)
-    process.stdout.write(story(result, outcome.frames));
+  const shown = note ? mostTelling(results) : results;
+  if (showsFrames) for (const result of shown) process.stdout.write(story(result, outcome.frames));
+  else process.stdout.write(shortStories(shown, attempts, outcome.frames));
   const notice = nothingAppliesText(outcome.report?.cases ?? []);
   if (notice) screen.write(`${notice}\n`);
   screen.write(`${summaryLine(outcome.summary, `${outcome.folder}/report.html`)}\n`);
@@ -102,6 +118,37 @@ function mostTelling(results: readonly CaseResult[]): readonly CaseResult[] {
   const ran = results.filter(({ verdict }) => verdict !== 'inapplicable' && verdict !== 'untestable');
   const shown = ran.findLast(({ verdict }) => verdict !== 'pass') ?? ran.at(-1);
   return shown ? [shown] : results;
+}
+
+/** One result of each case stands for its other axis values. */
+function shortStories(
+  results: readonly CaseResult[],
+  attempts: CheckedAttempts,
+  frames: ReadonlyMap<string, Uint8Array>,
+): string {
+  const { isTTY = false, columns } = process.stdout;
+  const standard = standardScreen();
+  const screen = { ...standard, colour: isTTY && standard.colour, columns: columns || 120 };
+  const stories = [...grouped(results, ({ caseId }) => caseId).values()].map((own) => {
+    const result = mostTelling(firstValuesLast(own))[0]!;
+    const told = shortStory({ result, attempt: attempts.of(result), frames }, screen);
+    const counts = [...grouped(own, ({ verdict }) => verdict)].map(
+      ([verdict, { length }]) => `${length} ${verdict}`,
+    );
+    return own.length > 1
+      ? `${told}This is one of ${own.length} runs, one for each axis value: ${counts.join(', ')}.\n`
+      : told;
+  });
+  const checks = results.flatMap((result) => result.checks);
+  const id = checks.find(isViolation)?.req ?? results[0]?.reqs[0];
+  if (id === undefined) return stories.join('\n');
+  return `${stories.join('\n')}Add --frames for every frame. To read a requirement: ${asTyped(`ktck explain ${id}`)}\n`;
+}
+
+/** Orders results so that the last one has the first value of each axis, but the newest version. */
+function firstValuesLast(results: readonly CaseResult[]): CaseResult[] {
+  const valuesOf = ({ axes: { version: _, ...others } }: CaseResult): string => JSON.stringify(others);
+  return [...grouped(results, valuesOf).values()].reverse().flat();
 }
 
 /** One run of a case as text: its accounts, requirements, frames, checks and the verdict. */

@@ -26,6 +26,12 @@ async function inOrder(...lines) {
   for (const line of lines) await run(line);
 }
 
+async function leadsToCode() {
+  const file = 'node_modules/kafka-tck/reference/partitions/leader-and-isr/control-fence.ts';
+  for (const line of ['explain CTL-010', 'explain fencing', 'repro leader-and-isr/stale-epochs --no-frames'])
+    if (!(await run(line)).includes(file)) throw new Error(`ktck ${line} does not name ${file}`);
+}
+
 async function withReference() {
   tried.add('reference');
   const words = [ktck, 'reference', '--data', 'data', '--port', '0'];
@@ -49,7 +55,7 @@ async function withAdapter() {
 const oneNode = `exec:node ${ktck} reference --port $KTCK_PORT_CLIENT --data $KTCK_DATA_DIR`;
 const one = 'run builtin:reference --select records/codecs --select records/deltas';
 const results = await Promise.allSettled([
-  inOrder('--version', 'list', 'explain PRD-002', 'repro leader-and-isr/stale-epochs'),
+  inOrder('--version', 'list', 'repro leader-and-isr/stale-epochs').then(leadsToCode),
   run('rnu', [64]),
   inOrder(`${one} --shard 1/2 --out a --evidence all`, `${one} --shard 2/2 --out b`, 'merge a b --out c').then(() =>
     inOrder('diff c c', 'recheck a', 'baseline update c', 'verify builtin:reference --report a'),

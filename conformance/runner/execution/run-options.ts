@@ -40,7 +40,7 @@ export interface RunListener {
 
 /** One run of a case, from which its evidence is taken. */
 export interface JudgedRun {
-  readonly executed: Pick<Executed, 'trace' | 'frames' | 'scenarios'>;
+  readonly executed: Pick<Executed, 'trace' | 'frames' | 'scenarios'> & Partial<Pick<Executed, 'positions'>>;
   readonly judgement: Judgement;
   /** Absent for the checks of acknowledged data. */
   readonly recorder?: Recorder;

@@ -1,0 +1,134 @@
+/**
+ * The checks of one attempt, each with the exchange that it has examined.
+ *
+ * Shape   a failed check names its exchange. One that has passed does not, so it gets the last response before it, or a slightly
+ *         earlier one that has the error it has seen.
+ */
+import type { Observation } from '../../conformance/driver/expectations.ts';
+import { withoutSecrets } from '../../conformance/driver/secrets.ts';
+import type { TranscriptFrame } from '../../conformance/driver/transcript.ts';
+import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
+import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';
+import { checkedFrames } from '../../conformance/runner/judging/checked-field.ts';
+import { exchangeOf } from '../../conformance/runner/judging/exchanges.ts';
+import type { CaseResult, Evidence, Exchange } from '../../conformance/runner/result.ts';
+
+export interface ShownCheck
+  extends Pick<Observation, 'requirement' | 'passed' | 'at' | 'actual' | 'expected'> {
+  /** Absent for raw bytes, and for a check before the first response. */
+  readonly exchange?: ShownExchange;
+}
+
+export interface ShownExchange
+  extends Exchange,
+    Pick<TranscriptFrame, 'ordinal' | 'node' | 'atMs' | 'what'> {}
+
+export interface CheckedAttempt {
+  /** In their order; the most telling ones only. */
+  readonly checks: readonly ShownCheck[];
+  /** The number of all checks. */
+  readonly count: number;
+  /** The case has failed, or has injected a fault, so that the exchanges alone do not tell what happened. */
+  readonly needsTimeline: boolean;
+}
+
+/** As many as fit on a screen. */
+const mostChecks = { alone: 7, belowTimeline: 4 };
+/** How many responses before a check are searched for its error. */
+const searchedResponses = 12;
+/** Bounds the decoding for a case with thousands of checks. */
+const mostCandidates = 200;
+
+/** Keeps the checks of every attempt as evidence, so that a result leads to those of the attempt that it shows. */
+export class CheckedAttempts {
+  readonly #byPath = new Map<string, CheckedAttempt>();
+
+  readonly keep = (run: JudgedRun, store: FrameStore): Evidence[] => {
+    const attempt = checkedAttempt(run);
+    const bytes = new TextEncoder().encode(JSON.stringify(attempt, null, 1));
+    const stored = store.store(bytes);
+    this.#byPath.set(stored.path, attempt);
+    return [{ kind: 'log', label: 'the deciding checks', ...stored, bytes: bytes.length }];
+  };
+
+  of({ evidence }: CaseResult): CheckedAttempt | undefined {
+    return evidence.map(({ path }) => this.#byPath.get(path)).find(Boolean);
+  }
+}
+
+function checkedAttempt({ executed, judgement }: JudgedRun): CheckedAttempt {
+  const { trace, frames, positions = [] } = executed;
+  const exchangeAt = exchangesOf(frames);
+  const responses = frames.filter(({ direction }) => direction === 'received');
+  const all = trace.observations.map((observation, index) => ({ observation, index }));
+  const candidates = mostTelling(all, mostCandidates, ({ observation }) => observation).map(
+    ({ observation, index }): ShownCheck => {
+      const { requirement, passed, at } = observation;
+      const [actual, expected] = [withoutSecrets(observation.actual), withoutSecrets(observation.expected)];
+      const before = passed
+        ? responses.filter(({ ordinal }) => ordinal < (positions[index] ?? 0)).slice(-searchedResponses)
+        : checkedFrames(observation).slice(-1);
+      const recent = before.map(exchangeAt);
+      const exchange = recent.findLast((each) => showsError(actual, each)) ?? recent.at(-1);
+      return { requirement, passed, ...(at && { at }), actual, expected, ...(exchange && { exchange }) };
+    },
+  );
+  const needsTimeline = judgement.verdict !== 'pass' || trace.isAfterFault === true;
+  const room = needsTimeline ? mostChecks.belowTimeline : mostChecks.alone;
+  return { checks: mostTelling(candidates, room, (check) => check), count: all.length, needsTimeline };
+}
+
+const showsError = (actual: string, exchange: Exchange | undefined): boolean =>
+  exchange?.error !== undefined && actual.includes(exchange.error);
+
+/** Returns a function that decodes the exchange of a response, once. */
+function exchangesOf(
+  frames: readonly TranscriptFrame[],
+): (last: TranscriptFrame) => ShownExchange | undefined {
+  const decoded = new Map<number, ShownExchange | undefined>();
+  return (last) => {
+    const { ordinal, answers, connection, node, atMs, what } = last;
+    if (!decoded.has(ordinal)) {
+      const request = frames.findLast((frame) =>
+        answers === undefined
+          ? frame.direction === 'sent' && frame.connection === connection && frame.ordinal <= ordinal
+          : frame.ordinal === answers,
+      );
+      const exchange = exchangeOf([...(request ? [request] : []), last]);
+      const place = {
+        ordinal,
+        what,
+        ...(node !== undefined && { node }),
+        ...(atMs !== undefined && { atMs }),
+      };
+      decoded.set(ordinal, exchange && { ...exchange, ...place });
+    }
+    return decoded.get(ordinal);
+  };
+}
+
+/**
+ * At most `count` entries, in their order. First come failures, then one check of each requirement, then the refusals that the case
+ * has asked for, then the others. A check that repeats an earlier one is left out.
+ */
+function mostTelling<Entry>(
+  entries: readonly Entry[],
+  count: number,
+  checkOf: (entry: Entry) => ShownCheck,
+): Entry[] {
+  const seen = new Set<string>();
+  const isFirst = (...parts: readonly unknown[]): boolean => seen.size < seen.add(JSON.stringify(parts)).size;
+  const ranked = entries.flatMap((entry, index) => {
+    const { requirement, passed, at, actual, exchange } = checkOf(entry);
+    if (!isFirst(requirement, passed, at, actual)) return [];
+    const isNew = isFirst(requirement, passed);
+    const isRefusal = showsError(actual, exchange);
+    const reasons = [!passed && isNew, !passed, isNew, isRefusal, isFirst(requirement, at), true];
+    return [{ entry, index, rank: reasons.indexOf(true) }];
+  });
+  return ranked
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, count)
+    .sort((a, b) => a.index - b.index)
+    .map(({ entry }) => entry);
+}

@@ -1,0 +1,107 @@
+/** What happened in one run of a case, on about one screen: its timeline, the exchanges that decide its checks, and its requirements. */
+import { accountLines } from '../../conformance/reports/account-text.ts';
+import { paint, type Screen } from '../../conformance/reports/terminal.ts';
+import { grouped } from '../../conformance/runner/grouped.ts';
+import { caseName } from '../../conformance/runner/judging/case-result.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import { secondsText } from '../../conformance/timeline/account.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { marksOfRequirement, placeOf } from '../explain/code-lines.ts';
+import type { CheckedAttempt, ShownCheck, ShownExchange } from './checked-exchanges.ts';
+
+/** The lines that all requests share, and as many for the responses. Each gets at least one. */
+const requestLines = 9;
+const shownRequirements = 5;
+const shownLogLines = 10;
+
+export interface Story {
+  readonly result: CaseResult;
+  /** Absent for libraries and clients. */
+  readonly attempt: CheckedAttempt | undefined;
+  readonly frames: ReadonlyMap<string, Uint8Array>;
+}
+
+export function shortStory({ result, attempt, frames }: Story, screen: Screen): string {
+  const blocks = [
+    [paint(screen, 'bold', `${caseName(result.caseId, result.axes)}: ${result.verdict}`)],
+    result.verdict !== 'pass' || attempt?.needsTimeline ? accountLines(result) : [],
+    attempt ? checkLines(attempt, screen) : logLines(result, frames, screen),
+    requirementLines(result, attempt?.checks ?? [], screen),
+    result.reason ? [harmless(result.reason)] : [],
+  ];
+  return blocks.flatMap((lines) => (lines.length > 0 ? [`${lines.join('\n')}\n\n`] : [])).join('');
+}
+
+/** At most `count` lines as wide as the screen. Those after the first are indented. */
+function fitted(text: string, { columns }: Pick<Screen, 'columns'>, count = 1, indent = 0): string[] {
+  const characters = [...harmless(text)];
+  if (characters.length <= columns) return [characters.join('')];
+  if (count <= 1) return [`${characters.slice(0, columns - 1).join('')}…`];
+  const end = Math.max(characters.lastIndexOf(' ', columns), Math.floor(columns / 2));
+  const rest = `${' '.repeat(indent)}${characters.slice(end).join('').trimStart()}`;
+  return [characters.slice(0, end).join(''), ...fitted(rest, { columns }, count - 1, indent)];
+}
+
+function checkLines({ checks, count }: CheckedAttempt, screen: Screen): string[] {
+  const byExchange = [...grouped(checks, ({ exchange }) => String(exchange?.ordinal)).values()];
+  const linesOfEach = Math.min(3, Math.floor(requestLines / byExchange.length));
+  const lines = byExchange.flatMap((own) => [
+    ...exchangeLines(own[0]!.exchange).flatMap((line) => fitted(line, screen, linesOfEach, 10)),
+    ...own.flatMap((check) => checkLine(check, screen)),
+  ]);
+  return count > checks.length ? [...lines, `These are ${checks.length} of its ${count} checks.`] : lines;
+}
+
+const withoutResponse = { closed: 'the connection was closed', timeout: 'no response in time' };
+
+function exchangeLines(exchange: ShownExchange | undefined): string[] {
+  if (exchange === undefined) return [];
+  const { api, version, request = '', response = '', error, node, atMs, what } = exchange;
+  const time = atMs === undefined ? '' : `${secondsText(atMs, 3)} `;
+  const answer = what === 'closed' || what === 'timeout' ? withoutResponse[what] : response;
+  return [
+    `${time}→ ${node === undefined ? '' : `node ${node}: `}${api} v${version} ${request}`,
+    `${' '.repeat(time.length)}← ${error ? `${error} ` : ''}${answer}`,
+  ];
+}
+
+function checkLine({ requirement, passed, at, actual, expected }: ShownCheck, screen: Screen): string[] {
+  const found = `${requirement} ${at ? `${at}: ` : ''}${actual}`;
+  const lines = passed ? fitted(`  ✓ ${found}`, screen) : [harmless(`  ✗ ${found}, expected ${expected}`)];
+  return lines.map((line) => paint(screen, passed ? 'green' : 'red', line));
+}
+
+/** The requests and events of a client. */
+const logLines = ({ evidence }: CaseResult, frames: Story['frames'], screen: Screen): string[] =>
+  evidence
+    .filter(({ kind }) => kind === 'log')
+    .flatMap(({ label = 'log', path }) => {
+      const lines = new TextDecoder().decode(frames.get(path)).split('\n');
+      const title = lines.length > shownLogLines ? `${label} (the last ${shownLogLines} lines)` : label;
+      return [`${title}:`, ...lines.slice(-shownLogLines)].flatMap((line) => fitted(line, screen));
+    });
+
+/** Each requirement that has not passed, and those of the shown checks, each with its line in the reference. */
+function requirementLines({ checks }: CaseResult, shown: readonly ShownCheck[], screen: Screen): string[] {
+  const byRequirement = [...grouped(checks, ({ req }) => req)].map(([id, own]) => ({
+    id,
+    check: own.find(({ verdict }) => verdict !== 'pass') ?? own[0]!,
+  }));
+  const wrong = byRequirement.filter(({ check }) => check.verdict !== 'pass');
+  const isShown = (id: string): boolean =>
+    shown.length === 0 || shown.some((each) => each.requirement === id);
+  const passed = byRequirement.filter(({ id, check }) => check.verdict === 'pass' && isShown(id));
+  const listed = [...wrong, ...passed].slice(0, Math.max(shownRequirements, wrong.length));
+  const lines = listed.flatMap(({ id, check: { verdict, message } }) => {
+    const isTold = verdict === 'pass' || shown.some((each) => each.requirement === id && !each.passed);
+    const marks = marksOfRequirement(id).slice(0, 1);
+    return [
+      harmless(`${verdict} ${id} ${requirements[id as RequirementId].title}`),
+      ...(isTold ? [] : [`     ${harmless(message)}`]),
+      ...marks.map((mark) => paint(screen, 'grey', `     ${placeOf(mark)}`)),
+    ];
+  });
+  const more = byRequirement.length - listed.length;
+  return more > 0 ? [...lines, `pass ${more} more`] : lines;
+}
