@@ -131,7 +131,25 @@ export interface CaseContext<Id = RequirementId> {
   untestable(reason: string): never;
 }
 
-/** The runner looks up the requirements of a user as it does those of the specification. */
+/**
+ * Defines a test case. It may check requirements of the specification, and those given to `defineCases`.
+ *
+ * @example
+ * ```ts
+ * const invalidAcks = defineCase({
+ *   id: 'own/invalid-acks',
+ *   why: 'One of our clients sends acks=2.',
+ *   checks: ['PRD-002'],
+ *   async run({ client, expect, topicName }) {
+ *     const topic = topicName();
+ *     await client.createTopic(topic);
+ *     const records = batch([{ key: 'k', value: 'v', timestamp: 0n }]);
+ *     const { errorCode } = await client.produce(topic, 0, records, { acks: 2 });
+ *     expect('PRD-002', errorCode, 'error code').isError('INVALID_REQUIRED_ACKS');
+ *   },
+ * });
+ * ```
+ */
 export function defineCase(
   definition: CaseDefinition<RequirementId | OwnRequirementId, Capability | ControlName>,
 ): CaseDefinition {
@@ -152,4 +170,12 @@ export interface OwnCases {
   readonly cases: readonly (CaseDefinition | (CaseFacts & { readonly operations: readonly string[] }))[];
 }
 
+/**
+ * Makes the default export of a file for `ktck run --cases`.
+ *
+ * @example
+ * ```ts
+ * export default defineCases({ cases: [invalidAcks] });
+ * ```
+ */
 export const defineCases = (own: OwnCases): OwnCases => own;

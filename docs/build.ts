@@ -35,7 +35,8 @@ import {
   withChapterTitles,
 } from './builder/links.ts';
 import { folderPage, listingPage } from './builder/listing.ts';
-import { landingPath, sitePages } from './builder/pages.ts';
+import { apiSlug, isApiUrl } from './builder/package-api.ts';
+import { guidesByTask, landingPath, sitePages } from './builder/pages.ts';
 import { requirementPageForSite } from './builder/requirement-page.ts';
 import { searchNames } from './builder/search-names.ts';
 import { serveSite } from './builder/serve.ts';
@@ -84,7 +85,8 @@ function stagePages(ledger: Ledger, pages: readonly SitePage[]): string[] {
   rmSync(stage, { recursive: true, force: true });
   for (const page of pages) {
     const told = requirementPageForSite(page.path, spliced(ledger, page.path, page.text));
-    const text = rewriteLinks(withChapterTitles(told, titles), page.path, clone);
+    const linked = rewriteLinks(withChapterTitles(told, titles), page.path, clone);
+    const text = hasCode ? linked.replaceAll('(source:index.ts)', `(page:${apiSlug})`) : linked;
     const children = page.children.map((path) => relative(dirname(page.path), path));
     const front = {
       title: page.title,
@@ -150,20 +152,29 @@ const pages = sitePages(root, ledger);
 const documents = stagePages(ledger, pages);
 say(`${pages.length} pages staged; reading the code …`);
 rmSync(out, { recursive: true, force: true });
-const places = await documentCode({
+const { places, moves } = await documentCode({
   root,
   documents,
   readme: join(stage, landingPath),
+  tasks: guidesByTask(pages.find(({ path }) => path === landingPath)!.text),
   out,
   hasCode,
 });
 const listings = finishPages(ledger, pages, places);
-const declarations = [...places].flatMap(([path, own]) =>
-  own.map(({ name, url }) => ({ url, title: name, names: [name], summary: path })),
-);
+const declarations = [...places]
+  .flatMap(([path, own]) =>
+    own.map(({ name, url }) => ({
+      url,
+      title: name,
+      names: [name],
+      summary: isApiUrl(url) ? 'An export of kafka-tck' : path,
+    })),
+  )
+  .sort((a, b) => Number(isApiUrl(b.url)) - Number(isApiUrl(a.url)));
 await writeScripts(out, ledger, [...searchNames(pages), ...declarations]);
 await writeSearchIndex(out, pages);
-for (const [url, html] of formerPages(hasCode)) if (!existsSync(join(out, url))) put(join(out, url), html);
+const former = formerPages(hasCode, globSync('{code,source}/**/*.html', { cwd: out }), moves);
+for (const [url, html] of former) if (!existsSync(join(out, url))) put(join(out, url), html);
 const dead = crawlSite(out);
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
 say(`docs/site/index.html: ${pages.length} pages, ${listings} listings, ${dead.length} dead links.`);

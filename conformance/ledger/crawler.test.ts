@@ -21,8 +21,9 @@ function readerOf(pages: readonly Page[]): Reader {
   const given = new Map(pages.map((page) => [page.path, page.text]));
   return (path) => {
     const at = join(root, path);
-    const isFile = existsSync(at) && statSync(at).isFile();
-    return given.get(path) ?? (isFile ? readFileSync(at, 'utf8') : undefined);
+    if (!given.has(path) && existsSync(at) && statSync(at).isFile())
+      given.set(path, readFileSync(at, 'utf8'));
+    return given.get(path);
   };
 }
 
@@ -96,12 +97,12 @@ function missing(ledger: Ledger, page: Page): string[] {
   return wanted.filter(([, found]) => !found).map(([what]) => `${id} does not lead to ${what}`);
 }
 
+const ledger = await collectLedger(root);
+
 describe('the pages', () => {
-  let ledger: Ledger;
   let pages: Page[];
 
-  beforeAll(async () => {
-    ledger = await collectLedger(root);
+  beforeAll(() => {
     const committed = globSync(committedPages, { cwd: root })
       .sort()
       .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
@@ -121,6 +122,14 @@ describe('the pages', () => {
   it('leads from each requirement to its chapter, code, cases, mutants and verdicts', () => {
     const own = pages.filter((page) => page.path.startsWith(requirementPages));
     expect(own.flatMap((page) => missing(ledger, page))).toEqual([]);
+  });
+
+  it('begins the page of a requirement with the cases that kill its mutants', () => {
+    const { text } = pages.find(({ path }) => path === `${requirementPages}ISR-020.md`);
+    const [first, others] = text.split(/^## /m)[1].split('It is also checked by');
+    const killers = ledger.mutants.filter((one) => one.requirement === 'ISR-020').map((one) => one.killedBy);
+    expect(new Set(first.match(/(?<=^- \[)[^\]]+/gm))).toEqual(new Set(killers));
+    expect(others).toContain('situations/kill');
   });
 });
 
@@ -151,8 +160,7 @@ describe('the crawler itself', () => {
     ).toEqual([]);
   });
 
-  it('notices a page that leads nowhere', async () => {
-    const ledger = await collectLedger(root);
+  it('notices a page that leads nowhere', () => {
     expect(missing(ledger, page('# PRD-002'))).toEqual([
       'PRD-002 does not lead to its chapter',
       'PRD-002 does not lead to its code',

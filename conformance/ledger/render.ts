@@ -3,7 +3,8 @@
  * with the site (`npm run docs`); `docs/generated/ambiguities.md` is committed. Pure: ledger in, files out; links are relative to their file.
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
-import type { Chapter, Ledger } from './model.ts';
+import type { CaseEntry, Chapter, Ledger } from './model.ts';
+import { casesOfRequirement } from './own-cases.ts';
 
 export interface Page {
   readonly path: string;
@@ -57,12 +58,22 @@ function sourcesOf(requirement: Requirement): string[] {
   ];
 }
 
+function casesText({ cases, mutants }: Ledger, id: string): string {
+  const { own, others } = casesOfRequirement(id, cases, mutants);
+  const list = (some: readonly CaseEntry[]): string =>
+    bullets(
+      some.map((one) => `[${one.id}](${fromPage(one.path)}): ${flowed(one.why)}`),
+      'none',
+    );
+  if (own.length === 0 || others.length === 0) return list([...own, ...others]);
+  return `${list(own)}\n\nIt is also checked by:\n\n${list(others)}`;
+}
+
 /** The page of one requirement. */
 export function requirementPage(ledger: Ledger, id: string, requirement: Requirement): Page {
   const chapter = chapterOf(ledger, id);
   const { modes, since, until } = requirement.applies;
   const marks = ledger.marks.filter((mark) => mark.id === id);
-  const cases = ledger.cases.filter((one) => one.checks.includes(id));
   const mutants = ledger.mutants.filter((mutant) => mutant.requirement === id);
   const verdicts = ledger.verdicts.filter((verdict) => verdict.requirement === id);
   const exemption = ledger.exemptions.get(id);
@@ -84,21 +95,18 @@ ${withdrawn}
     chapter ? `[${chapter.title}](${fromPage(chapter.path)}#${id})` : ''
   } |
 
-## Source
-${bullets(sourcesOf(requirement), 'none')}
-${requirement.ambiguity ? `\nAmbiguity: ${requirement.ambiguity}, see [the registry](../ambiguities.md).\n` : ''}
+## Cases
+${casesText(ledger, id)}
+
 ## Code
 ${bullets(
   marks.map((mark) => `[${mark.path}:${mark.line}](${fromPage(mark.path, mark.line)})`),
   'none',
 )}
 
-## Cases
-${bullets(
-  cases.map((one) => `[${one.id}](${fromPage(one.path)}): ${flowed(one.why)}`),
-  'none',
-)}
-
+## Source
+${bullets(sourcesOf(requirement), 'none')}
+${requirement.ambiguity ? `\nAmbiguity: ${requirement.ambiguity}, see [the registry](../ambiguities.md).\n` : ''}
 ## Vectors
 ${bullets(
   ledger.vectors
@@ -138,8 +146,8 @@ function ledgerRow(
   const code = ledger.marks.filter((one) => one.id === id);
   const cases = ledger.cases.filter((one) => one.checks.includes(id));
   const mutants = ledger.mutants.filter((one) => one.requirement === id);
-  const state = (subject: string) =>
-    ledger.verdicts.find((verdict) => verdict.requirement === id && verdict.subject === subject)?.state ?? '';
+  const verdicts = ledger.verdicts.filter((verdict) => verdict.requirement === id);
+  const state = (subject: string) => verdicts.find((verdict) => verdict.subject === subject)?.state ?? '';
   const cells = [
     `[${id}](requirements/${id}.md)`,
     cell(requirement.title),

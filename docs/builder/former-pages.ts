@@ -18,6 +18,9 @@ const movedTo: Readonly<Record<string, string>> = {
 };
 
 const movedModules: Readonly<Record<string, string>> = {
+  'conformance/runner/acknowledged/data-checks': 'conformance/runner/judging/data-checks',
+  'conformance/runner/acknowledged/kept-attempts': 'conformance/runner/scheduling/kept-attempts',
+  'conformance/runner/rounds': 'conformance/runner/scheduling/passes',
   'conformance/runner/chance': 'conformance/driver/chance',
   'conformance/runner/crowded': 'conformance/runner/attempts',
   'conformance/runner/deadline-failures': 'conformance/runner/repetitions',
@@ -32,6 +35,8 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/driver/refusals': ['policyForbids'],
   'conformance/driver/restrictions': ['throttled'],
   'conformance/driver/session': ['stoppedServing'],
+  'conformance/ledger/collect': ['marksOf', 'readMarks'],
+  'conformance/runner/case-attempts': ['Suspect'],
   'conformance/runner/chance': ['chanceOf', 'digest'],
   'conformance/runner/crowded': ['isCrowded'],
   'conformance/runner/deadline-failures': ['DeadlineFailures'],
@@ -39,8 +44,9 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/runner/exchanges': ['withExchanges'],
   'conformance/runner/long-waits': ['hasWaitedInVain'],
   'conformance/runner/result': ['notAlone'],
+  'conformance/runner/rounds': ['Round', 'roundsOf'],
   'conformance/runner/suite': ['caseFiles'],
-  'conformance/runner/verdicts': ['specUrlOf', 'tooLittleEvidence'],
+  'conformance/runner/verdicts': ['Claims', 'isClaimed', 'isEnforced', 'specUrlOf', 'tooLittleEvidence'],
   'reference/cluster/controller/partition-changes': ['electedAgain'],
   'reference/cluster/election/change-partition': ['Wanted'],
   'reference/cluster/election/elect-leader': ['IsFit'],
@@ -62,7 +68,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'reference/storage/log/append': ['endBehind'],
 };
 
-type Redirect = readonly [slug: string, target: string];
+export type Redirect = readonly [slug: string, target: string];
 
 const codeRedirects: readonly Redirect[] = [
   ...Object.entries(movedModules).flatMap(([from, to]): Redirect[] => [
@@ -82,6 +88,25 @@ function redirectPage([slug, target]: Redirect): [url: string, html: string] {
   return [`${slug}.html`, html];
 }
 
-/** HTML by address. */
-export const formerPages = (hasCode: boolean): Map<string, string> =>
-  new Map([...Object.entries(movedTo), ...(hasCode ? codeRedirects : [])].map(redirectPage));
+/** The runner once had no folders for its three layers. A declaration that has moved with its module keeps its name. */
+function withoutMoves(url: string): string[] {
+  const ofModules = Object.entries(movedModules).flatMap(([from, to]) =>
+    url.startsWith(`code/${to}/`) ? [url.replace(to, from)] : [],
+  );
+  const flat = url.replace(/(?<=conformance\/runner\/)(judging|execution|scheduling)\//, '');
+  return flat === url ? ofModules : [...ofModules, flat];
+}
+
+/** HTML by address. `urls` are the pages of the code and the listings, `ofExports` the moves from there to the API of the package. */
+export function formerPages(
+  hasCode: boolean,
+  urls: readonly string[],
+  ofExports: readonly Redirect[] = [],
+): Map<string, string> {
+  const moved = urls.flatMap((url) =>
+    withoutMoves(url).map((former): Redirect => [former.replace(/\.html$/, ''), url]),
+  );
+  return new Map(
+    [...Object.entries(movedTo), ...(hasCode ? codeRedirects : []), ...moved, ...ofExports].map(redirectPage),
+  );
+}

@@ -1,16 +1,11 @@
 /** Completes a page that TypeDoc has written: its description, its breadcrumb, and the script and style that all pages share. */
 import { dirname, relative } from 'node:path';
+import { plainText } from '../../conformance/ledger/glossary.ts';
 import { escaped } from './listing.ts';
+import { apiHeading, isApiUrl } from './package-api.ts';
 import type { SitePage } from './site-page.ts';
 
 const LONGEST_DESCRIPTION = 300;
-
-export const plainText = (markdown: string): string =>
-  markdown
-    .replace(/\[([^\]]*)\]\([^)]*\)/g, '$1')
-    .replace(/<[^>]+>|[`*>]/g, '')
-    .replace(/\s+/g, ' ')
-    .trim();
 
 /** The first sentence of the first paragraph, without markup. */
 export function descriptionOf(markdown: string): string | undefined {
@@ -33,16 +28,21 @@ const withBreadcrumb = (html: string, part: string): string =>
     `$1<li>${part}</li>$2`,
   );
 
-/** TypeDoc's own search is replaced, and neither names nor ids are broken across lines. */
+/** TypeDoc's own search is replaced, a heading that folds has no link inside it, and neither names nor ids are broken across lines. */
 const withSiteConventions = (html: string): string =>
   html
     .replace(/ async src="[^"]*assets\/search\.js"|<wbr\/>/g, '')
+    .replace(
+      /<a [^>]*class="tsd-anchor-icon"><svg[^>]*><use[^>]*><\/use><\/svg><\/a>(?=<\/h2><\/summary>)/g,
+      '',
+    )
     .replace('<h3>Settings</h3>', '<h3>Appearance</h3>')
     .replace(/>([A-Z]{3,5}-\d{3})<\/a>/g, '><span class="id">$1</span></a>');
 
 /** `page` is `undefined` for the documentation of the code. */
 export function completed(written: string, url: string, page: SitePage | undefined): string {
-  const html = withBreadcrumb(withSiteConventions(written), page?.part ?? page?.group ?? 'Code');
+  const ofCode = isApiUrl(url) ? apiHeading : 'Internals';
+  const html = withBreadcrumb(withSiteConventions(written), page?.part ?? page?.group ?? ofCode);
   const description = page && descriptionOf(page.text);
   const assets = relative(dirname(url), 'assets');
   const shared = `<link rel="icon" href="data:,"/><link rel="stylesheet" href="${assets}/player.css"/><script defer src="${assets}/site.js"></script>`;

@@ -9,6 +9,8 @@ import { basename, dirname, join, relative } from 'node:path';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { productPages } from '../../conformance/ledger/product-page.ts';
 import { ambiguitiesPage, ledgerPages } from '../../conformance/ledger/render.ts';
+import { toursPath } from '../../conformance/ledger/tours.ts';
+import { knownFaults } from '../../conformance/runner/judging/known-faults.ts';
 import { chapterPages } from './chapters.ts';
 import { inColour, matrixPages } from './matrix-pages.ts';
 import { protocolPages } from './protocol-pages.ts';
@@ -89,8 +91,20 @@ function withFigures(page: SitePage, { requirements, cases, mutants, products }:
     `**${cases.length.toLocaleString('en')}** test cases`,
     `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](guides/write-a-mutant.md)`,
     `[**${products.length}** brokers and releases compared](generated/matrix.md)`,
+    `[**${knownFaults.length}** faults found in Apache Kafka](generated/faults.md)`,
   ];
   return { ...page, text: page.text.replace('<!-- figures -->', figures.join(' · ')) };
+}
+
+/** The table of guides on the start page: for each task the addresses of its pages, in their order. */
+export function guidesByTask(landing: string): Map<string, string[]> {
+  const table = landing.split(/^## /m).find((section) => section.startsWith('Guides')) ?? '';
+  return new Map(
+    [...table.matchAll(/^\| (.)(.+?) \| (\[.+) \|$/gm)].map(([, initial, rest, links]) => [
+      `${initial!.toUpperCase()}${rest}`,
+      [...links!.matchAll(/\]\(([^)]+)\.md\)/g)].map(([, slug]) => `${slug}.html`),
+    ]),
+  );
 }
 
 /** Every page, parents before children. */
@@ -112,6 +126,8 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
     reader.page('docs/kafka-in-ten-minutes.md', 'kafka-in-ten-minutes', 'Introduction'),
     reader.page('docs/misconceptions.md', 'misconceptions', 'Introduction'),
     { ...reader.page('docs/simulator.md', 'simulator', 'Introduction'), names: ['simulator', 'scenario'] },
+    reader.page(toursPath, slugOf(toursPath), 'Introduction'),
+    { ...reader.page('docs/glossary.md', 'glossary', 'Introduction'), names: ['glossary'] },
     ...chapterPages(ledger),
     ...protocolPages(root, ledger),
     ...settingPages(ledger),
@@ -121,11 +137,13 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
       .paths('docs/generated/*.md')
       .filter((path) => !rendered.some((page) => page.path === path))
       .map((path) => reader.page(path, basename(path, '.md'), 'Results')),
-    ...reader.paths('docs/guides/*.md').map((path) => reader.page(path, slugOf(path), 'Guides')),
+    ...reader
+      .paths('docs/guides/*.md')
+      .filter((path) => path !== toursPath)
+      .map((path) => reader.page(path, slugOf(path), 'Guides')),
     reader.page('docs/commands.md', 'commands', 'Guides'),
     reader.page('docs/subject-file.md', 'subject-file', 'Guides'),
     reader.page('docs/verdicts.md', 'verdicts', 'Guides'),
-    { ...reader.page('docs/glossary.md', 'glossary', 'Guides'), names: ['glossary'] },
     { ...reader.page('README.md', 'readme', 'Project'), title: 'README' },
     ...project,
     ...folders,

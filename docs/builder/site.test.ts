@@ -9,10 +9,11 @@ import { collectLedger } from '../../conformance/ledger/collect.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { crawlSite } from './crawl.ts';
+import { formerPages } from './former-pages.ts';
 import { type Clone, resolvePlaceholders, rewriteLinks, withChapterTitles } from './links.ts';
 import { listingPage } from './listing.ts';
 import { fieldRows, purposeOf } from './message-fields.ts';
-import { sitePages } from './pages.ts';
+import { guidesByTask, sitePages } from './pages.ts';
 import { moduleComment } from './typedoc.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -100,10 +101,25 @@ describe('HTML', () => {
   });
 });
 
-describe('the navigation', () => {
-  it('lists every requirement below its chapter, and one that was withdrawn below the ledger, with the reason', async () => {
-    const ledger = await collectLedger(root);
-    const pages = sitePages(root, ledger);
+it('redirects the addresses that the runner had before its folders', () => {
+  const pages = formerPages(true, ['code/conformance/runner/judging/verdicts/judge.html']);
+  expect(pages.get('code/conformance/runner/verdicts/judge.html')).toContain(
+    'url=../judging/verdicts/judge.html',
+  );
+});
+
+describe('the navigation', async () => {
+  const ledger = await collectLedger(root);
+  const pages = sitePages(root, ledger);
+
+  it('has every guide below a task of the start page, and begins with the installation', () => {
+    const listed = [...guidesByTask(pages[0].text).values()].flat();
+    const guides = pages.filter(({ group }) => group === 'Guides').map(({ slug }) => `${slug}.html`);
+    expect(guides.filter((url) => !listed.includes(url))).toEqual([]);
+    expect(listed[0]).toBe('commands.html');
+  });
+
+  it('lists every requirement below its chapter, and one that was withdrawn below the ledger, with the reason', () => {
     const below = new Set(pages.flatMap(({ children }) => children));
     const requirements = pages.map(({ path }) => path).filter((path) => path.includes('/requirements/'));
     expect(requirements.length).toBeGreaterThan(0);

@@ -10,6 +10,7 @@ import {
   Application,
   Comment,
   type CommentDisplayPart,
+  type Context,
   Converter,
   type DeclarationReflection,
   DefaultTheme,
@@ -22,14 +23,17 @@ import {
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
-import { parts } from './parts.ts';
+import { parts } from '../../conformance/ledger/parts.ts';
+import type { Redirect } from './former-pages.ts';
+import { apiGroups, apiHeading, apiSlug, documentPackage, isOfPackage, orderExports } from './package-api.ts';
 
-/** Pages stand under their `slug`, modules under `code/`, as their folders do. */
+/** Pages stand under their `slug`, the exports of the package under `api/`, and modules under `code/`, as their folders do. */
 class SiteRouter extends StructureRouter {
   protected override getIdealBaseName(reflection: Reflection): string {
     if (reflection instanceof DocumentReflection)
       return String(reflection.frontmatter.slug ?? reflection.name);
-    return `code/${super.getIdealBaseName(reflection)}`;
+    const name = super.getIdealBaseName(reflection);
+    return isOfPackage(reflection) ? name.replace(/^[^/]+/, apiSlug) : `code/${name}`;
   }
 }
 
@@ -61,14 +65,32 @@ const asLinksOrFolders = (entries: Navigation): Navigation =>
     entry.path === undefined && children ? { ...entry, children: asLinksOrFolders(children) } : entry,
   );
 
-/** TypeDoc's theme; in its navigation the code is grouped by folder. */
-class SiteTheme extends DefaultTheme {
-  override buildNavigation(project: ProjectReflection): Navigation {
-    return asLinksOrFolders(super.buildNavigation(project)).map((entry) =>
-      entry.text === 'Modules' ? { text: 'Code', children: inFolders(entry.children ?? []) } : entry,
-    );
-  }
+/** A folder for each task. A guide that no task names comes last. */
+function byTask(guides: Navigation, tasks: SiteSources['tasks']): Navigation {
+  const folders = [...tasks].map(([text, urls]) => ({
+    text,
+    children: urls.flatMap((url) => guides.filter(({ path }) => path === url)),
+  }));
+  const others = guides.filter((guide) => !folders.some(({ children }) => children.includes(guide)));
+  return [...folders.filter(({ children }) => children.length > 0), ...others];
 }
+
+/** TypeDoc's theme; in its navigation the guides and the exports are grouped by task, and the code by folder. */
+const siteTheme = (tasks: SiteSources['tasks']): typeof DefaultTheme =>
+  class extends DefaultTheme {
+    override buildNavigation(project: ProjectReflection): Navigation {
+      const entries = super.buildNavigation(project).map(({ children = [], ...entry }) => {
+        if (entry.text === 'Modules') return { text: 'Internals', children: inFolders(children) };
+        if (entry.text === 'Guides') return { ...entry, children: byTask(children, tasks) };
+        if (entry.text !== apiHeading) return { ...entry, children };
+        return {
+          ...entry,
+          children: [{ ...children[0]!, text: 'Overview' }, ...(children[0]!.children ?? [])],
+        };
+      });
+      return asLinksOrFolders(entries);
+    }
+  };
 
 /** A documented declaration: where it is in the clone, where on the site. */
 export interface DocumentedPlace {
@@ -145,6 +167,8 @@ export interface SiteSources {
   readonly root: string;
   readonly documents: readonly string[];
   readonly readme: string;
+  /** Task → addresses of its guides. */
+  readonly tasks: ReadonlyMap<string, readonly string[]>;
   readonly out: string;
   /** Without it only one small file is documented. */
   readonly hasCode: boolean;
@@ -155,9 +179,10 @@ export async function documentCode({
   root,
   documents,
   readme,
+  tasks,
   out,
   hasCode,
-}: SiteSources): Promise<Map<string, DocumentedPlace[]>> {
+}: SiteSources): Promise<{ places: Map<string, DocumentedPlace[]>; moves: Redirect[] }> {
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(root, 'typedoc.json'),
@@ -166,6 +191,8 @@ export async function documentCode({
       groupOrder: [
         'Introduction',
         'Guides',
+        apiHeading,
+        ...apiGroups,
         'Results',
         ...Object.keys(parts),
         'Protocol',
@@ -183,18 +210,22 @@ export async function documentCode({
   );
   app.options.setValue('blockTags', [...app.options.getValue('blockTags'), '@requirement']);
   app.renderer.defineRouter('kafka-tck', SiteRouter);
-  app.renderer.defineTheme('kafka-tck', SiteTheme);
-  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
-    nameModules(root, project);
-    linkRequirements(project);
+  app.renderer.defineTheme('kafka-tck', siteTheme(tasks));
+  const moves: Redirect[] = [];
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context: Context) => {
+    const introduction = moduleComment(readFileSync(join(root, 'index.ts'), 'utf8')) ?? '';
+    if (hasCode) moves.push(...documentPackage(context, introduction));
+    nameModules(root, context.project);
+    linkRequirements(context.project);
   });
   const project = await app.convert();
   if (!project) throw new Error('TypeDoc could not read the code: see above.');
+  orderExports(project);
   app.validate(project);
   await app.generateDocs(project, out);
   const { errorCount, warningCount } = app.logger;
   if (errorCount + warningCount > 0) {
     throw new Error(`The site has ${errorCount} errors and ${warningCount} warnings: see above.`);
   }
-  return placesOf(app, project);
+  return { places: placesOf(app, project), moves };
 }

@@ -39,6 +39,8 @@ const otherKinds = [
   'errors/NOT_COORDINATOR',
   'requirements/PRD-002',
   'glossary',
+  'api',
+  'api/startCluster',
   'guides/test-your-cluster',
 ];
 

@@ -18,6 +18,16 @@ import type { Tree } from '../../wire/tree.ts';
 const defaultFailoverMs = 15_000;
 const minRecoveryTimeoutMs = 60_000;
 
+/**
+ * Kills, pauses and restarts the brokers of a case, and sends requests that may get no response.
+ *
+ * @example
+ * ```ts
+ * const brokers = new Brokers(context);
+ * await createDurableTopic(brokers, topic);
+ * await brokers.kill(await client.leaderOf(topic));
+ * ```
+ */
 export class Brokers extends FailoverClient {
   /** The internal topics whose replicas were seen in sync since the last broker returned. */
   readonly replicatedTopics = new Set<string>();

@@ -32,6 +32,15 @@ export interface BatchOptions {
   readonly version?: number;
 }
 
+/**
+ * A producer for cases, which numbers its batches and retries them as clients do.
+ *
+ * @example
+ * ```ts
+ * const producer = await IdempotentProducer.open(client, topic);
+ * const { baseOffset } = await producer.write(3, 'order'); // three records in partition 0
+ * ```
+ */
 export class IdempotentProducer implements ProducerId {
   readonly producerId: bigint;
   readonly producerEpoch: number;

@@ -54,7 +54,17 @@ export async function newProducer(
   return new TransactionalProducer(client, transactionalId, { connection, timeoutMs });
 }
 
-/** A producer that can begin its first transaction. */
+/**
+ * A producer that can begin its first transaction.
+ *
+ * @example
+ * ```ts
+ * const transactional = await openProducer(context);
+ * await transactional.add(topic);
+ * await transactional.write(topic, 'order');
+ * await transactional.end(true); // commits
+ * ```
+ */
 export async function openProducer(...asked: Parameters<typeof newProducer>): Promise<TransactionalProducer> {
   const producer = await newProducer(...asked);
   await producer.init();

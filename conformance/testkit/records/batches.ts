@@ -52,7 +52,14 @@ const specFields: readonly (keyof BatchSpec)[] = [
   'recordsCount',
 ];
 
-/** One batch of format 2 with these records. It throws for an unknown field in `spec`, since cases in JavaScript have no types. */
+/**
+ * One batch of format 2 with these records. It throws for an unknown field in `spec`, since cases in JavaScript have no types.
+ *
+ * @example
+ * ```ts
+ * await client.produce(topic, 0, batch([{ key: 'k', value: 'v', timestamp: 0n }], { codec: 'gzip' }));
+ * ```
+ */
 export function checkedBatch(content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array {
   const unknown = unknownOption('batch', spec, specFields);
   if (unknown !== undefined) throw new TypeError(unknown);

@@ -35,7 +35,16 @@ export type { ClusterOptions, StartedCluster, StartedNode, TopicOption };
 /** Where the symbol is missing, as in the sandbox of an older Jest, compilers use the second one for `await using`. */
 const asyncDispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose');
 
-/** Starts one node, which is broker and controller in one, or several brokers with a controller. */
+/**
+ * Starts one node, which is broker and controller in one, or several brokers with a controller.
+ *
+ * @example
+ * ```ts
+ * await using cluster = await startCluster({ topics: ['orders'] });
+ * const kafka = new Kafka({ brokers: cluster.bootstrap }); // kafkajs, or any other client
+ * cluster.faults.failRequest('Produce', 'NOT_LEADER_OR_FOLLOWER');
+ * ```
+ */
 export async function startCluster(given: ClusterOptions = {}): Promise<StartedCluster> {
   const options = checkedOptions(given);
   if (options.dataDirectory !== undefined) return await startIn([options.dataDirectory].flat(), options);

@@ -1,0 +1,88 @@
+/**
+ * The exports of `index.ts` as a part of the site: an overview by task, and a page for each export.
+ *
+ * Errors  throws if an export has no page.
+ */
+import {
+  Comment,
+  CommentTag,
+  type Context,
+  type DeclarationReflection,
+  type ProjectReflection,
+  type ReferenceReflection,
+  type Reflection,
+  ReflectionKind,
+} from 'typedoc';
+import type { Redirect } from './former-pages.ts';
+
+export const apiSlug = 'api';
+export const apiHeading = 'API of the package';
+const packageName = 'kafka-tck';
+
+/** The first pattern that matches the file of an export decides its group. */
+const groupsByFile: readonly (readonly [group: string, file: RegExp])[] = [
+  ['Start a cluster', /^reference\//],
+  ['Run the cases in your tests', /^cli\//],
+  ['Write a case', /^conformance\/(?!driver\/(plug-in|operations|library))|error-codes/],
+  ['Write an adapter', /^(adapters|conformance)\//],
+  ['Read the requirements', /./],
+];
+
+export const apiGroups: readonly string[] = groupsByFile.map(([group]) => group);
+
+export const isApiUrl = (url: string): boolean => url.split(/[./]/)[0] === apiSlug;
+
+export const isOfPackage = (reflection: Reflection): boolean =>
+  reflection.kindOf(ReflectionKind.Module)
+    ? reflection.name === packageName
+    : reflection.parent !== undefined && isOfPackage(reflection.parent);
+
+function putInGroup(reflection: Reflection, group: string): void {
+  reflection.comment ??= new Comment();
+  reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: group }]));
+}
+
+/** TypeDoc documents an export in the module that declares it, and links to it from `index.ts`. This turns the link around. */
+function movedToPackage(link: ReferenceReflection, entry: DeclarationReflection): Redirect[] {
+  const target = link.getTargetReflectionDeep() as DeclarationReflection;
+  const home = target.parent as DeclarationReflection;
+  if (!home.kindOf(ReflectionKind.Module)) return [];
+  const move: Redirect = [`code/${home.name}/${target.name}`, `${apiSlug}/${link.name}.html`];
+  entry.removeChild(link);
+  home.removeChild(target);
+  [link.parent, target.parent] = [home, entry];
+  [link.name, target.name] = [target.name, link.name];
+  entry.addChild(target);
+  home.addChild(link);
+  return [move];
+}
+
+/** Call it when the code has been read. `introduction` is the opening comment of `index.ts`. */
+export function documentPackage(context: Context, introduction: string): Redirect[] {
+  const entry = context.project.getChildByName(['index']) as DeclarationReflection;
+  entry.name = packageName;
+  entry.comment = new Comment([{ kind: 'text', text: introduction.replace('@example', '') }]);
+  putInGroup(entry, apiHeading);
+  const links = entry.children!.filter((child) => child.isReference());
+  const moves = links.flatMap((link) => movedToPackage(link, entry));
+  const exported = [...context.getSymbolFromReflection(entry)!.exports!.keys()];
+  const lacking = exported.filter((name) => !entry.children!.some((child) => child.name === name));
+  if (lacking.length > 0) throw new Error(`These exports of index.ts have no page: ${lacking.join(', ')}`);
+  for (const child of entry.children!) {
+    const declared = child.isReference() ? child.getTargetReflectionDeep() : child;
+    const file = context.project.getSymbolIdFromReflection(declared)!.packagePath;
+    putInGroup(child, groupsByFile.find(([, pattern]) => pattern.test(file))![0]);
+  }
+  return moves;
+}
+
+/** In each group the exports with an example come first, then the other values, then the types. */
+export function orderExports(project: ProjectReflection): void {
+  const rankOf = (child: Reflection): number => {
+    const described = [child, ...((child as DeclarationReflection).signatures ?? [])];
+    if (described.some(({ comment }) => comment?.getTag('@example'))) return 0;
+    return child.kindOf([ReflectionKind.Interface, ReflectionKind.TypeAlias]) ? 2 : 1;
+  };
+  const entry = project.getChildByName([packageName]) as DeclarationReflection | undefined;
+  for (const { children } of entry?.groups ?? []) children.sort((a, b) => rankOf(a) - rankOf(b));
+}
