@@ -32,6 +32,7 @@ import { knownWords, wordLines } from '../explain/words.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
 import { apiNamed, requirementsNamed, simplestCases } from '../run/named-requirements.ts';
+import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { isClone, packageFolder } from '../tool.ts';
 
 /** Cases for libraries and clients have `operations`. */
@@ -216,10 +217,11 @@ function explainCase(definition: Explained): string {
   ].join('\n');
 }
 
-function commandOf({ id, operations, mayCrash }: Explained): string {
+function commandOf({ id, checks, operations, mayCrash }: Explained): string {
   if (operations === undefined) return `ktck repro ${id}${mayCrash ? ' --allow-crash' : ''}`;
-  const scheme = libraryCases.some((each) => each.id === id) ? 'stdio' : 'client';
-  return `ktck repro ${id} '${scheme}:COMMAND'    with the command of your adapter`;
+  if (!libraryCases.some((each) => each.id === id)) return `ktck repro ${id} 'client:COMMAND'`;
+  const isOfOlderReleases = checks.every((each) => requirements[each].applies.until !== undefined);
+  return `ktck repro ${id} builtin:library${isOfOlderReleases ? ` --release ${lastZooKeeperRelease}` : ''}`;
 }
 
 const settingsOf = (config: CaseDefinition['config'] = {}): string[] =>
