@@ -4,11 +4,11 @@
  * Method  real processes with a broker that fails one case; its baseline is edited as a user would.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Parser } from 'tap-parser';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { readBaseline } from './io/baseline-file.ts';
 import { readReport } from './io/read-report.ts';
 
@@ -66,6 +66,24 @@ test('open entries outlive a narrow run, and a case names its entries', { timeou
     const { status, stderr } = ktck('verify', subject, ...names);
     expect([status, stderr]).toEqual([1, expect.stringContaining('not fixed  PRD-002')]);
   }
+});
+
+test('verify finds a report of --out, and writes into its folder if it cannot write to .ktck', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'ktck-read-only-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, '.ktck'), '');
+  cpSync(join(folder, 'report'), join(cwd, 'own'), { recursive: true });
+  const words = [join(import.meta.dirname, 'ktck.ts'), 'verify', 'builtin:self/out-of-order'];
+  const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd });
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/^not fixed.*own\/verify\/report.html/ms)]);
+});
+
+test('the rows of libraries, clients and directories stay if their cases did not run', () => {
+  const cases = ['clients/mixed-faults', 'log/directory-log-001', 'log/flipped-bit', 'no/such-case'];
+  const row = { requirement: 'RCV-001', diagnosis: 'equals', reason: 'later', cases };
+  writeFileSync(join(folder, 'others.yaml'), JSON.stringify({ schemaVersion: 1, failures: [row] }));
+  ktck('baseline', 'prune', 'report', '--baseline', 'others.yaml');
+  expect(readBaseline(join(folder, 'others.yaml')).failures).toEqual([{ ...row, cases: cases.slice(0, 3) }]);
 });
 
 test('notices a version that is no longer advertised, until the list is updated', () => {

@@ -55,8 +55,35 @@ test('--hold leaves the process and the topic as they are until Enter', limits, 
 
 test('verify and diff report the fix', limits, () => {
   editScript(bug, '');
-  expect(ktck('verify', 0)).toMatch(/^fixed +LOG-012/m);
+  expect(ktck('verify --subject ./ktck.subject.yaml', 0)).toMatch(
+    /^fixed +LOG-012.*\n.*passes in 3 of 3 runs/m,
+  );
+  expect(globSync('.ktck/verify/output/cluster-*.log', { cwd }).length).toBeGreaterThan(2);
   expect(ktck('diff .ktck/file-ktck.subject.yaml .ktck/verify', 0)).toMatch(/^Fixed: .*LOG-012/);
+});
+
+test('a soak that is interrupted says what it has done', limits, async () => {
+  const words = [ownCommand, 'soak', '--records', '300', '--kills', '100'];
+  const child = spawn(process.execPath, words, { cwd, stdio: ['ignore', 'pipe', 'ignore'] });
+  onTestFinished(() => void child.kill());
+  const closed = once(child, 'close');
+  let printed = '';
+  child.stdout.on('data', (chunk) => {
+    printed += chunk;
+  });
+  await expect.poll(() => child.exitCode !== null || printed.includes(' 1/100 '), limits).toBe(true);
+  child.kill('SIGINT');
+  expect(await closed).toEqual([130, null]);
+  expect(printed).toMatch(
+    /Interrupted.*\n[1-9][\d,]* records acknowledged.*\n[12] kills.*\nNo problem was seen/,
+  );
+});
+
+test('--continue refuses a changed subject file, and a soak one without faults', limits, () => {
+  const file = join(cwd, 'ktck.subject.yaml');
+  writeFileSync(file, `${readFileSync(file, 'utf8').replace(/^control:.*$/m, '')}\ncontrol: []\n`);
+  expect(ktck('run --continue .ktck/file-ktck.subject.yaml', 65)).toContain('ktck.subject.yaml has changed');
+  expect(ktck('soak', 64)).toContain('offers no fault');
 });
 
 test('the files for a cluster start three nodes', limits, () => {

@@ -119,6 +119,21 @@ test('names a failure that it replaces, and replaces no crash', () => {
   ]);
 });
 
+test('continues within a budget, first with the cases that have not run, and keeps what it had no time for', () => {
+  const [tried, fresh] = ['produce/invalid-acks[version=9]', 'protocol/correlation-ids'];
+  const flags = ['builtin:reference', '--out', 'parts'];
+  ktck('run', ...flags, '--select', tried, '--select', fresh);
+  const file = join(folder, 'parts/report.json');
+  const report = readReport(file);
+  const cases = [{ ...report.cases.find(({ caseId }) => caseId !== fresh), verdict: 'inconclusive' }];
+  writeFileSync(file, JSON.stringify({ ...report, cases }));
+  expect(ktck('run', ...flags, '--continue', 'parts', '--budget', '1s').status).toBe(2);
+  expect(verdicts('parts')).toEqual([`${tried} inconclusive`]);
+  expect(ktck('run', ...flags, '--continue', 'parts', '--budget', '1h').status).toBe(0);
+  const order = readReport(file).cases.toSorted((a, b) => a.startedAt - b.startedAt);
+  expect([order[0].caseId, order.at(-1).caseId]).toEqual([fresh, 'produce/invalid-acks']);
+});
+
 test('completes the report of a run that was killed', () => {
   ktck('run', 'builtin:reference', ...selected, '--out', 'killed');
   const whole = verdicts('killed');

@@ -10,7 +10,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { OutputLine } from '../../conformance/driver/operations.ts';
 import { withoutSecrets } from '../../conformance/driver/secrets.ts';
-import type { OutputFile } from './output-file.ts';
+import type { WholeOutput } from './whole-output.ts';
 
 interface Chunk {
   readonly atMs: number;
@@ -27,7 +27,7 @@ const exits = Symbol('exits');
 
 export class OutputLog {
   /** Gets the whole output. */
-  file: OutputFile | undefined;
+  file: WholeOutput | undefined;
   readonly #chunks: Chunk[] = [];
   #characters = 0;
   /** The last chunk that was dropped, of each stream. */

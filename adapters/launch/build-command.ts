@@ -5,7 +5,7 @@
  * Errors  `SubjectUnavailable` with the last output of the command.
  */
 import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/operations.ts';
-import { OutputFile } from '../common/output-file.ts';
+import { WholeOutput } from '../common/whole-output.ts';
 import type { NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { withOutput } from './own-node.ts';
@@ -23,7 +23,7 @@ export async function buildOnce(
   if (build === undefined || done.has(key)) return;
   progress(`Building with ${build} …`);
   let output = '';
-  const file = new OutputFile(() => outputFile?.('build'));
+  const file = new WholeOutput(() => outputFile?.('build'));
   const onOutput = (text: string): void => {
     output = (output + text).slice(-keptOutput);
     file.add(text);

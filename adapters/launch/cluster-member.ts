@@ -9,8 +9,8 @@ import type {
   PowerLoss,
 } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
-import { OutputFile } from '../common/output-file.ts';
 import { Refused } from '../common/subject.ts';
+import { WholeOutput } from '../common/whole-output.ts';
 import { contractOf, type NodePlan, withAbsolutePaths } from './cluster-plan.ts';
 import { CommandedNode } from './commanded-node.ts';
 import { ownConfig } from './config-names.ts';
@@ -59,7 +59,7 @@ export class ClusterMember {
       'launch' in starter
         ? new NodeProcess(starter.launch)
         : new CommandedNode(starter.commands, contractOf(plan, {}, true), this.readyMs + this.stopMs);
-    if (outputFile) this.node.log.file = new OutputFile(() => outputFile(basename(plan.dataDir)));
+    if (outputFile) this.node.log.file = new WholeOutput(() => outputFile(basename(plan.dataDir)));
     this.#options = options;
     this.address = { id: plan.nodeId, ...plan.listen };
   }

@@ -2,9 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
+import { clientCases } from '../../conformance/client/client-cases.ts';
+import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { type Baseline, changed, linesOf } from '../../conformance/reports/baseline/baseline.ts';
 import { keyOf } from '../../conformance/reports/baseline/diagnoses.ts';
 import { testedAfter } from '../../conformance/reports/baseline/tested-cases.ts';
+import { isDirectoryCase } from '../../conformance/runner/execution/directory-cases.ts';
 import { isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
@@ -25,7 +28,12 @@ Examples:
   ktck run tcp:127.0.0.1:9092 --out report --baseline ktck.baseline.yaml
   ktck baseline update report --intermittent --reason 'a race in CreateTopics'
   ktck baseline prune report
-  ktck baseline show`;
+  ktck baseline show
+
+A row without cases stands for a whole requirement or API. Write such rows yourself, under "failures":
+  - api: DeleteRecords
+    onPurpose: true
+    reason: records are never deleted on request`;
 
 const reportHint =
   '(the report is the folder in the last line of a run, such as .ktck/file-ktck.subject.yaml)';
@@ -62,11 +70,11 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   const isNew = reason !== undefined && !existsSync(flags.baseline);
   const before = isNew ? emptyBaseline : readBaseline(flags.baseline);
   const { cases: results, header } = readReport(path);
-  const ids = new Set((await loadSuite()).map(({ id }) => id));
+  const ids = new Set([...(await loadSuite()), ...libraryCases, ...clientCases].map(({ id }) => id));
   const after = changed(before, {
     results,
     intermittent: flags.intermittent,
-    exists: (id) => ids.has(id) || isOwnCase(id),
+    exists: (id) => ids.has(id) || isOwnCase(id) || isDirectoryCase(id),
     ...(reason === undefined ? {} : { reason }),
   });
   // A list of an earlier release is taken for one of the default seed.
@@ -94,16 +102,20 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   );
 }
 
-function show({ failures }: Baseline): void {
+function show({ failures, wholeRows = [] }: Baseline): void {
+  for (const { requirement, api, reason, issue, onPurpose } of wholeRows) {
+    const head = `${requirement ?? api}: all failures${onPurpose ? ' (on purpose)' : ''}`;
+    process.stdout.write(`${harmless(head)}\n${harmless(`  ${reason}${issue ? ` (${issue})` : ''}`)}\n`);
+  }
   for (const row of failures) {
     const title = requirements[row.requirement as RequirementId]?.title ?? 'unknown requirement';
     const issue = row.issue === undefined ? '' : ` (${row.issue})`;
     const lines = [
-      `${keyOf(row)}: ${title}${row.intermittent ? ' (intermittent)' : ''}`,
+      `${keyOf(row)}: ${title}${row.intermittent ? ' (intermittent)' : ''}${row.onPurpose ? ' (on purpose)' : ''}`,
       `  ${row.reason}${issue}`,
       ...row.cases.map((name) => `  ${name}`),
     ];
     process.stdout.write(`${lines.map(harmless).join('\n')}\n`);
   }
-  if (failures.length === 0) process.stdout.write('No known failures.\n');
+  if (failures.length + wholeRows.length === 0) process.stdout.write('No known failures.\n');
 }

@@ -16,7 +16,7 @@ Examples:
 Exit codes:
   0    no failure is new, and none has another cause
   1    a failure is new or has another cause
-  2    neither, but cases with a result in OLD have none in NEW
+  2    neither, but a failure was checked in only one of the runs, or cases with a result in OLD have none in NEW
   64   wrong usage
   65   unreadable input`;
 

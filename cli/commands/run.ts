@@ -1,10 +1,12 @@
 /** `ktck run <subject>`: tests a broker and writes the report. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { digest } from '../../conformance/driver/chance.ts';
 import { forSeed } from '../../conformance/reports/baseline/baseline.ts';
 import { baselineChanges, comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { canonical } from '../../conformance/runner/canonical.ts';
 import { durationsOf } from '../../conformance/runner/durations.ts';
 import { summarise } from '../../conformance/runner/judging/summary.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
@@ -31,7 +33,7 @@ import { keepOpenFailures, settleOpenFailures } from '../run/open-failures.ts';
 import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
-import { type Choice, chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { type Choice, chosenAdapter, type Described } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { unknownRelease } from '../subjects/releases.ts';
 import { addSubject, choiceOf } from '../subjects/subject-flags.ts';
@@ -93,7 +95,7 @@ Examples:
   ktck run tcp:127.0.0.1:9092 --cases our-cases.mjs --select 'own/*'
   ktck run tcp:127.0.0.1:9092 --budget 60s
   ktck run tcp:127.0.0.1:9092 --rerun-failed report
-  ktck run tcp:127.0.0.1:9092 --continue report --out report
+  ktck run tcp:127.0.0.1:9092 --continue report --out report --budget 20m
   ktck run tcp:127.0.0.1:9092 --format junit=ktck.xml --format markdown=summary.md
 
 Formats for --format NAME=FILE:
@@ -145,7 +147,7 @@ export function runCommand(): Command {
       new Option(
         '--continue <report>',
         'only the cases that are missing from this report, changed or did not pass; merges both reports',
-      ).conflicts(['select', 'skip', 'shard', 'budget', 'rerunFailed']),
+      ).conflicts(['select', 'skip', 'shard', 'rerunFailed']),
     )
     .addOption(
       new Option('--evidence <cases>', 'cases whose evidence is kept, for ktck recheck')
@@ -292,6 +294,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     ...(claims ? { profiles: claims.profiles } : {}),
     ...(claims?.release ? { release: claims.release } : {}),
     ...(described ? { name: described.name, version: described.version } : {}),
+    ...(choice.described && { subjectFile: fileFacts(choice.described) }),
     ...(profile ? { profiles: profile } : {}),
     ...(known ? { known } : {}),
     ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
@@ -318,11 +321,17 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (known && outcome.report)
     screen.write(`\n${comparisonText(known.baseline, outcome.report.cases, known.path)}`);
   const changes = known ? baselineChanges(known.baseline, outcome.report?.cases ?? []) : [];
-  screen.write(endingText(outcome, screen, [...changes, ...settleOpenFailures(request, outcome)]));
+  screen.write(endingText(outcome, screen, [...changes, ...settleOpenFailures(outcome)]));
   process.exitCode = outcome.exitCode;
   // Cases that were running may wait for minutes.
   if (outcome.report?.footer.complete === false) process.exit();
 }
+
+/** Comments and layout do not count. */
+const fileFacts = ({ path, file }: Described): NonNullable<RunRequest['subjectFile']> => ({
+  path,
+  sha256: digest(canonical(file)),
+});
 
 /** An unknown word stays, because a file of `--cases` may define it. */
 function requirementList(value: string, previous: string[]): string[] {

@@ -10,6 +10,7 @@ import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts'
 import { canRestart } from '../../conformance/campaigns/soak/start-cluster.ts';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
+import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import { renderTimelinePage } from '../../conformance/reports/html/timeline-page.ts';
 import { isOwnPage, saveFile } from '../../conformance/reports/own-files.ts';
 import { isSpecialFile } from '../../conformance/reports/replace-file.ts';
@@ -130,8 +131,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims, ...claimsIn(flags) });
-  const known = flags.baseline === undefined ? [] : readBaseline(flags.baseline).failures;
-  const knownRequirements = known.map(({ requirement }) => requirement);
+  const knownRequirements = flags.baseline === undefined ? [] : requirementsOf(readBaseline(flags.baseline));
   const record = flags.history === undefined ? () => undefined : historyWriter(flags.history);
   const common = {
     seed,

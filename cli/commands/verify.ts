@@ -1,6 +1,8 @@
 /** `ktck verify [entry…]`: runs one quick case for entries of a report, and says which of them are fixed. */
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { someOf } from '../../conformance/reports/finding-text.ts';
+import { listed, someOf } from '../../conformance/reports/finding-text.ts';
 import {
   indentedAccount,
   Progress,
@@ -10,12 +12,11 @@ import {
   standardScreen,
 } from '../../conformance/reports/terminal.ts';
 import {
+  caseOf,
   defaultBudgetMs,
   entriesWithin,
   isSameCell,
-  nameOf,
   type Verification,
-  verificationOf,
 } from '../../conformance/reports/verification.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { duration } from '../duration.ts';
@@ -23,17 +24,19 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
-import { reportPath } from '../run/run-report.ts';
-import { type RunRequest, runSubject } from '../run/run-subject.ts';
+import { verifyFolder } from '../run/open-failures.ts';
+import { verifyingRun } from '../run/repeated-run.ts';
+import type { RunRequest } from '../run/run-request.ts';
 import { whileInterruptible } from '../run/stop-signal.ts';
-import { type Entry, entriesNamed, isEntryName } from '../run/verified-entries.ts';
+import { type Entry, entriesNamed, isEntryName, sourcesIn, sourcesOf } from '../run/verified-entries.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { describedRequest } from '../subjects/described-request.ts';
-import { addSubjectFlags, type SubjectFlags } from '../subjects/subject-flags.ts';
+import { addSubjectFlags, choiceOf, isFile, type SubjectFlags } from '../subjects/subject-flags.ts';
 import { clientsMs, positiveNumber, refuseUnused } from './run.ts';
 
 interface VerifyFlags extends SubjectFlags, DebugFlags {
   readonly report?: string;
+  readonly out?: string;
   readonly budget?: number;
   readonly timeoutScale?: number;
   readonly allowCrash?: boolean;
@@ -42,7 +45,8 @@ interface VerifyFlags extends SubjectFlags, DebugFlags {
 
 const examples = `
 For each entry of "What is wrong" it runs the quickest case that has shown it, with the seed and the profiles of the report, and emulates the
-clients that it breaks. That report stays as it is. ktck run --rerun-failed runs all failed cases.
+clients that it breaks. A case that has lost records, or has failed only in some attempts, must pass several times. The report stays as it is.
+ktck run --rerun-failed runs all failed cases.
 
 Examples:
   ktck verify GUA-014                 with ktck.subject.yaml in this folder
@@ -53,7 +57,7 @@ Examples:
 Exit codes:
   0    the entries are fixed
   1    an entry is not fixed
-  2    undecided: a check was not reached, or an entry was left out
+  2    undecided: a check was not reached under the same faults, or an entry was left out
   others as for ktck run`;
 
 /** The command. */
@@ -64,7 +68,14 @@ export const verifyCommand = (): Command =>
       '[entries...]',
       'requirements, numbers or cases of entries (default: all), and the address of the subject',
     )
-    .option('--report <dir>', 'the report with the entries (default: .ktck/<subject>)')
+    .option(
+      '--report <dir>',
+      'the report with the entries (default: the reports of the subject, newest first)',
+    )
+    .option(
+      '--out <dir>',
+      `folder for its own report (default: ${verifyFolder}, or else verify in the report's folder)`,
+    )
     .option(
       '--budget <time>',
       'leave out entries whose cases do not fit (default: 60s, plus a first entry that takes longer; no limit if entries are named)',
@@ -87,9 +98,19 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
     );
   refuseUnused(flags, isClientAddress(address));
   const subject = await describedRequest(address, flags);
-  const { report: path = reportPath(subject), adapter: _, budget, ...rest } = flags;
-  const wanted = entriesNamed(names, path);
-  if (wanted.length === 0) return screen.write(`${path} has no entries: nothing has to be verified.\n`);
+  const { report: path, adapter: _, budget, ...rest } = flags;
+  const file = isClientAddress(address) ? undefined : choiceOf(address, flags).described;
+  const sources = path === undefined ? sourcesOf({ address: subject.address, file }) : sourcesIn(path);
+  const { folders } = sources;
+  const out = flags.out ?? (canWrite(verifyFolder) ? verifyFolder : join(folderOf(folders[0]!), 'verify'));
+  if (flags.out !== undefined && folders.some((each) => resolve(folderOf(each)) === resolve(out)))
+    throw new CommandError(
+      exitCodes.usage,
+      `--out ${out} has the report with the entries: choose another folder.`,
+    );
+  const wanted = entriesNamed(names, sources);
+  const have = `${listed(folders)} ${folders.length === 1 ? 'has' : 'have'}`;
+  if (wanted.length === 0) return screen.write(`${have} no entries: nothing has to be verified.\n`);
   const entries = entriesToRun(
     wanted,
     budget ?? (names.length > 0 ? Infinity : defaultBudgetMs(wanted)),
@@ -103,14 +124,13 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
     ...rest,
     ...subject,
     ...requestFor(entries, wanted[0]!),
-    out: '.ktck/verify',
+    out,
     progress,
     argv,
   };
-  const { report, folder, exitCode } = await whileInterruptible(
-    async (signal) => await runSubject({ ...request, signal }),
+  const { report, folder, exitCode, verified } = await whileInterruptible(
+    async (signal) => await verifyingRun({ ...request, signal }, entries, budget ?? Infinity),
   );
-  const verified = entries.map((entry) => verificationOf(entry, report ?? { cases: [] }));
   const count = (state: Verification['state']): number =>
     verified.filter((each) => each.state === state).length;
   const [fixed, open] = [count('fixed'), count('not fixed')];
@@ -121,6 +141,19 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   process.exitCode = exitCode === exitCodes.interrupted ? exitCode : open > 0 ? 1 : undecided > 0 ? 2 : 0;
   // Cases that were running may wait for minutes.
   if (report?.footer.complete === false) process.exit();
+}
+
+/** A report may be named by its `report.json`. */
+const folderOf = (report: string): string => (isFile(report) ? dirname(report) : report);
+
+function canWrite(folder: string): boolean {
+  if (!existsSync(folder)) return canWrite(dirname(folder));
+  try {
+    accessSync(folder, constants.W_OK);
+    return !isFile(folder);
+  } catch {
+    return false;
+  }
 }
 
 /** Those that one run can repeat in the time. A random history needs the seed of its report. */
@@ -149,7 +182,7 @@ function requestFor(
   entries: readonly Entry[],
   { header }: Entry,
 ): Omit<RunRequest, 'address' | 'progress' | 'argv'> {
-  const select = [...new Set(entries.flatMap(({ sample }) => (sample ? [nameOf(sample.result)] : [])))];
+  const select = [...new Set(entries.flatMap(({ sample }) => (sample ? [caseOf(sample)] : [])))];
   const cells = entries.flatMap((entry) => entry.cells);
   const { release } = header.subject.claims;
   const profiles = [...new Set(entries.flatMap((entry) => entry.header.subject.claims.profiles))];

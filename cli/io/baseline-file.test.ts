@@ -55,3 +55,22 @@ test.each([commented, '# none yet\n'])(
     expect(readBaseline(path)).toEqual(baseline);
   },
 );
+
+test('rows for a whole requirement or API stay as they are written', () => {
+  const rows =
+    '  # why\n  - api: DeleteRecords\n    onPurpose: true\n    reason: a\n  - requirement: PRD-002\n    reason: b\n';
+  const baseline = read(`schemaVersion: 1\nfailures:\n${rows}`);
+  expect(baseline).toMatchObject({ failures: [], wholeRows: [{ api: 'DeleteRecords' }, { reason: 'b' }] });
+  writeBaseline(join(folder, 'baseline.yaml'), baseline);
+  expect(readFileSync(join(folder, 'baseline.yaml'), 'utf8')).toContain(rows);
+});
+
+test.each([
+  ['api: DeleteRecord, reason: a', /no API "DeleteRecord".*DeleteRecords/],
+  ['api: Fetch, requirement: FET-004, reason: a', /a row of its own/],
+  ['api: Fetch', /required property 'reason'/],
+  ['requirement: FET-004, reason: a, cases: [a/b]', /diagnosis/],
+  ['requirement: FET-004, reason: a, intermittent: true', /cases/],
+])('the row { %s } is refused', (row, why) =>
+  expect(() => read(`schemaVersion: 1\nfailures: [{ ${row} }]`)).toThrow(why),
+);

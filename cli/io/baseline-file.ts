@@ -10,6 +10,9 @@ import { Document, parseDocument } from 'yaml';
 import type { Baseline, BaselineRow } from '../../conformance/reports/baseline/baseline.ts';
 import { isOfVerdict } from '../../conformance/reports/baseline/diagnoses.ts';
 import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
+import type { Explanation } from '../../conformance/runner/result.ts';
+import { apis } from '../../spec/protocol/api-keys.ts';
+import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { writeOutputFile } from './output-file.ts';
@@ -17,6 +20,10 @@ import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
 import { copyComments } from './yaml-comments.ts';
 import { parseYaml } from './yaml-file.ts';
+
+type BaselineFile = Omit<Baseline, 'failures' | 'wholeRows'> & {
+  readonly failures: readonly (BaselineRow | Explanation)[];
+};
 
 export const defaultBaseline = 'ktck.baseline.yaml';
 export const emptyBaseline: Baseline = { schemaVersion: 1, failures: [] };
@@ -37,12 +44,27 @@ export function readBaseline(path: string): Baseline {
   if (content === null) return emptyBaseline;
   const hasNone =
     content.failures === null || (Array.isArray(content.failures) && content.failures.length === 0);
-  const baseline = checked<Baseline>(
+  const { failures, ...rest } = checked<BaselineFile>(
     baselineSchema,
     hasNone ? { ...emptyBaseline, ...content, failures: [] } : content,
     refuse,
   );
-  return { ...baseline, failures: baseline.failures.flatMap(withCurrentCases) };
+  for (const { api, requirement } of failures) {
+    const fault = api === undefined ? undefined : faultOfApiRow(api, requirement);
+    if (fault !== undefined) throw new CommandError(exitCodes.badData, `${path}: ${fault}.`);
+  }
+  const wholeRows = failures.filter((row) => !('cases' in row));
+  return {
+    ...rest,
+    failures: failures.flatMap((row) => ('cases' in row ? withCurrentCases(row) : [])),
+    ...(wholeRows.length > 0 && { wholeRows }),
+  };
+}
+
+function faultOfApiRow(api: string, requirement: string | undefined): string | undefined {
+  const names: string[] = apis.map(({ name }) => name);
+  if (!names.includes(api)) return `Kafka has no API ${JSON.stringify(api)}${didYouMean(api, names)}`;
+  return requirement && `a row has both ${requirement} and ${api}: give each a row of its own`;
 }
 
 /** A replaced case gets a row of its own, because its cell describes the same bug in another way. */
@@ -56,13 +78,17 @@ function withCurrentCases(row: BaselineRow): BaselineRow[] {
 }
 
 /** Writes a baseline with a comment that explains it. The comments of the user stay. */
-export function writeBaseline(path: string, baseline: Baseline): void {
+export function writeBaseline(path: string, { wholeRows = [], ...baseline }: Baseline): void {
   const comment =
-    '# Known failures for `ktck run --baseline`. Edit "reason", "issue" and "intermittent"; `ktck baseline update` writes the rest.\n';
+    '# Known failures for `ktck run --baseline`. Edit "reason", "issue", "onPurpose", "intermittent" and the rows without cases; `ktck baseline update` writes the rest.\n';
   const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
-  const document = new Document(baseline);
+  const document = new Document(
+    { ...baseline, failures: [...wholeRows, ...baseline.failures] },
+    { aliasDuplicateObjects: false },
+  );
   copyComments(parseDocument(former.replace(/^# Known failures for `ktck.*\n/m, '')), document, [
     'requirement',
+    'api',
     'diagnosis',
   ]);
   writeOutputFile(path, `${comment}${document.toString({ lineWidth: 0 })}`);

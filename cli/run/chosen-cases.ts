@@ -24,6 +24,16 @@ export interface ChosenCases<Case> {
   readonly facts: Pick<Invocation, 'shard' | 'shardPlan'>;
 }
 
+/** The cases that no earlier run has begun, and then those of each step. */
+export function inSteps<Case extends CaseFacts>(
+  cases: readonly Case[],
+  postponed: readonly ReadonlySet<string>[] = [],
+): [first: Case[], ...later: Case[][]] {
+  const stepOf = ({ id }: Case): number => postponed.findIndex((ids) => ids.has(id));
+  const ofStep = (step: number): Case[] => cases.filter((each) => stepOf(each) === step);
+  return [ofStep(-1), ...postponed.map((_, step) => ofStep(step))];
+}
+
 export function chosenCases<Case extends CaseFacts>(
   all: readonly Case[],
   { selection, shard, durations = recordedDurations }: CaseRequest,

@@ -4,7 +4,8 @@
  *
  * Shape   the rest has a folder of its own, below the output folder, until both are joined. So a process that is killed leaves the
  *         earlier report as it was.
- * Errors  `CommandError` 65 for the report of one shard, and for one of another subject; the folder of the rest then stays.
+ * Errors  `CommandError` 65 for the report of one shard, or of a subject file that has changed. Also for one of another subject; the folder
+ *         of the rest then stays.
  */
 
 import { join } from 'node:path';
@@ -18,7 +19,13 @@ import { attemptOf, decideAcrossRuns, hasFailed } from '../../conformance/runner
 import { caseDigest, caseName } from '../../conformance/runner/judging/case-result.ts';
 import { showsWrongData } from '../../conformance/runner/judging/checks.ts';
 import { mayLackValues, selectCases } from '../../conformance/runner/plan.ts';
-import { type CaseResult, type Report, type Verdict, verdicts } from '../../conformance/runner/result.ts';
+import {
+  type CaseResult,
+  type Report,
+  type Summary,
+  type Verdict,
+  verdicts,
+} from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readEvidence, readReportSoFar } from '../io/read-report.ts';
@@ -50,6 +57,11 @@ export async function continuedRun(
       exitCodes.badData,
       `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ktck merge.`,
     );
+  if (subject.file && request.subjectFile && subject.file.sha256 !== request.subjectFile.sha256)
+    throw new CommandError(
+      exitCodes.badData,
+      `${request.subjectFile.path} has changed since ${path} was written, so those results may no longer hold. Run without --continue, or undo the change.`,
+    );
   const frames = readEvidence(path, earlier);
   const all: readonly AnyCase[] =
     { library: libraryCases, client: clientCases }[subject.kind] ?? (await loadSuite());
@@ -67,8 +79,15 @@ export async function continuedRun(
   request.progress.note(
     `${kept.size} cases have their results in ${path}; ${selected.length - kept.size} run now.`,
   );
+  const { clientsMs, ...ofCases } = request;
+  const open = new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id)));
+  const begun = resultsOf(earlier, open, request.known?.baseline).cases;
+  const postponed = stepsOf(earlier, begun, open);
   const rest = await runSubject({
-    ...request,
+    ...ofCases,
+    ...(clientsMs && !(request.budget && earlier.summary.clients) && { clientsMs }),
+    ...(postponed && { postponed }),
+    isPart: true,
     seed: invocation.seed,
     selection: { ...selection, skip: [...selection.skip, ...kept] },
     out: join(out, '.ktck-rest'),
@@ -81,12 +100,8 @@ export async function continuedRun(
       exitCodes.badData,
       `${path} and this run differ in ${other}, so they were not joined: the results of this run are in ${rest.folder}.`,
     );
-  const failed = resultsOf(
-    earlier,
-    new Set(selected.map(({ id }) => id).filter((id) => !kept.has(id))),
-    request.known?.baseline,
-  );
-  const cases = afterFailures(rest.report.cases, failed.cases.filter(hasFailed));
+  const renewed = afterFailures(rest.report.cases, begun.filter(hasFailed));
+  const cases = [...renewed, ...unrepeated(rest.report, renewed, begun, selected)];
   for (const result of cases.filter(({ replaces }) => replaces))
     request.progress.note(
       `${nameOf(result)} is now ${result.verdict}. This replaces ${attemptText(result.replaces!)}.`,
@@ -97,7 +112,8 @@ export async function continuedRun(
     request.progress.note(
       `${nameOf(result)} is not selected. The new report lacks its ${attemptText(result)}.`,
     );
-  const both = merged([{ report: { ...rest.report, cases } }, { report: known }]);
+  const summary = withLeftOut(rest.report.summary, earlier, cases, selected);
+  const both = merged([{ report: { ...rest.report, cases, summary } }, { report: known }]);
   const { select, skip } = selection;
   const header = { ...both.header, invocation: { ...both.header.invocation, select, skip } };
   const evidence = new Map([...frames, ...rest.frames]);
@@ -107,6 +123,53 @@ export async function continuedRun(
 }
 
 const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
+
+/** After the cases that have not run come those that ran in part, and last those that were tried. `undefined` if all are alike. */
+function stepsOf(
+  { summary }: Report,
+  begun: readonly CaseResult[],
+  open: ReadonlySet<string>,
+): Set<string>[] | undefined {
+  const failed = begun.filter(({ verdict }) => !sound.includes(verdict)).map(({ caseId }) => caseId);
+  const tried = new Set([...failed, ...(summary.leftOut?.unfinished ?? [])].filter((id) => open.has(id)));
+  const partly = new Set(summary.leftOut?.partly.filter((id) => open.has(id) && !tried.has(id)));
+  return [tried.size, partly.size].includes(open.size) || tried.size + partly.size === 0
+    ? undefined
+    : [partly, tried];
+}
+
+/** The earlier results of unchanged cases for which this run had no time. */
+function unrepeated(
+  { summary, footer }: Report,
+  renewed: readonly CaseResult[],
+  begun: readonly CaseResult[],
+  selected: readonly AnyCase[],
+): CaseResult[] {
+  if (summary.leftOut === undefined && footer.complete) return [];
+  const names = new Set(renewed.map(nameOf));
+  const digests = new Set(selected.map(caseDigest));
+  return begun.filter((result) => !names.has(nameOf(result)) && digests.has(result.caseDigest));
+}
+
+/** A case that has results of the earlier run is not left out, and is incomplete only if it was so then. */
+function withLeftOut(
+  summary: Summary,
+  earlier: Report,
+  results: readonly CaseResult[],
+  selected: readonly AnyCase[],
+): Summary {
+  const { leftOut, ...rest } = summary;
+  if (leftOut === undefined) return summary;
+  const whole = selected.filter((one) => isSettled(one, earlier, verdicts)).map(({ id }) => id);
+  const lacking = [...leftOut.cases, ...leftOut.partly].filter((id) => !whole.includes(id));
+  const begun = new Set(results.map(({ caseId }) => caseId));
+  const [cases, partly] = [false, true].map((has) => lacking.filter((id) => begun.has(id) === has));
+  const unfinished = [
+    ...new Set([earlier.summary, summary].flatMap((each) => each.leftOut?.unfinished ?? [])),
+  ];
+  const ids = { cases: cases!, partly: partly!, unfinished: unfinished.filter((id) => lacking.includes(id)) };
+  return lacking.length === 0 ? rest : { ...rest, leftOut: { ...leftOut, ...ids } };
+}
 
 function afterFailures(now: readonly CaseResult[], failures: readonly CaseResult[]): CaseResult[] {
   const results = new Map(now.map((result) => [nameOf(result), result]));

@@ -4,7 +4,9 @@
  * Shape   data is copied for the first failure of each requirement. With `--hold` one case runs at a time, and
  *         ends at its first failed check; the run then writes its report without touching the cluster.
  */
+
 import type { Subject } from '../../conformance/driver/operations.ts';
+import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import type { Debugging } from '../../conformance/runner/execution/case-run.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { caseName } from '../../conformance/runner/judging/case-result.ts';
@@ -66,7 +68,7 @@ export class DebuggedRun {
   #counts(requirement: string): boolean {
     const { selection, debugged = selection.reqs, known } = this.#request;
     if (debugged.length > 0) return debugged.includes(requirement);
-    return !known?.baseline.failures.some((row) => row.requirement === requirement);
+    return !known || !requirementsOf(known.baseline).includes(requirement);
   }
 
   async #afterCase(

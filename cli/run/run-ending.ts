@@ -53,7 +53,7 @@ export function endingText(
 
 /** The report has the selection. */
 function continueCommand(argv: readonly string[], folder: string): string {
-  const dropped = ['--budget', '--select', '--skip', '--rerun-failed'];
+  const dropped = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
   const kept = argv.filter(
     (word, at) => !dropped.includes(word.split('=')[0]!) && !dropped.includes(argv[at - 1] ?? ''),
   );

@@ -17,7 +17,7 @@ import { mostRequirementsFirst } from '../../conformance/runner/scheduling/passe
 import { runClient } from '../../conformance/runner/scheduling/run-client.ts';
 import { clientCommand } from '../subjects/client-address.ts';
 import { adapterFor } from '../subjects/subjects.ts';
-import { chosenCases } from './chosen-cases.ts';
+import { chosenCases, inSteps } from './chosen-cases.ts';
 import { RunReport, type SubjectRun } from './run-report.ts';
 import type { RunRequest } from './run-request.ts';
 import { stopSignal } from './stop-signal.ts';
@@ -33,7 +33,8 @@ export async function runOnClient(
   const { address, selection, progress, budget, cluster, durations = recordedDurations } = request;
   const { seed, timeoutScale = 1 } = opening;
   const { cases: selected, facts } = chosenCases(clientCases, request);
-  const cases = budget ? mostRequirementsFirst(selected, ({ id }) => durations.of(id)) : selected;
+  const ranked = budget ? mostRequirementsFirst(selected, ({ id }) => durations.of(id)) : selected;
+  const cases = inSteps(ranked, request.postponed).flat();
   const stop = stopSignal(request.signal, budget);
   const subject = await openClient(address, clientCommand(address), timeoutScale);
   const brokers = await (cluster === undefined ? embeddedCluster : await adapterFor(cluster)).open(

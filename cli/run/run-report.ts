@@ -6,7 +6,7 @@
 
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { digest } from '../../conformance/driver/chance.ts';
-import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { type Baseline, compare, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { ofDroppedVersions } from '../../conformance/reports/baseline/dropped-versions.ts';
 import { markedIfUntested } from '../../conformance/reports/baseline/tested-cases.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
@@ -25,11 +25,15 @@ import { toolFacts } from '../tool.ts';
 import type { CaseRequest } from './chosen-cases.ts';
 import { diskIsFull } from './machine-watch.ts';
 import { openReportFolder, replaceReport } from './report-folder.ts';
+import { noteReportFolder } from './subject-reports.ts';
 
 /** The options of a run that its report needs. */
 export interface ReportRequest extends CaseRequest {
   readonly address: string;
+  readonly subjectFile?: NonNullable<Header['subject']['file']>;
   readonly out?: string;
+  /** It is one of several runs from which a command makes its report, and writes nothing outside its folder. */
+  readonly isPart?: boolean;
   readonly strict?: boolean;
   readonly timeoutScale?: number;
   /** Known failures, which do not count. */
@@ -112,15 +116,17 @@ export class RunReport {
     claims: Claims,
     plan: Pick<Invocation, 'seed' | 'jobs' | 'shard' | 'shardPlan'>,
   ): void {
-    const { argv, selection, timeoutScale = 1, known } = this.#request;
+    const { argv, selection, timeoutScale = 1, known, subjectFile } = this.#request;
     const { select, skip } = selection;
     this.#claims = claims;
     const change = { before: known?.baseline.apiVersions, now: subject.apiVersions, release: claims.release };
     const axes = new Map(suite.map((each) => [each.id, each.axes]));
     this.#droppedBeside = (result) => ofDroppedVersions(result, axes.get(result.caseId), change);
     const invocation = { argv, out: this.folder.path, select, skip, timeoutScale, ...plan };
+    const header = headerOf(subject, suite, claims, invocation, toolFacts());
     this.folder.header({
-      ...headerOf(subject, suite, claims, invocation, toolFacts()),
+      ...header,
+      subject: { ...header.subject, ...(subjectFile && { file: subjectFile }) },
       ...this.#baselineFacts(),
     });
   }
@@ -136,6 +142,7 @@ export class RunReport {
 
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
+    if (!this.#request.isPart) noteReportFolder(this.folder.path);
     const dropped = outcome.results.flatMap(this.#droppedBeside).map((result) => this.#compared(result));
     for (const result of dropped) this.folder.case(result);
     const results = [...outcome.results.map((result) => this.#compared(result)), ...dropped];
@@ -145,6 +152,8 @@ export class RunReport {
   #compared(result: CaseResult): CaseResult {
     const { known } = this.#request;
     if (known === undefined) return result;
+    const open = this.#request.strict && result.verdict === 'pass' && compare(known.baseline, result);
+    if (open && open.kind === 'undecided') return { ...result, claimedNotExercised: true, reason: open.why };
     const compared = marked(known.baseline, result);
     return this.#claims ? markedIfUntested(known.baseline, compared, this.#claims) : compared;
   }
@@ -153,6 +162,8 @@ export class RunReport {
     const { known } = this.#request;
     if (known === undefined) return {};
     const { path, baseline } = known;
-    return { baseline: { path, sha256: digest(canonical(baseline)), rows: baseline.failures.length } };
+    const { failures, wholeRows } = baseline;
+    const rows = failures.length + (wholeRows?.length ?? 0);
+    return { baseline: { path, sha256: digest(canonical(baseline)), rows, ...(wholeRows && { wholeRows }) } };
   }
 }

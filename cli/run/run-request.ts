@@ -28,6 +28,8 @@ export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions,
   readonly topic?: readonly string[];
   /** The process ends within this time, and leaves out what does not fit. */
   readonly budget?: number;
+  /** Cases that an earlier run has begun. They run after the others, in these steps. */
+  readonly postponed?: readonly ReadonlySet<string>[];
   /** Keep the frames of every case, not only of those that fail. */
   readonly keepEveryFrame?: boolean;
   /** Further evidence of each attempt of a case on a broker. */

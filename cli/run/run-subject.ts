@@ -16,7 +16,7 @@ import type { Claims } from '../../conformance/runner/claims.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
 import { brokerFacts } from '../../conformance/runner/execution/header.ts';
-import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
+import type { Pass, RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { timelineEvidence } from '../../conformance/runner/execution/timeline-evidence.ts';
 import { needsProbe, probingCase, VersionProbe } from '../../conformance/runner/execution/version-probe.ts';
 import { caseName } from '../../conformance/runner/judging/case-result.ts';
@@ -38,7 +38,7 @@ import { isClientAddress } from '../subjects/client-address.ts';
 import { requireOwnCasesOf } from '../subjects/own-case-kinds.ts';
 import { lastZooKeeperRelease } from '../subjects/releases.ts';
 import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
-import { chosenCases } from './chosen-cases.ts';
+import { chosenCases, inSteps } from './chosen-cases.ts';
 import { prepareDebugging } from './debug-flags.ts';
 import { DebuggedRun } from './debugged-run.ts';
 import { defaultJobs } from './default-jobs.ts';
@@ -171,7 +171,7 @@ async function runOnBroker(
     isShard: request.shard !== undefined,
     troubleBetween: (fromMs, toMs) => request.machine.troubleBetween(fromMs, toMs),
     listener: listenerOf({ ...request, stop, claims }, report, suite, { seed, jobs, ...facts }),
-    ...(budget ? { plan: (runnable) => passesOf(runnable, durations, claims.release) } : {}),
+    ...((budget || request.postponed) && { plan: (runnable) => planOf(runnable, request, claims) }),
     signal: stop.signal,
   };
   const debugged = new DebuggedRun(request, options, stop);
@@ -188,6 +188,16 @@ async function runOnBroker(
   const finished = report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
   await debugged.holdAfterFailure(finished.folder);
   return finished;
+}
+
+function planOf(
+  cases: readonly CaseDefinition[],
+  { budget, postponed, durations = recordedDurations }: RunRequest,
+  { release }: Claims,
+): Pass[] {
+  const [first, ...later] = inSteps(cases, postponed);
+  const whole = (some: readonly CaseDefinition[]): Pass => ({ cases: some, isBrief: false });
+  return [...(budget ? passesOf(first, durations, release) : [whole(first)]), ...later.map(whole)];
 }
 
 function probeFor({ address, selection }: RunRequest): VersionProbe | undefined {
@@ -252,7 +262,8 @@ async function runOnLibrary(
     (each) => !each.kills && !each.isDrawn && lackingFor(each, subject).length === 0,
   );
   const all = request.few ? quick.slice(0, request.few.length) : selected;
-  const cases = budget ? mostRequirementsFirst(all, ({ id }) => durations.of(id)) : all;
+  const ranked = budget ? mostRequirementsFirst(all, ({ id }) => durations.of(id)) : all;
+  const cases = inSteps(ranked, request.postponed).flat();
   const report = new RunReport(request);
   const described = { ...subject, kind: 'library', capabilities: [...subject.operations] };
   report.opened(described, libraryCases, claims, { seed, jobs: 1, ...facts });

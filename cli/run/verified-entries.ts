@@ -1,19 +1,33 @@
 /**
- * The entries that the arguments of `ktck verify` name, in a report and among the open failures of earlier runs.
+ * The entries that the arguments of `ktck verify` name, in the reports of a subject and among the open failures of earlier runs.
  *
- * Errors  `CommandError` 64 for a name without an entry.
+ * Errors  `CommandError` 64 for a name without an entry, and 65 if the subject has no report.
  */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { someOf } from '../../conformance/reports/finding-text.ts';
 import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
+import { openIn } from '../../conformance/reports/open-entries.ts';
+import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { parsePatterns, wantsAxis } from '../../conformance/runner/plan.ts';
 import type { CaseResult, Header, Report } from '../../conformance/runner/result.ts';
 import { CommandError, exitCodes } from '../exit.ts';
-import { readReport } from '../io/read-report.ts';
+import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readOpenFailures } from './open-failures.ts';
+import { reportFoldersOf, type SubjectName } from './subject-reports.ts';
 
 /** A finding with the header of its report. */
 export interface Entry extends Finding {
   readonly header: Header;
+}
+
+/** The reports in which entries are looked up. */
+export interface Sources {
+  /** The first is the one whose entries have numbers. */
+  readonly folders: readonly string[];
+  readonly numbered: Report;
+  /** The newest first, each without what a newer one has decided. */
+  readonly open: readonly Report[];
 }
 
 /** The address of a subject has a colon before any slash. */
@@ -21,32 +35,71 @@ const isCase = (word: string): boolean => /^[\w*-]+\//.test(word);
 
 export const isEntryName = (word: string): boolean => /^([a-z][a-z0-9]*-)*\d+$/i.test(word) || isCase(word);
 
-/** Without names all entries. */
-export function entriesNamed(names: readonly string[], path: string): Entry[] {
-  const last = readReport(path);
-  const reports = [last, ...readOpenFailures(path, last)];
-  const all = entriesOf(reports);
+export function sourcesIn(folder: string): Sources {
+  const last = readReport(folder);
+  return { folders: [folder], numbered: last, open: [last, ...readOpenFailures(folder, last)] };
+}
+
+export function sourcesOf(subject: SubjectName): Sources {
+  const usual = defaultFolder(subject.address);
+  const found = reportFoldersOf(subject);
+  if (found.length === 0 && existsSync(usual)) return sourcesIn(usual);
+  if (found.length === 0)
+    throw new CommandError(
+      exitCodes.badData,
+      `No report of ${subject.address} was found in ${usual} or near it. Write one with ktck run, or name its folder with --report.`,
+    );
+  const lasts = found.map((folder) => ({ folder, last: readReportSoFar(folder) }));
+  lasts.sort((a, b) => timeOf(b.last) - timeOf(a.last));
+  const open = lasts
+    .flatMap(({ folder, last }) => [last, ...readOpenFailures(folder, last)])
+    .sort((a, b) => timeOf(b) - timeOf(a))
+    .flatMap((report) =>
+      lasts
+        .filter(({ last }) => timeOf(last) > timeOf(report))
+        .reduce((rest, { last }) => rest.flatMap((each) => openIn(each, last)), [report]),
+    );
+  const first = lasts.find(({ folder }) => resolve(folder) === resolve(usual)) ?? lasts[0]!;
+  const folders = [...new Set([first, ...lasts])].map(({ folder }) => folder);
+  return { folders, numbered: first.last, open };
+}
+
+const timeOf = ({ footer }: Report): number => Date.parse(footer.finishedAt);
+
+/** Without names all open entries. */
+export function entriesNamed(names: readonly string[], { folders, numbered, open }: Sources): Entry[] {
+  const all = open.flatMap((report) => entriesOf(report, report === numbered));
   if (names.length === 0) return all;
   return names.flatMap((name) => {
-    const id = name.toUpperCase();
-    const listed = all.filter(({ requirement }, at) => requirement === id || at + 1 === Number(name));
-    const found =
-      listed.length > 0
-        ? listed
-        : entriesOf(reports.map(({ header, cases }) => ({ header, cases: resultsOf(name, cases) })));
-    if (found.length > 0) return found;
+    const candidates = /^\d+$/.test(name)
+      ? [entriesOf(numbered, true).filter((_, at) => at + 1 === Number(name))]
+      : [open, [numbered]].map((reports) => entriesCalled(name, reports));
+    const found = candidates.find(({ length }) => length > 0);
+    if (found) return found;
     const known = someOf([...new Set(all.map((each) => each.name))], 20) || 'none';
     throw new CommandError(
       exitCodes.usage,
-      `${path} has no entry ${name}; it has ${known}. Name another report with --report.`,
+      `${folders[0]} has no entry ${name}; it has ${known}. Name another report with --report.`,
     );
   });
 }
 
-const entriesOf = (reports: readonly Pick<Report, 'header' | 'cases'>[]): Entry[] =>
-  reports
-    .flatMap((report) => findingsOf(report).map((finding) => ({ ...finding, header: report.header })))
-    .map((entry, at) => ({ ...entry, name: entry.requirement ?? String(at + 1) }));
+function entriesCalled(name: string, reports: readonly Report[]): Entry[] {
+  const listed = reports
+    .flatMap((report) => entriesOf(report))
+    .filter(({ requirement }) => requirement === name.toUpperCase());
+  return listed.length > 0
+    ? listed
+    : reports.flatMap(({ header, cases }) => entriesOf({ header, cases: resultsOf(name, cases) }));
+}
+
+/** An entry without a requirement is called by its number, or else by its case. */
+const entriesOf = (report: Pick<Report, 'header' | 'cases'>, hasNumbers = false): Entry[] =>
+  findingsOf(report).map((finding) => ({
+    ...finding,
+    header: report.header,
+    name: hasNumbers ? finding.name : (finding.requirement ?? finding.cases[0]?.id ?? 'clients'),
+  }));
 
 /** The results of these cases, or the checks of a requirement that is listed under another entry. */
 function resultsOf(name: string, results: readonly CaseResult[]): CaseResult[] {

@@ -10,8 +10,13 @@ const isNoteworthy = ({ verdict, ending }: Attempt): boolean =>
 /** For example `1 of 2 attempts`, if the case has also passed. */
 export function frequencyText(result: CaseResult): string | undefined {
   if (!isIntermittent(result)) return undefined;
-  const attempts = attemptsOf(result).filter(isNoteworthy);
-  return `${attempts.filter(({ verdict }) => verdict !== 'pass').length} of ${attempts.length} attempts`;
+  const { failures, attempts } = attemptCounts(result);
+  return `${failures} of ${attempts} attempts`;
+}
+
+export function attemptCounts(result: CaseResult): Record<'failures' | 'attempts', number> {
+  const all = attemptsOf(result).filter(isNoteworthy);
+  return { failures: all.filter(({ verdict }) => verdict !== 'pass').length, attempts: all.length };
 }
 
 /** The verdict, with the first failed check or the reason. */

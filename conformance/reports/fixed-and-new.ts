@@ -1,49 +1,99 @@
-/** The first lines of a comparison with a baseline or an earlier report: the requirements that are fixed, and the new failures. */
+/** The first lines of a comparison with a baseline or an earlier report: the requirements that are fixed, new and undecided. */
 
-import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { requirementIn } from '../runner/check-names.ts';
 import { grouped } from '../runner/grouped.ts';
 import { caseName } from '../runner/judging/case-result.ts';
-import { stateOf } from '../runner/judging/summary.ts';
-import { mechanismOf } from '../runner/mechanisms.ts';
+import { isViolation } from '../runner/judging/checks.ts';
 import type { CaseResult } from '../runner/result.ts';
+import { harmless } from '../wire/harmless.ts';
+import { isEarlyEnd } from './baseline/named-checks.ts';
+import {
+  fewestPasses,
+  isRandomHistory,
+  passesIn,
+  type SeenFailure,
+  whyUndecided,
+} from './check-comparison.ts';
 import { someOf } from './finding-text.ts';
 
-/** A requirement with a case that has violated it. */
-interface Violation {
-  readonly requirement: string;
+/** A failed check of an earlier run. */
+export interface Violation {
   readonly case: string;
+  readonly seen: SeenFailure;
+  readonly isLoss: boolean;
+  /** Of one that depends on chance: how often its case must pass. */
+  readonly passes?: number;
 }
 
-/** For a requirement that the case had violated. One that only its preparation checks is absent from a pass. */
-export function holdsAgain(id: string, result: CaseResult): boolean {
-  const isOfPreparation = !result.reqs.includes(id) && !ofAcknowledgedData.some((each) => each === id);
-  if (!isOfPreparation) return stateOf(id, [result]) === 'covered-pass';
-  const hasHeld = Object.keys(result.held ?? {}).some((name) => requirementIn(name) === id);
-  return result.verdict === 'pass' || (hasHeld && result.ending === undefined);
+export interface Fixes {
+  /** No check of them fails, and they hold in each formerly failing case that ran again. */
+  readonly fixed: readonly string[];
+  /** The same, but a race can pass as seldom as they have. */
+  readonly unconfirmed: readonly string[];
 }
 
-/** The requirements that no result violates, and that hold in each formerly failing case that ran again. */
-export function fixedRequirements(before: readonly Violation[], results: readonly CaseResult[]): string[] {
+export function fixesOf(before: readonly Violation[], results: readonly CaseResult[]): Fixes {
   const byName = new Map(results.map((result) => [caseName(result.caseId, result.axes), result]));
-  return [...grouped(before, ({ requirement }) => requirement)].flatMap(([id, violations]) => {
-    // A random history may miss a fault that is still there. A situation asks the same questions again.
-    const again = violations
-      .flatMap((each) => byName.get(each.case) ?? [])
-      .filter(({ isDrawn, caseId }) => !isDrawn || mechanismOf(caseId) === 'situations');
-    const isViolated = ['covered-fail', 'covered-warn'].includes(stateOf(id, results));
-    return again.length > 0 && again.every((result) => holdsAgain(id, result)) && !isViolated ? [id] : [];
-  });
+  const failed = results.flatMap(({ checks }) =>
+    checks.filter((each) => isViolation(each) && !isEarlyEnd(each)),
+  );
+  const violated = new Set(failed.map(({ req }) => req));
+  const fixes = { fixed: [] as string[], unconfirmed: [] as string[] };
+  for (const [id, violations] of grouped(before, ({ seen }) => seen.requirement)) {
+    const repeated = violations.flatMap((each) => {
+      const result = byName.get(each.case);
+      return result ? [{ ...each, result, passed: passesIn(id, result) }] : [];
+    });
+    const certain = repeated.filter(({ result }) => !isRandomHistory(result));
+    const again = certain.length > 0 ? certain : repeated;
+    const isUndecided = again.some(({ seen, result }) => whyUndecided(seen, result) !== undefined);
+    if (again.length === 0 || violated.has(id) || isUndecided) continue;
+    const losses = again.filter(({ isLoss }) => isLoss);
+    const isConfirmed =
+      again.every(({ passes = 1, passed }) => passed >= passes) &&
+      (losses.length === 0 || losses.reduce((sum, { passed }) => sum + passed, 0) >= fewestPasses);
+    fixes[isConfirmed ? 'fixed' : 'unconfirmed'].push(id);
+  }
+  return fixes;
 }
+
+/** A requirement, or the cause by which a case ended before its checks. */
+export type Named = { readonly requirement: string; readonly cause?: string | undefined };
 
 const shownRequirements = 10;
+const shownCauses = 5;
 
-export function fixedAndNewLines(fixed: readonly string[], added: readonly string[]): string[] {
-  return Object.entries({ 'Fixed:': fixed, 'New:': [...new Set(added)] })
-    .filter(([, ids]) => ids.length > 0)
-    .map(([label, ids]) => {
-      const title = ids.length === 1 ? requirements[ids[0] as RequirementId]?.title : undefined;
-      return `${label.padEnd(7)}${someOf(ids, shownRequirements)}${title ? ` ${title}` : ''}`;
-    });
+function lineOf(label: string, all: readonly string[], rest = ''): string[] {
+  const ids = [...new Set(all)];
+  const title = ids.length === 1 ? requirements[ids[0] as RequirementId]?.title : undefined;
+  const text = `${someOf(ids, shownRequirements)}${title ? ` ${title}` : ''}`;
+  return ids.length === 0 ? [] : [`${label.padEnd(6)} ${text}${rest}`];
 }
+
+/** One line for each cause. */
+function causeLines(items: readonly Named[], textOf: (cause: string, ids: string[]) => string): string[] {
+  const groups = [...grouped(items, ({ cause = '' }) => cause)].sort(([, a], [, b]) => b.length - a.length);
+  const lines = groups.map(([cause, own]) =>
+    textOf(cause, [...new Set(own.map((each) => each.requirement))]),
+  );
+  const rest = lines.length - shownCauses;
+  return [...lines.slice(0, shownCauses).map(harmless), ...(rest > 0 ? [`… and ${rest} more causes`] : [])];
+}
+
+export const fixedAndNewLines = (
+  { fixed, unconfirmed }: Fixes,
+  added: readonly Named[],
+  undecided: readonly Named[],
+): string[] => [
+  ...lineOf('Fixed:', fixed),
+  ...lineOf(
+    'New:',
+    added.flatMap(({ requirement, cause }) => (cause === undefined ? requirement : [])),
+  ),
+  ...causeLines(
+    added.filter(({ cause }) => cause !== undefined),
+    (cause) => `New:   ${cause}`,
+  ),
+  ...lineOf('Passed, but too seldom to rule out a race:', unconfirmed),
+  ...causeLines(undecided, (cause, ids) => `Undecided: ${someOf(ids)}: ${cause}`),
+];

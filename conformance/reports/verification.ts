@@ -1,25 +1,31 @@
 /**
  * Checks the entries of a report again: which of them fit into a time, and what a new run says about each.
  *
- * Shape   pure functions. An entry is fixed only if its check ran again and held.
+ * Shape   pure functions. check-comparison.ts says when an entry is fixed.
  */
 
-import { checkName } from '../runner/check-names.ts';
-import { grouped } from '../runner/grouped.ts';
-import { isGone } from '../runner/judging/attempts.ts';
 import { caseName } from '../runner/judging/case-result.ts';
 import { isViolation } from '../runner/judging/checks.ts';
 import { replacedCases } from '../runner/replaced-cases.ts';
-import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
-import { failedChecksOf, progressOf, progressText } from './baseline/named-checks.ts';
+import type { CaseResult, ClientCell } from '../runner/result.ts';
+import { failedChecksOf, isEarlyEnd, progressOf, progressText } from './baseline/named-checks.ts';
+import {
+  failsCheckOf,
+  isSeenOnce,
+  needsOtherCases,
+  passesNeeded,
+  seenIn,
+  whyUndecided,
+} from './check-comparison.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import type { Findable, Finding } from './findings.ts';
-import { holdsAgain } from './fixed-and-new.ts';
 
 export interface Verification {
   readonly state: 'fixed' | 'not fixed' | 'undecided';
   readonly detail: string;
   readonly account?: Failure['account'];
+  /** Its case has passed every time, but not often enough. */
+  readonly needsRepetition?: true;
 }
 
 export const nameOf = ({ caseId, axes }: CaseResult): string => caseName(caseId, axes);
@@ -52,9 +58,14 @@ export function entriesWithin<Entry extends Finding>(findings: readonly Entry[],
 export const isSameCell = (one: Pick<ClientCell, 'client' | 'feature'>, other: ClientCell): boolean =>
   one.client === other.client && one.feature === other.feature;
 
-export function verificationOf({ sample, cells }: Finding, { cases, summary }: Findable): Verification {
+/** `repetitions` are the results of further runs. */
+export function verificationOf(
+  { sample, cells }: Finding,
+  { cases, summary }: Findable,
+  repetitions: readonly CaseResult[] = [],
+): Verification {
   const parts = [
-    ...(sample ? [ofCase(sample, cases)] : []),
+    ...(sample ? [ofCase(sample, [...cases, ...repetitions])] : []),
     ...cells.map((cell) => ofCell(cell, summary?.clients ?? [])),
   ];
   const first = (wanted: Verification['state']): Verification | undefined =>
@@ -62,44 +73,64 @@ export function verificationOf({ sample, cells }: Finding, { cases, summary }: F
   return first('not fixed') ?? first('undecided') ?? parts[0]!;
 }
 
-function ofCase(sample: NonNullable<Finding['sample']>, cases: readonly CaseResult[]): Verification {
-  const { key, requirement, frequency, endedBy } = sample;
-  const name = replacedCases.get(sample.result.caseId)?.cell ?? nameOf(sample.result);
-  const result = cases.find((each) => nameOf(each) === name);
-  if (result === undefined) return { state: 'undecided', detail: `${name} did not run` };
+type Sample = NonNullable<Finding['sample']>;
+
+/** The case that repeats it. */
+export const caseOf = ({ result }: Sample): string =>
+  replacedCases.get(result.caseId)?.cell ?? nameOf(result);
+
+function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
+  const name = caseOf(sample);
+  const runs = cases.filter((each) => nameOf(each) === name).map((result) => ofResult(sample, result));
+  if (runs.length === 0) return { state: 'undecided', detail: `${name} did not run` };
+  const failed = runs.filter(({ state }) => state === 'not fixed');
+  const times = runs.length > 1 ? ` It failed in ${failed.length} of ${runs.length} runs.` : '';
+  if (failed[0]) return { ...failed[0], detail: `${failed[0].detail}${times && `.${times}`}` };
+  const undecided = runs.find(({ state }) => state === 'undecided');
+  if (undecided) return undecided;
+  const { detail } = runs.at(-1)!;
+  if (needsOtherCases(sample.result))
+    return {
+      state: 'undecided',
+      detail: `${detail} alone, as it did before. It went wrong beside other cases, so only ktck run can decide`,
+    };
+  const needed = passesNeeded(sample.requirement ?? '', sample.result);
+  const before = sample.frequency ? `; it had failed in ${sample.frequency}` : '';
+  if (runs.length < needed)
+    return {
+      state: 'undecided',
+      detail: `${detail} in ${runs.length} of the ${needed} runs that rule out a race${before}`,
+      needsRepetition: true,
+    };
+  return {
+    state: 'fixed',
+    detail: needed > 1 ? `${detail} in ${runs.length} of ${runs.length} runs${before}` : detail,
+  };
+}
+
+function ofResult(sample: Sample, result: CaseResult): Verification {
+  const { key, requirement = '', endedBy } = sample;
+  const name = nameOf(result);
   const failures = failuresOf(result, () => []);
-  const isSame = (each: Failure): boolean => each.key === key || each.requirement === key;
-  const same = failures.find(isSame);
   const checks = sample.result.checks.filter((check) => isViolation(check) && check.req === requirement);
+  const isEnding = checks.every(isEarlyEnd);
+  const isSame = (each: Failure): boolean =>
+    isEnding
+      ? each.key === key || (each.requirement === key && each.endedBy === endedBy)
+      : each.requirement === requirement && failsCheckOf(requirement, result);
+  const isConfirmed = (each: Failure): boolean =>
+    isSeenOnce(sample.result) && failsCheckOf(each.requirement ?? '', sample.result);
+  const same = failures.find((each) => isSame(each) || isConfirmed(each));
   if (same) {
     const progress = progressOf(failedChecksOf(sample.result, checks), result);
     const part = progress.hold.length > 0 ? `of its failed checks, ${progressText(progress)}. ` : '';
     return { state: 'not fixed', detail: `${name}: ${part}${same.found}`, account: same.account };
   }
-  const { verdict, ending, reason = failures[0]?.found ?? 'the check was not reached' } = result;
-  const hasEnded = ending === undefined && ['pass', 'warn', 'fail'].includes(verdict);
-  const wasChecked = key !== requirement || endedBy !== undefined || holdsAgain(key, result);
-  if (!(hasEnded && wasChecked) && !getsPast(checks, sample.result, result))
-    return { state: 'undecided', detail: `${name} (${verdict}): ${reason}` };
-  const others = failures.map((each) => each.requirement ?? each.key).join(', ');
-  const rest = others
-    ? `now fails only for ${others}`
-    : hasEnded
-      ? 'passes'
-      : `gets past it, and is ${verdict}`;
-  const chance = frequency ? `; it had failed only in ${frequency}, so verify it several times` : '';
-  return { state: 'fixed', detail: `${name} ${rest}${chance}` };
-}
-
-/** Whether a case that ends early has made these checks again. A case may make a check several times. */
-function getsPast(checks: readonly CheckResult[], before: CaseResult, now: CaseResult): boolean {
-  const times = ({ held }: CaseResult, name: string): number => held?.[name] ?? 0;
-  const failed = [...grouped(checks, ({ req, path }) => checkName(req, path))];
-  return (
-    !isGone(now) &&
-    failed.length > 0 &&
-    failed.every(([name, { length }]) => times(now, name) >= times(before, name) + length)
-  );
+  const why = whyUndecided(seenIn(sample.result, requirement, isEnding), result);
+  if (why !== undefined) return { state: 'undecided', detail: `${name} (${result.verdict}): ${why}` };
+  const others = failures.map((each) => (each.endedBy ? each.found : each.requirement)).join(', ');
+  const rest = others ? `gets past it (${result.verdict}: ${others})` : 'passes';
+  return { state: 'fixed', detail: `${name} ${rest}` };
 }
 
 function ofCell(before: ClientCell, cells: readonly ClientCell[]): Verification {

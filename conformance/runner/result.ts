@@ -159,6 +159,16 @@ export interface KnownFault {
   readonly evidence: readonly { readonly shows: string; readonly source: string }[];
 }
 
+/** What a row of a baseline says about a requirement or an API. */
+export interface Explanation {
+  readonly requirement?: string;
+  readonly api?: string;
+  readonly reason: string;
+  readonly issue?: string;
+  /** The subject differs by design. Otherwise it is a known bug. */
+  readonly onPurpose?: boolean;
+}
+
 /** The result of one case with one combination of axis values. */
 export interface CaseResult {
   readonly caseId: string;
@@ -175,6 +185,8 @@ export interface CaseResult {
   readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
   /** The known failure that was expected, with its reason. */
   readonly baselineRow?: string;
+  /** What the baseline says about each failure that it has. */
+  readonly explanations?: readonly Explanation[];
   /** The recorded fault of the tested release that explains every failed check. */
   readonly knownFault?: KnownFault;
   /** The number of the attempt that the result shows. */
@@ -191,8 +203,10 @@ export interface CaseResult {
   readonly startedAt: number;
   readonly durationMs: number;
   readonly checks: readonly CheckResult[];
-  /** Of a case that did not pass: how often each check held or a promised state came, by its name (check-names.ts). */
+  /** Of a case that did not pass, or left something out: how often each check held or a promised state came, by its name (check-names.ts). */
   readonly held?: Readonly<Record<string, number>>;
+  /** Of a failed case that did not run to its end. */
+  readonly endedEarly?: true;
   readonly vacuity: {
     readonly need: Readonly<Record<string, number>>;
     readonly got: Readonly<Record<string, number>>;
@@ -235,6 +249,8 @@ export interface Header {
     readonly version: string;
     readonly kind: string;
     readonly address: string;
+    /** The subject file, with a digest of its settings. */
+    readonly file?: { readonly path: string; readonly sha256: string };
     readonly claims: {
       readonly profiles: readonly Profile[];
       readonly release: string;
@@ -268,7 +284,13 @@ export interface Header {
     readonly measuredRttMs: number;
   };
   /** The list of known failures, if the run had one. */
-  readonly baseline?: { readonly path: string; readonly sha256: string; readonly rows: number };
+  readonly baseline?: {
+    readonly path: string;
+    readonly sha256: string;
+    readonly rows: number;
+    /** Its rows for a whole requirement or API. */
+    readonly wholeRows?: readonly Explanation[];
+  };
   readonly redactions: readonly string[];
   /** The runs whose reports were joined into this one. */
   readonly mergedFrom?: readonly string[];

@@ -16,6 +16,7 @@ const claims: Claims = { profiles: ['protocol', 'apache'], release: '4.3.1' };
 interface Circumstances extends Partial<CaseFacts> {
   readonly ending?: Ending;
   readonly isAfterFault?: boolean;
+  readonly leftOut?: readonly string[];
   readonly reached?: readonly Awaited[];
   /** Of each check, and of the ending. */
   readonly exchange?: Exchange;
@@ -23,7 +24,7 @@ interface Circumstances extends Partial<CaseFacts> {
 
 export function checked(
   act: (expect: Expect) => unknown,
-  { ending, exchange, reached = [], isAfterFault = false, ...facts }: Circumstances = {},
+  { ending, exchange, reached = [], leftOut = [], isAfterFault = false, ...facts }: Circumstances = {},
 ): CaseResult {
   const observations: Observation[] = [];
   act(makeExpect(requirementIds, (observation) => observations.push(observation)));
@@ -31,7 +32,7 @@ export function checked(
   const definition: CaseFacts = { id: 'a/b', why: '', checks, run: async () => undefined, ...facts };
   const judged = judge(
     definition,
-    { observations, reached, isAfterFault, counters: {}, ...(ending && { ending }) },
+    { observations, reached, leftOut, isAfterFault, counters: {}, ...(ending && { ending }) },
     claims,
   );
   const judgement = exchange
@@ -39,7 +40,7 @@ export function checked(
     : judged;
   const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
   const run = { subject: { address: 'tcp:127.0.0.1:9092' }, seed: 1, claims };
-  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run });
+  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, leftOut, run });
 }
 
 export const ended = (ending: Ending, more: Circumstances = {}): CaseResult =>

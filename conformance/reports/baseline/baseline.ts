@@ -4,16 +4,20 @@
  * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that
  *         fail in this way. Only where chance decides which case meets a fault does it cover other cases.
  */
-import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
-import { isIntermittent } from '../../runner/judging/attempts.ts';
+import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
+import { hasFailed, isIntermittent } from '../../runner/judging/attempts.ts';
 import { caseName } from '../../runner/judging/case-result.ts';
 import { showsWrongData } from '../../runner/judging/checks.ts';
-import type { CaseResult } from '../../runner/result.ts';
+import type { CaseResult, Explanation } from '../../runner/result.ts';
+import { type Conditions, conditionsOf, type SeenFailure, whyNotRepeated } from '../check-comparison.ts';
 import {
+  causeOfVerdict,
   type Failure,
   type FoundFailure,
   failuresOf,
   hasDiagnosis,
+  isCause,
+  isOfPreparation,
   isOfVerdict,
   isWorseThan,
   keyOf,
@@ -30,11 +34,10 @@ import {
   ofRequirement,
   progressOf,
 } from './named-checks.ts';
+import { coveringWholeRow, wholeRowOf } from './whole-rows.ts';
 
 /** One known failure with its cases. */
-export interface BaselineRow extends Failure {
-  readonly reason: string;
-  readonly issue?: string;
+export interface BaselineRow extends Failure, Omit<Explanation, 'requirement'> {
   /** It occurs only in some runs, so a pass does not show that it is gone. */
   readonly intermittent?: boolean;
   /** Names with axis values, such as `produce/acks[version=9]`. */
@@ -47,8 +50,11 @@ export interface Baseline {
   /** Of the runs that it records. */
   readonly seeds?: readonly number[];
   readonly failures: readonly BaselineRow[];
-  /** The failed checks of each listed case. Baselines of earlier releases lack this and the next field. */
+  /** In the file they are the first of `failures`. */
+  readonly wholeRows?: readonly Explanation[];
+  /** The failed checks of each listed case. Baselines of earlier releases lack this and the next fields. */
   readonly checks?: Readonly<Record<string, FailedChecks>>;
+  readonly conditions?: Readonly<Record<string, Conditions>>;
   /** See tested-cases.ts. */
   readonly tested?: readonly string[];
   /** What the subject advertised. */
@@ -69,6 +75,8 @@ export type Comparison =
   /** `failures` are those that no row has, in a model that fails anyway. */
   | { readonly kind: 'known'; readonly rows: readonly BaselineRow[]; readonly failures?: readonly Failure[] }
   | { readonly kind: 'gone'; readonly rows: readonly BaselineRow[] }
+  /** The case has not repeated the checks of these rows, or its preparation has failed. */
+  | { readonly kind: 'undecided'; readonly rows: readonly BaselineRow[]; readonly why: string }
   /** `rows` are the failures that were expected in place of these. */
   | {
       readonly kind: 'new' | 'changed';
@@ -83,13 +91,17 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const rows = baseline.failures.filter(({ cases }) => cases.includes(name));
   const failures = failuresOf(result);
   if (failures.length === 0) {
-    const gone = rows.filter((row) => !result.isDrawn && !mayRecur(row, result) && !hasMoved(row, result));
-    const isGone = gone.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
-    return isGone ? { kind: 'gone', rows: gone } : undefined;
+    if (result.isDrawn || (result.verdict !== 'pass' && result.verdict !== 'warn')) return undefined;
+    const absent = rows.filter((row) => !mayRecur(row, result));
+    const open = absent.filter((row) => whyOpen(baseline, row, result) !== undefined);
+    const gone = absent.filter((row) => !open.includes(row) && !hasMoved(row, result));
+    if (gone.length > 0) return { kind: 'gone', rows: gone };
+    return open[0] && { kind: 'undecided', rows: open, why: whyOpen(baseline, open[0], result)! };
   }
   const covering = failures.map((failure) => coveringRow(baseline, failure, result));
   const unknown = failures.filter((_, at) => covering[at] === undefined);
   if (unknown.length === 0) return { kind: 'known', rows: covering.filter((row) => row !== undefined) };
+  if (!hasFailed(result)) return { kind: 'undecided', rows, why: causeOfVerdict(result) };
   const ofModel =
     result.isDrawn && baseline.isOfOtherSeeds ? baseline.failures.filter((row) => isOfCase(row, result)) : [];
   if (ofModel.length > 0 && unknown.every((failure) => isMinor(failure, result)))
@@ -99,9 +111,26 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
 }
 
+/** The failure of the row in one of its cases. */
+export function seenBy({ checks, conditions }: Baseline, row: BaselineRow, name: string): SeenFailure {
+  const failed = checks?.[name] ?? {};
+  const isEnding = isOfVerdict(row) || (isCause(row) && row.requirement in failed);
+  return { ...conditions?.[name], requirement: row.requirement, isEnding, failed };
+}
+
+/** Why the result says nothing about the failure of the row; `undefined` if it does. */
+function whyOpen(baseline: Baseline, row: BaselineRow, result: CaseResult): string | undefined {
+  // The subject has failed nothing in such a row, so any result replaces it.
+  if (isOfPreparation(row)) return undefined;
+  return whyNotRepeated(seenBy(baseline, row, caseName(result.caseId, result.axes)), result);
+}
+
 /** The row that makes this failure a known one. */
 function coveringRow(baseline: Baseline, failure: FoundFailure, result: CaseResult): BaselineRow | undefined {
   const name = caseName(result.caseId, result.axes);
+  const whole = coveringWholeRow(baseline.wholeRows, failure);
+  if (whole)
+    return { ...whole, requirement: failure.requirement, diagnosis: failure.diagnosis, cases: [name] };
   const own = baseline.failures.filter(({ cases }) => cases.includes(name));
   const ofRule = own.find((row) => isSameRule(row, failure));
   const isNew = isRegression(baseline, failure, result);
@@ -216,15 +245,29 @@ const mayRecur = (row: BaselineRow, result: CaseResult): boolean =>
 const expectations = { known: 'expected', gone: 'stale', new: 'new', changed: 'unexpected' } as const;
 
 /** The result as reports show it, with its expectation. */
-export function marked(baseline: Baseline, result: CaseResult): CaseResult {
+export function marked(baseline: Baseline, stored: CaseResult): CaseResult {
+  const result = unmarked(stored);
   const comparison = compare(baseline, result);
-  if (comparison === undefined) return result;
+  if (comparison === undefined || comparison.kind === 'undecided') return result;
   const [row] = comparison.rows;
+  const explanations = failuresOf(result).flatMap((failure): Explanation[] => {
+    const covering = coveringRow(baseline, failure, result);
+    if (covering === undefined) return [];
+    const { cases: _cases, diagnosis: _diagnosis, intermittent: _intermittent, ...explanation } = covering;
+    return [{ ...explanation, requirement: failure.requirement }];
+  });
   return {
     ...result,
+    ...(explanations.length > 0 && { explanations }),
     expectation: expectations[comparison.kind],
     ...(row ? { baselineRow: `${keyOf(row)}: ${row.reason}` } : {}),
   };
+}
+
+/** The result of a continued run may have been compared with another baseline. */
+function unmarked({ baselineRow, explanations: _explanations, ...result }: CaseResult): CaseResult {
+  if (baselineRow === undefined) return result;
+  return { ...result, expectation: result.verdict === 'pass' ? 'expected' : 'unexpected' };
 }
 
 /** How a baseline is changed. */
@@ -244,17 +287,48 @@ export function changed(baseline: Baseline, change: Change): Baseline {
     change.results.filter(isDecided).map((result) => [caseName(result.caseId, result.axes), result]),
   );
   const failures = changedRows(baseline, decided, change);
-  const checks = [...new Set(failures.flatMap(({ cases }) => cases))].sort().flatMap((name) => {
-    const result = decided.get(name);
-    const mayVary = result?.isDrawn || failures.some((row) => row.intermittent && row.cases.includes(name));
-    const before = baseline.checks?.[name] ?? {};
-    const adds = change.reason !== undefined;
-    // Without its former checks, a row would cover the new failure.
-    const mayChange = result && (adds || compare(baseline, result)?.kind === 'known');
-    const after = mayChange ? changedChecks(before, result, { adds, mayVary }) : before;
-    return Object.keys(after).length > 0 ? [[name, after] as const] : [];
+  const names = [...new Set(failures.flatMap(({ cases }) => cases))].sort();
+  const records = names.map((name) => {
+    const rows = failures.filter(({ cases }) => cases.includes(name));
+    return [name, recordOf(baseline, name, rows, decided.get(name), change.reason !== undefined)] as const;
   });
-  return { schemaVersion: 1, failures, ...(checks.length > 0 && { checks: Object.fromEntries(checks) }) };
+  const [checks, conditions] = (['checks', 'conditions'] as const).map((part) =>
+    records.map(([name, record]) => [name, record[part]] as const).filter(([, value]) => !isEmpty(value)),
+  );
+  return {
+    schemaVersion: 1,
+    failures,
+    ...(baseline.wholeRows && { wholeRows: baseline.wholeRows }),
+    ...(checks!.length > 0 && { checks: Object.fromEntries(checks!) as Record<string, FailedChecks> }),
+    ...(conditions!.length > 0 && { conditions: Object.fromEntries(conditions!) }),
+  };
+}
+
+const isEmpty = (value: object): boolean => Object.keys(value).length === 0;
+
+/** What the baseline records about a case beside its rows. */
+function recordOf(
+  baseline: Baseline,
+  name: string,
+  rows: readonly BaselineRow[],
+  result: CaseResult | undefined,
+  adds: boolean,
+): { readonly checks: FailedChecks; readonly conditions: Conditions } {
+  const before = { checks: baseline.checks?.[name] ?? {}, conditions: baseline.conditions?.[name] ?? {} };
+  // Without its former checks, a row would cover the new failure.
+  if (result === undefined || !(adds || compare(baseline, result)?.kind === 'known')) return before;
+  const former = baseline.failures.filter(({ cases }) => cases.includes(name));
+  const failures = failuresOf(result);
+  const isOpen = former.some(
+    (row) =>
+      !(isOfVerdict(row) && failures.some((each) => isRowOf(row, each))) && whyOpen(baseline, row, result),
+  );
+  const mayVary = isOpen || result.isDrawn === true || rows.some(({ intermittent }) => intermittent);
+  const isCurrent = adds && !isOpen && failures.some((each) => !isOfPreparation(each));
+  return {
+    checks: changedChecks(before.checks, result, { adds, mayVary }),
+    conditions: isCurrent ? conditionsOf(result) : before.conditions,
+  };
 }
 
 function changedRows(
@@ -266,16 +340,20 @@ function changedRows(
   const stays = (row: BaselineRow, result: CaseResult): boolean =>
     mayRecur(row, result) ||
     failuresOf(result).some((failure) => isRowOf(row, failure)) ||
+    whyOpen(baseline, row, result) !== undefined ||
     // Another seed may meet it again.
     (result.isDrawn === true && (reason !== undefined || violated.has(row.requirement)));
+  const isWhole = (failure: FoundFailure): boolean =>
+    coveringWholeRow(baseline.wholeRows, failure) !== undefined;
   const rows = new Map<string, BaselineRow>();
   const add = ({ cases: _cases, ...row }: BaselineRow, name: string): void => {
-    const key = `${keyOf(row)} ${row.reason} ${row.issue} ${row.intermittent}`;
+    const key = `${keyOf(row)} ${row.reason} ${row.issue} ${row.intermittent} ${row.onPurpose}`;
     rows.set(key, { ...row, cases: [...(rows.get(key)?.cases ?? []), name] });
   };
   for (const row of baseline.failures)
     for (const name of row.cases.filter((each) => exists(idOf(each)))) {
       const result = decided.get(name);
+      if (result && failuresOf(result).some((each) => isRowOf(row, each) && isWhole(each))) continue;
       if (intermittent && result && (!stays(row, result) || hasOtherChecks(baseline, row, result)))
         add({ ...row, intermittent }, name);
       else if (result === undefined || stays(row, result)) add(row, name);
@@ -283,7 +361,10 @@ function changedRows(
   for (const [name, result] of decided) {
     const own = baseline.failures.filter(({ cases }) => cases.includes(name));
     const mark = (intermittent || isIntermittent(result)) && { intermittent: true };
-    for (const failure of failuresOf(result).filter((each) => !own.some((row) => isRowOf(row, each)))) {
+    const unlisted = failuresOf(result).filter(
+      (each) => !isWhole(each) && !own.some((row) => isRowOf(row, each)),
+    );
+    for (const failure of unlisted) {
       const { requirement, diagnosis } = failure;
       // The rest of a partial fix keeps its reason.
       const former = result.isDrawn
@@ -300,11 +381,11 @@ function changedRows(
 }
 
 /** Whether checks of the row's requirement have come or gone. */
-function hasOtherChecks(baseline: Baseline, { requirement }: BaselineRow, result: CaseResult): boolean {
+function hasOtherChecks(baseline: Baseline, row: BaselineRow, result: CaseResult): boolean {
   const [before, now] = [recordedFor(baseline, result), failedChecksOf(result)].map((checks) =>
-    Object.keys(ofRequirement(checks, requirement)).sort().join(),
+    Object.keys(ofRequirement(checks, row.requirement)).sort().join(),
   );
-  return !result.isDrawn && before !== '' && before !== now;
+  return !result.isDrawn && before !== '' && before !== now && whyOpen(baseline, row, result) === undefined;
 }
 
 const isRowOf = (row: Failure, failure: FoundFailure): boolean =>
@@ -321,3 +402,9 @@ export const linesOf = ({ failures }: Baseline): string[] =>
   failures.flatMap((row) =>
     row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (intermittent)' : ''}`),
   );
+
+/** The requirements that have a row, or name an API that has one. */
+export const requirementsOf = ({ failures, wholeRows = [] }: Baseline): string[] => [
+  ...failures.map(({ requirement }) => requirement),
+  ...requirementIds.filter((id) => wholeRowOf(wholeRows, id)),
+];

@@ -1,33 +1,53 @@
 /** What the terminal says about a run with a baseline: what is new, what changed and what went away. */
 
+import { requirements } from '../../../spec/requirements/index.ts';
 import { caseName } from '../../runner/judging/case-result.ts';
 import type { CaseResult } from '../../runner/result.ts';
 import { harmless } from '../../wire/harmless.ts';
+import { isRandomHistory } from '../check-comparison.ts';
 import { someOf } from '../finding-text.ts';
-import { fixedAndNewLines, fixedRequirements } from '../fixed-and-new.ts';
-import { type Baseline, type Comparison, compare, progressSince } from './baseline.ts';
-import { isOfVerdict, keyOf } from './diagnoses.ts';
-import { progressLines, progressText, totalProgress } from './named-checks.ts';
+import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
+import { type Baseline, type Comparison, compare, idOf, progressSince, seenBy } from './baseline.ts';
+import { keyOf } from './diagnoses.ts';
+import { ofRequirement, progressLines, progressText, totalProgress } from './named-checks.ts';
 import { isNoLongerTested } from './tested-cases.ts';
 
 const shownLines = 20;
 
-/** The requirements that are fixed, and those with a new failure. */
+/** The requirements that are fixed, those with a new failure, and those that the run has not decided. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {
   const byChance = baseline.failures.filter((row) => row.intermittent).map((row) => row.requirement);
+  const drawn = new Set(results.filter(isRandomHistory).map(({ caseId }) => caseId));
   const known = baseline.failures
-    .filter((row) => !isOfVerdict(row) && !byChance.includes(row.requirement))
-    .flatMap(({ requirement, cases }) => cases.map((name) => ({ requirement, case: name })));
-  const added = results.flatMap((result) => {
-    const comparison = compare(baseline, result);
-    if (comparison?.kind !== 'new' && comparison?.kind !== 'changed') return [];
-    return comparison.failures
-      .map(({ requirement }) => requirement)
-      .filter((id) => !comparison.rows.some((row) => row.requirement === id));
+    .filter((row) => !byChance.includes(row.requirement))
+    .flatMap((row) => row.cases.map((name) => ({ case: name, seen: seenBy(baseline, row, name) })))
+    .filter((each) => !each.seen.isEnding && !drawn.has(idOf(each.case)))
+    .map((each) => ({
+      ...each,
+      isLoss: Object.values(ofRequirement(each.seen.failed, each.seen.requirement)).includes('lost'),
+    }));
+  const compared = results.map((result) => ({ result, comparison: compare(baseline, result) }));
+  const added = compared.flatMap(({ comparison }) =>
+    comparison?.kind === 'new' || comparison?.kind === 'changed'
+      ? comparison.failures.filter(
+          ({ requirement, cause }) =>
+            cause || !comparison.rows.some((row) => row.requirement === requirement),
+        )
+      : [],
+  );
+  const undecided = compared.flatMap(({ result, comparison }) => {
+    if (comparison?.kind !== 'undecided') return [];
+    const ids =
+      comparison.rows.length > 0 ? comparison.rows.map((row) => row.requirement) : [result.reqs[0]!];
+    return ids.map((requirement) => ({ requirement, cause: comparison.why }));
   });
+  const idle = (baseline.wholeRows ?? [])
+    .flatMap(({ requirement }) => requirement ?? [])
+    .filter((id) => !(id in requirements));
   const untested = [...new Set(results.filter(isNoLongerTested).map(({ caseId }) => caseId))];
   return [
-    ...fixedAndNewLines(fixedRequirements(known, results), added),
+    ...fixedAndNewLines(fixesOf(known, results), added, undecided),
+    ...(idle.length > 0 ? [`These rows name no requirement, and have no effect: ${someOf(idle)}.`] : []),
     ...progressLines(totalProgress(results.map((result) => progressSince(baseline, result)))),
     ...(untested.length > 0
       ? [`No longer tested: ${someOf(untested)}. If that is intended, update the baseline.`]
@@ -54,7 +74,7 @@ export function comparisonText(baseline: Baseline, results: readonly CaseResult[
     }),
   ];
   const more = lines.length > shownLines ? [`  … and ${lines.length - shownLines} more in the report`] : [];
-  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone`;
+  const counts = `${count('known')} known, ${count('new')} new, ${count('changed')} with a changed cause, ${count('gone')} gone${count('undecided') > 0 ? `, ${count('undecided')} undecided` : ''}`;
   return [
     ...baselineChanges(baseline, results),
     `Failures compared with ${path}: ${counts}`,
@@ -73,6 +93,7 @@ function differenceLines(
   comparison: Comparison | undefined,
 ): string[] {
   if (comparison === undefined) return [];
+  if (comparison.kind === 'undecided') return [lineOf('open', result, comparison.why)];
   const was = comparison.rows.map(keyOf).join(', ');
   if (comparison.kind === 'gone') return [lineOf('gone', result, was)];
   const now = comparison.failures?.map(keyOf).join(', ');

@@ -7,10 +7,13 @@
  */
 import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
 import { isAboutData } from '../../driver/consequences.ts';
+import { endingCauses } from '../../driver/endings.ts';
+import { topicPrefix } from '../../runner/check-names.ts';
 import { grouped } from '../../runner/grouped.ts';
 import { isCutShort } from '../../runner/judging/checks.ts';
-import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
-import { type FailedChecks, failedChecksOf } from './named-checks.ts';
+import type { CaseResult, CheckResult, Exchange, Verdict } from '../../runner/result.ts';
+import { causeTitle } from '../causes.ts';
+import { type FailedChecks, failedChecksOf, isEarlyEnd } from './named-checks.ts';
 
 export interface Failure {
   readonly requirement: string;
@@ -24,6 +27,10 @@ export interface FoundFailure extends Failure {
   /** The case ended early, so any of its requirements may stand here. */
   readonly isEnding: boolean;
   readonly checks: FailedChecks;
+  /** The API of each response that it is about. */
+  readonly apis: readonly (string | undefined)[];
+  /** Present if no check failed: why the case ended before it, in words. */
+  readonly cause?: string;
 }
 
 /** One text for a failure. */
@@ -44,12 +51,23 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
   const found = [...grouped(failed, (check) => keyOf(failureOf(check))).values()].map((alike) => ({
     ...failureOf(alike.at(-1)!),
     checks: failedChecksOf(result, alike),
+    apis: alike.map(({ exchange }) => exchange?.api),
+    ...(alike.every(isEarlyEnd) && {
+      cause: causeText(alike[0]!.diag, alike[0]!.exchange, alike[0]!.message),
+    }),
   }));
   if ((isOfChecks && found.length > 0) || !(endings.includes(verdict) || lacksEvidence(result))) return found;
   const diagnosis = verdict === 'inconclusive' && ending ? `${verdict} ${ending.cause}` : verdict;
   const whole = { requirement: reqs[0]!, diagnosis, formerDiagnosis: verdict, isEnding: true, checks: {} };
-  return [whole, ...found];
+  return [{ ...whole, apis: [result.exchange?.api], cause: causeOfVerdict(result) }, ...found];
 }
+
+const causeText = (code: string | undefined, exchange: Exchange | undefined, otherwise = ''): string =>
+  causeTitle(code === 'no-topic' ? 'refused' : code, exchange) ?? otherwise.replace(topicPrefix, '…');
+
+/** Why a case has neither passed nor failed a check. */
+export const causeOfVerdict = ({ verdict, ending, exchange, reason = verdict }: CaseResult): string =>
+  causeText(ending?.cause, exchange, reason);
 
 /** Reports of earlier releases have no cause, but the counters. */
 function lacksEvidence({ verdict, ending, claimedNotExercised, durationMs, vacuity }: CaseResult): boolean {
@@ -59,7 +77,7 @@ function lacksEvidence({ verdict, ending, claimedNotExercised, durationMs, vacui
   return claimedNotExercised === true && durationMs > 0 && Object.entries(vacuity.need).some(isLacking);
 }
 
-function failureOf(check: CheckResult): Omit<FoundFailure, 'checks'> {
+function failureOf(check: CheckResult): Omit<FoundFailure, 'checks' | 'apis'> {
   const { req: requirement, diag, actual, consequence, difference } = check;
   const hasCode =
     (diag === 'is-error' || diag === 'is-one-of-errors') &&
@@ -106,3 +124,11 @@ export function isWorseThan(row: Failure, failure: Failure): boolean {
 
 /** Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case. */
 export const isOfVerdict = (row: Failure): boolean => [...endings, 'untestable'].includes(partsOf(row).how);
+
+/** Whether the row is about a case that could not be decided. */
+export const isOfPreparation = (row: Failure): boolean =>
+  ['inconclusive', 'untestable'].includes(partsOf(row).how);
+
+/** Whether the row is about a response that ended its case, such as `closed Fetch`. */
+export const isCause = (row: Failure): boolean =>
+  endingCauses.unexpected.some((cause) => cause === partsOf(row).how);

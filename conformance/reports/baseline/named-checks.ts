@@ -21,16 +21,16 @@ export interface CheckProgress {
 
 const rankOf = (consequence: Consequence): number => consequences.indexOf(consequence);
 
-export function failedChecksOf(
-  { checks, isDrawn }: CaseResult,
-  some: readonly CheckResult[] = checks.filter(({ verdict }) => verdict === 'fail'),
-): FailedChecks {
-  const named = some.map((check): [string, Consequence] => {
-    const isUnnamed = isDrawn || (isCutShort(check) && check.path === undefined);
-    return [isUnnamed ? check.req : checkName(check.req, check.path), consequenceOfCheck(check)];
-  });
-  return worstOfEach(named);
-}
+/** The case ended for want of a usable response. That is no failed check of the requirement against which it is counted. */
+export const isEarlyEnd = (check: CheckResult): boolean => isCutShort(check) && check.path === undefined;
+
+export const nameOfCheck = ({ isDrawn }: CaseResult, check: CheckResult): string =>
+  isDrawn || isEarlyEnd(check) ? check.req : checkName(check.req, check.path);
+
+export const failedChecksOf = (
+  result: CaseResult,
+  some: readonly CheckResult[] = result.checks.filter(({ verdict }) => verdict === 'fail'),
+): FailedChecks => worstOfEach(some.map((check) => [nameOfCheck(result, check), consequenceOfCheck(check)]));
 
 /** Reports of earlier releases have no consequences. */
 export const isRated = ({ checks }: CaseResult): boolean =>
@@ -53,7 +53,12 @@ export function changedChecks(
 export const ofRequirement = (checks: FailedChecks, id: string): FailedChecks =>
   Object.fromEntries(Object.entries(checks).filter(([name]) => requirementIn(name) === id));
 
-const hasPassed = ({ verdict }: CaseResult): boolean => verdict === 'pass' || verdict === 'warn';
+/** The runner also notes parts of its own, such as the restart after a case. A pass has `held` only if the case itself left something out. */
+export const hasLeftOutChecks = ({ verdict, leftOut, held }: CaseResult): boolean =>
+  leftOut !== undefined && (verdict !== 'pass' || held !== undefined);
+
+const hasPassedWhole = (result: CaseResult): boolean =>
+  (result.verdict === 'pass' || result.verdict === 'warn') && !result.ending && !hasLeftOutChecks(result);
 
 /** The names that hold in this result. */
 export function holding(names: readonly string[], result: CaseResult): string[] {
@@ -65,15 +70,18 @@ export function holding(names: readonly string[], result: CaseResult): string[] 
   // The checks of acknowledged data, and those of earlier releases, hold without names.
   const named = new Set(Object.keys(held).map(requirementIn));
   const whole = checks
-    .filter(({ req, verdict }) => verdict === 'pass' && !ending && !named.has(req))
+    .filter(
+      ({ req, verdict }) => verdict === 'pass' && !ending && !hasLeftOutChecks(result) && !named.has(req),
+    )
     .map(({ req }) => req);
   return names.filter(
-    (name) => !(name in failed) && (hasPassed(result) || name in held || whole.includes(requirementIn(name))),
+    (name) =>
+      !(name in failed) && (hasPassedWhole(result) || name in held || whole.includes(requirementIn(name))),
   );
 }
 
 export function progressOf(before: FailedChecks, now: CaseResult): CheckProgress {
-  const names = now.isDrawn ? [] : Object.keys(before);
+  const names = now.isDrawn ? [] : Object.keys(before).filter((name) => name !== requirementIn(name));
   return { failed: names.length, hold: holding(names, now) };
 }
 

@@ -1,52 +1,73 @@
 /** The differences between two reports for the terminal, grouped by requirement. */
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
+import { runCommand } from '../../runner/command-line.ts';
+import { grouped } from '../../runner/grouped.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { progressLines, progressText } from '../baseline/named-checks.ts';
 import { someOf } from '../finding-text.ts';
 import { fixedAndNewLines } from '../fixed-and-new.ts';
 import type { Difference, DifferenceKind, Differences, LoneCase } from './differences.ts';
 
+const countedKinds: Partial<Record<DifferenceKind, string>> = {
+  new: 'new',
+  changed: 'with a changed cause',
+  gone: 'gone',
+  better: 'partly fixed',
+  uncovered: 'uncovered by a fix',
+  undecided: 'undecided',
+  intermittent: 'intermittent',
+  unconfirmed: 'unconfirmed',
+};
+const alwaysCounted = 3;
+
 /** `paths` are the names of the two reports. */
-export function differencesText(
-  { notes, fixed, failures, progress, onlyOld, onlyNew }: Differences,
-  paths: readonly [string, string],
-): string {
-  const count = (kind: DifferenceKind): number => failures.filter((each) => each.kind === kind).length;
-  const undecided = count('undecided');
-  const counts = [
-    `${count('new')} new`,
-    `${count('changed')} with a changed cause`,
-    `${count('gone')} gone`,
-    ...(count('better') > 0 ? [`${count('better')} partly fixed`] : []),
-    ...(count('uncovered') > 0 ? [`${count('uncovered')} uncovered by a fix`] : []),
-    ...(undecided > 0 ? [`${undecided} undecided`] : []),
+export function differencesText(differences: Differences, paths: readonly [string, string]): string {
+  const { notes, failures, progress, onlyOld, onlyNew } = differences;
+  const ofKind = (kind: DifferenceKind): Difference[] => failures.filter((each) => each.kind === kind);
+  const counts = Object.entries(countedKinds)
+    .map(([kind, words]) => [ofKind(kind as DifferenceKind).length, words] as const)
+    .filter(([count], at) => count > 0 || at < alwaysCounted);
+  const undecided = [
+    ...ofKind('undecided').map(({ requirement, note }) => ({ requirement, cause: note })),
+    ...onlyOld.filter(({ cause }) => cause !== undefined),
   ];
+  const openLosses = failures.filter(({ isLoss, kind }) => isLoss && kind !== 'gone' && kind !== 'new');
+  // A narrower run would list every other failure.
+  const listed = failures.filter(({ kind, now }) => kind !== 'undecided' || now !== undefined);
   const ids: readonly string[] = requirementIds;
-  const decided = failures.filter(({ kind }) => kind !== 'undecided');
-  const added = decided.filter(({ kind }) => kind === 'new').map(({ requirement }) => requirement);
-  const broken = [...new Set(decided.map(({ requirement }) => requirement))];
-  broken.sort((a, b) => ids.indexOf(a) - ids.indexOf(b));
+  listed.sort((a, b) => ids.indexOf(a.requirement) - ids.indexOf(b.requirement));
   return [
-    ...fixedAndNewLines(fixed, added),
+    ...fixedAndNewLines(differences, ofKind('new'), undecided),
+    ...(openLosses.length > 0
+      ? [
+          `Lost records that are not shown to be fixed: ${someOf([...new Set(openLosses.map((each) => each.requirement))], 10)}`,
+        ]
+      : []),
+    ...(ofKind('unconfirmed').length + differences.unconfirmed.length > 0
+      ? [`Repeat their cases: ${runCommand(['verify', '--report', paths[0]])}`]
+      : []),
     ...progressLines(progress),
     ...notes.map((note) => `${note}.`),
-    `Failures: ${counts.join(', ')}`,
-    ...broken.flatMap((id) => [
-      `${id} ${requirements[id as RequirementId]?.title ?? 'is not in this version of ktck'}`,
-      ...linesOf(decided.filter(({ requirement }) => requirement === id)),
-    ]),
+    `Failures: ${counts.map(([count, words]) => `${count} ${words}`).join(', ')}`,
+    ...[...grouped(listed, headingOf)].flatMap(([heading, own]) => [heading, ...linesOf(own)]),
     ...onlyIn(paths[0], onlyOld),
     ...onlyIn(paths[1], onlyNew),
     '',
   ].join('\n');
 }
 
+const headingOf = ({ requirement, cause }: Difference): string =>
+  cause === undefined
+    ? `${requirement} ${requirements[requirement as RequirementId]?.title ?? 'is not in this version of ktck'}`
+    : harmless(`Ended before a check: ${cause}`);
+
 /** Cases that differ in the same way share a line. */
 function linesOf(failures: readonly Difference[]): string[] {
   const groups = new Map<string, string[]>();
   for (const difference of failures) {
-    const { kind, case: name } = difference;
-    const head = `  ${kind.padEnd(10)}${harmless(howText(difference))}: `;
+    const { kind, case: name, note } = difference;
+    const how = `${howText(difference)}${note && kind !== 'undecided' ? ` (${note})` : ''}`;
+    const head = `  ${kind.padEnd(9)} ${harmless(how)}: `;
     groups.set(head, [...(groups.get(head) ?? []), name]);
   }
   return [...groups].map(([head, names]) => `${head}${someOf(names)}`);

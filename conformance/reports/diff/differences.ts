@@ -3,10 +3,11 @@
  *
  * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it violates on its own.
  */
+import { isGone } from '../../runner/judging/attempts.ts';
 import { caseName } from '../../runner/judging/case-result.ts';
-import { stateOf } from '../../runner/judging/summary.ts';
-import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
-import { type FoundFailure, failuresOf, hasDiagnosis, isOfVerdict } from '../baseline/diagnoses.ts';
+import type { CaseResult, Report } from '../../runner/result.ts';
+import { frequencyText } from '../attempts-text.ts';
+import { causeOfVerdict, type FoundFailure, failuresOf, hasDiagnosis } from '../baseline/diagnoses.ts';
 import {
   type CheckProgress,
   type FailedChecks,
@@ -20,14 +21,35 @@ import {
   progressOf,
   totalProgress,
 } from '../baseline/named-checks.ts';
-import { fixedRequirements } from '../fixed-and-new.ts';
+import {
+  dependsOnChance,
+  failsCheckOf,
+  isRandomHistory,
+  isSeenOnce,
+  losesRecords,
+  passesIn,
+  passesNeeded,
+  seenIn,
+  whyUndecided,
+} from '../check-comparison.ts';
+import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
 /**
  * `better`: some failed checks hold now, and none is worse. `alike`: the same checks fail in another way that is no worse.
  * `uncovered`: after a fix the case reaches further checks, which fail.
- * `undecided`: the case has no result now or ends before the checks, so the failure may still be there.
+ * `undecided`: one of the runs has not made the checks, or not under the same faults.
+ * `intermittent`: one of the reports shows that chance decides. `unconfirmed`: a loss is absent, but from too few runs of its cases.
  */
-export type DifferenceKind = 'new' | 'changed' | 'better' | 'alike' | 'uncovered' | 'gone' | 'undecided';
+export type DifferenceKind =
+  | 'new'
+  | 'changed'
+  | 'better'
+  | 'alike'
+  | 'uncovered'
+  | 'gone'
+  | 'undecided'
+  | 'intermittent'
+  | 'unconfirmed';
 
 /** How one case differs for one requirement. */
 export interface Difference {
@@ -41,14 +63,18 @@ export interface Difference {
   readonly progress?: CheckProgress;
   /** The names of checks that had held beside failed ones, and fail now. */
   readonly broken?: readonly string[];
+  /** Present if no check of the requirement failed: why the case ended before it. */
+  readonly cause?: string;
+  /** Why it is undecided, or how often it failed. */
+  readonly note?: string;
+  /** In one of the runs it loses acknowledged records. */
+  readonly isLoss?: true;
 }
 
 /** Everything that differs between two reports. */
-export interface Differences {
+export interface Differences extends Fixes {
   /** What makes the reports less comparable: another subject, or other cases. */
   readonly notes: readonly string[];
-  /** Requirements that were violated, and hold now in the cases that ran. */
-  readonly fixed: readonly string[];
   readonly failures: readonly Difference[];
   /** Of the failed checks of all cases that ran again. */
   readonly progress: CheckProgress;
@@ -61,6 +87,8 @@ export interface Differences {
 export interface LoneCase {
   readonly requirement: string;
   readonly case: string;
+  /** If the other run has tried it: why it has no result there. */
+  readonly cause?: string;
 }
 
 /** Compares the reports. */
@@ -70,73 +98,170 @@ export function differencesOf(before: Report, now: Report): Differences {
   const onlyIn = (some: typeof old, others: typeof old): LoneCase[] =>
     names
       .filter((name) => hasResult(some.get(name)) && !hasResult(others.get(name)))
-      .map((name) => ({ requirement: some.get(name)!.reqs[0]!, case: name }));
-  const violations = [...old].flatMap(([name, result]) =>
-    failuresOf(result)
-      .filter((failure) => !isOfVerdict(failure))
-      .map(({ requirement }) => ({ requirement, case: name })),
-  );
+      .map((name) => ({
+        requirement: some.get(name)!.reqs[0]!,
+        case: name,
+        ...(others.has(name) && { cause: causeOfVerdict(others.get(name)!) }),
+      }));
   const progress = totalProgress(
     [...old].flatMap(([name, result]) =>
       hasResult(recent.get(name)) ? progressOf(failedChecksOf(result), recent.get(name)!) : [],
     ),
   );
+  const fixes = fixesOf(violationsIn(before.cases), now.cases);
+  const ofRun = { progress, fixes, former: before.cases.flatMap(foundIn) };
   return {
-    fixed: fixedRequirements(violations, now.cases),
+    ...fixes,
     notes: notesOf(before, now, [old, recent]),
-    failures: names.flatMap((name) => compared(name, progress, old.get(name), recent.get(name))),
+    failures: names.flatMap((name) => compared(name, ofRun, old.get(name), recent.get(name))),
     progress,
     onlyOld: onlyIn(old, recent),
     onlyNew: onlyIn(recent, old),
   };
 }
 
-/** 0: nothing became worse. 1: a new failure or another cause. 2: cases of the old report have no result in the new one. */
+/** The failed checks of these results, for each case and requirement. */
+export const violationsIn = (results: readonly CaseResult[]): Violation[] =>
+  results.flatMap((result) =>
+    [...new Set(ofChecks(foundIn(result)).map(({ requirement }) => requirement))].map((requirement) => ({
+      case: caseName(result.caseId, result.axes),
+      seen: seenIn(result, requirement),
+      isLoss: losesRecords(requirement, result),
+      ...(dependsOnChance(result) && { passes: passesNeeded(requirement, result) }),
+    })),
+  );
+
+/** 0: nothing became worse. 1: a new failure or another cause. 2: a failure is undecided, or results of the old report are missing. */
 export function exitCodeOfDifferences({ failures, onlyOld }: Differences): 0 | 1 | 2 {
   if (failures.some(({ kind }) => kind === 'new' || kind === 'changed')) return 1;
-  return onlyOld.length > 0 ? 2 : 0;
+  return onlyOld.length > 0 || failures.some(({ kind }) => kind === 'undecided') ? 2 : 0;
 }
 
-const without: readonly Verdict[] = ['inapplicable', 'untestable'];
-
+/** A failed preparation, or a fault of ktck or of an adapter, is none. */
 const hasResult = (result: CaseResult | undefined): boolean =>
-  result !== undefined && !without.includes(result.verdict);
+  result !== undefined &&
+  (['pass', 'warn', 'fail'].includes(result.verdict) || isGone(result) || isSeenOnce(result));
 
 const byName = ({ cases }: Report): ReadonlyMap<string, CaseResult> =>
   new Map(cases.map((result) => [caseName(result.caseId, result.axes), result]));
 
-function compared(name: string, ofRun: CheckProgress, before?: CaseResult, now?: CaseResult): Difference[] {
-  const [old, recent] = [causesOf(before), causesOf(now)];
-  return requirementsOf(old, recent).flatMap((requirement): Difference[] => {
-    const [some, others] = [old.of(requirement), recent.of(requirement)];
+const foundIn = (result: CaseResult | undefined): FoundFailure[] =>
+  result && hasResult(result) ? failuresOf(result) : [];
+
+const ofChecks = (failures: readonly FoundFailure[]): FoundFailure[] =>
+  failures.filter(({ cause }) => cause === undefined);
+
+/** What is known about both runs as a whole. */
+interface OfRun {
+  readonly progress: CheckProgress;
+  readonly fixes: Fixes;
+  readonly former: readonly FoundFailure[];
+}
+
+type Change = Pick<Difference, 'kind' | 'progress' | 'broken' | 'note'>;
+
+function compared(name: string, ofRun: OfRun, before?: CaseResult, now?: CaseResult): Difference[] {
+  return pairsOf(before, now).flatMap(([some, others]): Difference[] => {
+    const { requirement, cause } = ofChecks([...some, ...others])[0] ?? others[0] ?? some[0]!;
     const [was, is] = [codesOf(some), codesOf(others)];
-    const texts = { ...(was === '' ? {} : { before: was }), ...(is === '' ? {} : { now: is }) };
-    const common = { requirement, case: name, ...texts };
-    if (before === undefined) return [{ kind: 'new', ...common }];
-    if (was === '')
-      return [{ kind: isUncovered(requirement, before, now!) ? 'uncovered' : 'new', ...common }];
-    if (now === undefined || !hasResult(now))
-      return areAlike(some, others) ? [] : [{ kind: 'undecided', ...common }];
-    const change = changeOf(
-      requirement,
-      { result: before, failures: some },
-      { result: now, failures: others },
-      ofRun,
-    );
-    return change ? [{ ...change, ...common }] : [];
+    const change =
+      was === ''
+        ? appearance(others[0]!, now!, before, ofRun)
+        : is === ''
+          ? disappearance(some[0]!, before!, now, ofRun)
+          : changeOf(
+              requirement,
+              { result: before!, failures: some },
+              { result: now!, failures: others },
+              ofRun,
+            );
+    if (change === undefined) return [];
+    const isLoss = [before, now].some((result) => result && losesRecords(requirement, result));
+    const facts = { ...(was && { before: was }), ...(is && { now: is }), ...(cause && { cause }) };
+    return [{ ...change, requirement, case: name, ...facts, ...(isLoss && { isLoss }) }];
   });
 }
 
-/** Whether a fix has let the case reach the failed checks of this requirement. Lost or wrong records are always new. */
-function isUncovered(requirement: string, before: CaseResult, now: CaseResult): boolean {
-  const failed = ofRequirement(failedChecksOf(now), requirement);
-  return (
-    now.verdict === 'fail' &&
-    progressOf(failedChecksOf(before), now).hold.length > 0 &&
-    stateOf(requirement, [before]) !== 'covered-pass' &&
-    holding(Object.keys(failed), before).length === 0 &&
-    !harmsRecordsAnew([], failed)
+type Pair = readonly [before: readonly FoundFailure[], now: readonly FoundFailure[]];
+
+/** The failures of each requirement, and the early ends. A crash stands for whichever requirement it is compared with. */
+function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): Pair[] {
+  const [old, recent] = [foundIn(before), foundIn(now)];
+  const endOf = (all: FoundFailure[]): FoundFailure[] => all.filter(({ cause }) => cause !== undefined);
+  const of = (id: string, all: FoundFailure[]): FoundFailure[] =>
+    ofChecks(all).filter(({ requirement }) => requirement === id);
+  const ids = [...new Set(ofChecks([...old, ...recent]).map(({ requirement }) => requirement))];
+  const pairs = ids.map((id): Pair => {
+    const [some, others] = [of(id, old), of(id, recent)];
+    return [
+      some.length === 0 && before && isGone(before) ? endOf(old) : some,
+      others.length === 0 && now && isGone(now) ? endOf(recent) : others,
+    ];
+  });
+  const ends: Pair = [endOf(old), endOf(recent)];
+  const isPaired = ends.flat().some((end) => pairs.flat(2).includes(end));
+  const isReplaced = ends[1].length === 0 && ends[0].some(({ requirement }) => ids.includes(requirement));
+  return ends.flat().length === 0 || isPaired || isReplaced ? pairs : [...pairs, ends];
+}
+
+const byChance = (...results: readonly CaseResult[]): Change => {
+  const frequency = results.map(frequencyText).find((text) => text !== undefined);
+  const otherwise = results.some(isRandomHistory) ? 'a random history' : 'no repetition confirmed it';
+  return { kind: 'intermittent', note: frequency ? `failed in ${frequency}` : otherwise };
+};
+
+/** A failure that only the later run has. */
+function appearance(
+  failure: FoundFailure,
+  now: CaseResult,
+  before: CaseResult | undefined,
+  ofRun: OfRun,
+): Change {
+  const { requirement, cause } = failure;
+  const undecided = (why: string): Change => ({
+    kind: 'undecided',
+    note: `fails now; in the earlier run ${why}`,
+  });
+  if (before === undefined) return undecided('the case did not run');
+  const isSerious = isGone(now) || harmsRecordsAnew([], failure.checks);
+  const isKnown = (each: FoundFailure): boolean =>
+    cause === undefined ? each.requirement === requirement : each.diagnosis === failure.diagnosis;
+  const mayBeOld = isRandomHistory(now) && (before.verdict !== 'pass' || ofRun.former.some(isKnown));
+  if (!isSerious && (isSeenOnce(now) || mayBeOld)) return byChance(now);
+  if (!isSerious && before.otherAttempts?.some((each) => failsCheckOf(requirement, each)))
+    return { kind: 'intermittent', note: 'failed in one attempt of the earlier run' };
+  // A fault that ends cases at random says nothing about this one.
+  if (!isSerious && cause !== undefined && ofRun.former.some(isKnown))
+    return { kind: 'undecided', note: cause };
+  const why = whyUndecided(seenIn(now, requirement, cause !== undefined), before);
+  const frequency = frequencyText(now);
+  if (why === undefined) return { kind: 'new', ...(frequency && { note: `intermittent, in ${frequency}` }) };
+  return hasFix(before, now) ? { kind: isSerious ? 'new' : 'uncovered' } : undecided(why);
+}
+
+/** Whether the case now gets past something at which it had failed. */
+const hasFix = (before: CaseResult, now: CaseResult): boolean =>
+  progressOf(failedChecksOf(before), now).hold.length > 0 ||
+  foundIn(before).some(
+    ({ requirement, cause }) => cause && whyUndecided(seenIn(before, requirement, true), now) === undefined,
   );
+
+/** A failure that only the earlier run has. */
+function disappearance(
+  { requirement, cause }: FoundFailure,
+  before: CaseResult,
+  now: CaseResult | undefined,
+  { fixes }: OfRun,
+): Change {
+  if (now === undefined) return { kind: 'undecided', note: 'the case did not run' };
+  if (!hasResult(now)) return { kind: 'undecided', note: causeOfVerdict(now) };
+  const why = whyUndecided(seenIn(before, requirement, cause !== undefined), now);
+  const isRepeated = why === undefined && passesIn(requirement, now) >= passesNeeded(requirement, before);
+  if (dependsOnChance(before) && !isRepeated) return byChance(before);
+  if (why !== undefined) return { kind: 'undecided', note: why };
+  const progress = progressOf(ofRequirement(failedChecksOf(before), requirement), now);
+  const kind = isRepeated || fixes.fixed.includes(requirement) ? 'gone' : 'unconfirmed';
+  return { kind, ...(progress.hold.length > 0 && { progress }) };
 }
 
 interface Side {
@@ -144,38 +269,37 @@ interface Side {
   readonly failures: readonly FoundFailure[];
 }
 
-/** What has become of a violated requirement in a case that ran again; `undefined` if nothing has changed. */
-function changeOf(
-  requirement: string,
-  before: Side,
-  now: Side,
-  ofRun: CheckProgress,
-): Pick<Difference, 'kind' | 'progress' | 'broken'> | undefined {
+/** What has become of a failure that both runs have; `undefined` if nothing has changed. */
+function changeOf(requirement: string, before: Side, now: Side, ofRun: OfRun): Change | undefined {
   const checksOf = ({ result }: Side): FailedChecks => ofRequirement(failedChecksOf(result), requirement);
   const [was, is] = [checksOf(before), checksOf(now)];
+  const isAlike = areAlike(before.failures, now.failures);
+  const [ending] = isGone(now.result) ? [] : now.failures.flatMap(({ cause }) => cause ?? []);
+  if (ending !== undefined) return isAlike ? undefined : { kind: 'undecided', note: ending };
+  if (String(before.result.leftOut) !== String(now.result.leftOut) && !isGone(now.result)) {
+    const isSame = isAlike && String(Object.keys(was).sort()) === String(Object.keys(is).sort());
+    return isSame ? undefined : { kind: 'undecided', note: 'the runs left out different parts of the case' };
+  }
   const progress = progressOf(was, now.result);
   const fixed = progress.hold.length > 0 && { progress };
-  const isUnreached = !fixed && now.result.ending !== undefined && before.result.ending === undefined;
-  if (now.failures.length === 0) return { kind: isUnreached ? 'undecided' : 'gone', ...fixed };
-  const broken = holding(Object.keys(is), before.result);
-  if (broken.length > 0) return { kind: 'new', ...fixed, broken };
   if (isRated(before.result) && (harmsRecordsAnew(Object.values(was), is) || hasWorsened(was, is)))
     return { kind: 'new', ...fixed };
+  if ([before.result, now.result].some(dependsOnChance) && !isGone(now.result))
+    return isAlike ? undefined : byChance(before.result, now.result);
+  const broken = holding(Object.keys(is), before.result);
+  if (broken.length > 0) return { kind: 'new', ...fixed, broken };
   // After a fix the case may reach further checks.
   if (fixed && now.result.verdict === 'fail') return { kind: 'better', ...fixed };
-  if (areAlike(before.failures, now.failures)) return undefined;
+  if (isAlike) return undefined;
   const isNoWorse = (failure: FoundFailure): boolean =>
     before.failures.some((each) => hasDiagnosis(each, failure)) ||
-    (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun));
+    (!now.result.isDrawn && isPartOfFix(was, failure.checks, ofRun.progress));
   if (isRated(before.result) && now.failures.every(isNoWorse)) return { kind: 'alike', ...fixed };
   const getsFurther =
     [before, now].every(({ result }) => result.verdict === 'fail') &&
     before.failures.every(({ isEnding }) => isEnding) &&
     !now.failures.some(({ isEnding }) => isEnding);
-  return {
-    kind: getsFurther || isUncovered(requirement, before.result, now.result) ? 'uncovered' : 'changed',
-    ...fixed,
-  };
+  return { kind: getsFurther ? 'uncovered' : 'changed', ...fixed };
 }
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */
@@ -188,35 +312,6 @@ const codesOf = (failures: readonly FoundFailure[]): string =>
     .map(({ diagnosis }) => diagnosis)
     .sort()
     .join(', ');
-
-/** How a case failed. A crash belongs to no requirement, so it stands for whichever it is compared with. */
-interface Causes {
-  readonly requirements: readonly string[];
-  readonly isEnding: boolean;
-  of(requirement: string): FoundFailure[];
-}
-
-const faults: readonly Verdict[] = ['harness-fault', 'kit-fault'];
-
-function causesOf(result: CaseResult | undefined): Causes {
-  if (result === undefined) return { requirements: [], isEnding: false, of: () => [] };
-  const { verdict, reqs } = result;
-  const failures = faults.includes(verdict)
-    ? [{ requirement: reqs[0]!, diagnosis: verdict, formerDiagnosis: verdict, isEnding: true, checks: {} }]
-    : failuresOf(result);
-  const isEnding = verdict !== 'fail' && failures.length > 0;
-  const of = (requirement: string): FoundFailure[] =>
-    failures.filter((failure) => isEnding || failure.requirement === requirement);
-  return { requirements: failures.map(({ requirement }) => requirement), isEnding, of };
-}
-
-function requirementsOf(before: Causes, now: Causes): string[] {
-  const [some, others] = [before.requirements, now.requirements];
-  if (before.isEnding && others.length > 0) return [...new Set(others)];
-  // The first one stands for the ending; further ones have wrong records.
-  if (now.isEnding && some.length > 0) return [...new Set([...some, ...others.slice(1)])];
-  return [...new Set([...some, ...others])];
-}
 
 function notesOf(
   { header: old }: Report,

@@ -1,11 +1,12 @@
 /**
  * A summary in Markdown, for the page of a GitHub workflow, a merge request or an issue.
  *
- * Shape   the table of clients, totals by mechanism, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
+ * Shape   with a baseline the compatibility statement; then the table of clients, totals by mechanism, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
  *         not work. GitHub refuses a summary of more than 1 MiB.
  */
 
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/judging/known-faults.ts';
+import { isKnownFailure } from '../../runner/judging/verdicts.ts';
 import type { Report } from '../../runner/result.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { claimedPart, unclaimedText } from '../claimed.ts';
@@ -14,11 +15,12 @@ import { linesOf, timesText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { leftOutText } from '../not-run.ts';
 import { byMechanism, countsOf, type Entry, entriesOf, type Outcome } from './entries.ts';
-import { oneLine, wellFormed } from './plain-text.ts';
+import { statementLines } from './markdown-statement.ts';
+import { code, tableRow as row } from './markdown-text.ts';
+import { oneLine } from './plain-text.ts';
 
 const shownFindings = 10;
 const shownFailures = 50;
-const longestText = 400;
 
 /** The report as one Markdown section. */
 export function renderMarkdown(report: Report): string {
@@ -26,14 +28,13 @@ export function renderMarkdown(report: Report): string {
   const claimed = claimedPart(report);
   const failures = entriesOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
-  const sound = `no checked MUST is violated${summary.knownFaults ? ', apart from known faults' : ''}`;
-  const verdict = summary.exitCode === 0 ? sound : `exit code ${summary.exitCode}`;
   return [
     `## kafka-tck: ${subject}`,
     '',
     ...[leftOutText(summary)].flatMap((text) => (text === undefined ? [] : [text, ''])),
-    `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdict}.`,
+    `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdictOf(report)}.`,
     '',
+    ...(header.baseline ? statementLines(report) : []),
     ...clientsOf(report),
     ...causesOf(report),
     '### By mechanism',
@@ -52,10 +53,18 @@ export function renderMarkdown(report: Report): string {
     .replace(/\n{2,}$/, '\n');
 }
 
+/** A run that does not fail the build may still violate requirements. */
+function verdictOf({ summary, cases }: Report): string {
+  if (summary.exitCode !== 0) return `exit code ${summary.exitCode}`;
+  const count = cases.filter((result) => isKnownFailure(result) && !result.knownFault).length;
+  if (count > 0)
+    return `${count} ${count === 1 ? 'case fails or is' : 'cases fail or are'} undecided as the baseline expects, and no failure is new`;
+  return `no checked MUST is violated${summary.knownFaults ? ', apart from known faults' : ''}`;
+}
+
 function clientsOf({ summary }: Report): string[] {
   if (summary.clients === undefined) return [];
   const { heads, rows, notes, next } = clientTable(summary.clients);
-  const row = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
   return [
     `### ${clientTableTitle}`,
     '',
@@ -121,27 +130,21 @@ function accountOf({ account = [] }: Finding): string[] {
 
 const columns: readonly Outcome[] = ['passed', 'failed', 'error', 'skipped'];
 
+/** Other formats count a known failure as skipped. */
 function tableOf(entries: readonly Entry[]): string[] {
-  const row = (name: string, mine: readonly Entry[]): string => {
-    const counts = countsOf(mine);
-    return `| ${name} | ${columns.map((outcome) => counts[outcome]).join(' | ')} |`;
+  const heads = [...columns, ...(entries.some(({ isKnown }) => isKnown) ? ['known failure'] : [])];
+  const rowOf = (name: string, mine: readonly Entry[]): string => {
+    const others = mine.filter(({ isKnown }) => !isKnown);
+    const counts = [...columns.map((outcome) => countsOf(others)[outcome]), mine.length - others.length];
+    return row([name, ...counts.slice(0, heads.length)]);
   };
   return [
-    `| mechanism | ${columns.join(' | ')} |`,
-    `|---|${columns.map(() => '---:|').join('')}`,
-    ...[...byMechanism(entries)].map(([slug, mine]) => row(slug, mine)),
-    row('**all**', entries),
+    row(['mechanism', ...heads]),
+    `|---|${heads.map(() => '---:|').join('')}`,
+    ...[...byMechanism(entries)].map(([slug, mine]) => rowOf(slug, mine)),
+    rowOf('**all**', entries),
   ];
 }
 
 const failureOf = ({ name, verdict, message }: Entry): string =>
   `- **${verdict}** ${code(name)}: ${code(message ?? '')}`;
-
-/** A code span that ends only where it should: its fence is longer than any run of backticks in the text. */
-export function code(text: string): string {
-  const plain = oneLine(text);
-  const short = plain.length > longestText ? `${wellFormed(plain.slice(0, longestText))}…` : plain;
-  const runs = short.match(/`+/g) ?? [];
-  const fence = '`'.repeat(Math.max(0, ...runs.map((run) => run.length)) + 1);
-  return short.trim() === '' ? '' : `${fence} ${short} ${fence}`;
-}

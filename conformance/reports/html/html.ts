@@ -15,11 +15,13 @@ import { overview } from './overview.ts';
 import { requirementList, requirementPages } from './requirement-pages.ts';
 import { runPage } from './run-page.ts';
 import { script } from './script.ts';
+import { statementPage } from './statement-page.ts';
 import { style } from './style.ts';
 import { timelineScript, timelineStyle } from './timeline-assets.ts';
 
 const routes = [
   ['/', 'Overview'],
+  ['/compatibility', 'Compatibility'],
   ['/requirements', 'Requirements'],
   ['/cases', 'Cases'],
   ['/run', 'Run'],
@@ -30,6 +32,7 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
   const { subject, tool } = report.header;
   const cases = caseViews(report);
   const pages: VNode[] = [
+    statementPage(report),
     requirementList(report),
     caseList(cases),
     runPage(report),

@@ -33,6 +33,7 @@ export function overview(report: Report): VNode {
   const claimed = claimedPart(report);
   return page('/', 'Overview', [
     h('p', { class: `headline ${tone}` }, text),
+    ...baseline(report),
     ...durability(report),
     ...notRun(report),
     h('p', { class: 'muted' }, [
@@ -49,6 +50,17 @@ export function overview(report: Report): VNode {
     h('p', { class: 'muted' }, unclaimedText(report, claimed) ?? ''),
     ...blindSpots(claimed),
   ]);
+}
+
+/** "What is wrong" has no known failures. */
+function baseline({ header }: Report): VNode[] {
+  const link = h('a', { href: '#/compatibility' }, 'compatibility statement');
+  const text = [
+    'The failures in the baseline do not count for the exit code. The ',
+    link,
+    ' lists them with their reasons.',
+  ];
+  return header.baseline ? [h('p', {}, text)] : [];
 }
 
 function durability(report: Report): VNode[] {

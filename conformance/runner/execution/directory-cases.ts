@@ -146,3 +146,6 @@ function judgementOf(
 
 const placeOf = ({ start, end }: Finding): string =>
   start === undefined ? '' : ` (bytes ${start} to ${end})`;
+
+/** These cases exist only for a directory that has their files. */
+export const isDirectoryCase = (id: string): boolean => /\/directory-[a-z]+-\d+$/.test(id);

@@ -58,6 +58,7 @@ export function caseResult({
     ...timing,
     checks: checks.map((check) => (check.diag === 'held' ? check : checkWithoutSecrets(check))),
     ...(held && { held }),
+    ...(judgement.endedEarly && { endedEarly: true }),
     vacuity: { need: definition.minEvidence ?? {}, got: counters },
     evidence,
     repro: { command: reproCommand(definition, axis, run), env: {} },

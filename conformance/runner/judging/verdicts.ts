@@ -48,6 +48,7 @@ export interface Judgement {
   readonly attribution: Attribution;
   readonly checks: readonly CheckResult[];
   readonly held?: CaseResult['held'];
+  readonly endedEarly?: true;
   readonly reason?: string;
   readonly claimedNotExercised?: boolean;
   readonly ending?: ResultEnding;
@@ -56,10 +57,12 @@ export interface Judgement {
 
 /** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
-  const judgement = verdictOf(definition, trace, claims);
-  if (judgement.verdict === 'pass') return judgement;
+  const decided = verdictOf(definition, trace, claims);
+  if (decided.verdict === 'pass' && !trace.leftOut?.length) return decided;
+  const hasEnded = decided.verdict === 'fail' && (trace.ending ?? trace.fault) !== undefined;
+  const judgement: Judgement = { ...decided, ...(hasEnded && { endedEarly: true }) };
   const held = heldNames(definition.isDrawn ? [] : trace.observations, trace.reached ?? []);
-  return Object.keys(held).length > 0 ? { ...judgement, held } : judgement;
+  return Object.keys(held).length > 0 || decided.verdict === 'pass' ? { ...judgement, held } : judgement;
 }
 
 function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {

@@ -169,6 +169,7 @@ export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
   const {
     baselineRow: _row,
+    explanations: _explanations,
     knownFault: _fault,
     claimedNotExercised: _claimed,
     ending: _ending,

@@ -9,12 +9,12 @@ import { withoutSecrets } from '../../conformance/driver/secrets.ts';
 
 /** More than a private key has. */
 const heldBack = 16 * 1024;
-const unflushed = new Set<OutputFile>();
+const unflushed = new Set<WholeOutput>();
 process.once('exit', () => {
   for (const file of unflushed) file.flush();
 });
 
-export class OutputFile {
+export class WholeOutput {
   /** Creates the file, which happens at the first write. */
   #create: (() => string | undefined) | undefined;
   #path: string | undefined;

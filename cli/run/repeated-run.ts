@@ -1,0 +1,72 @@
+/**
+ * The runs of `ktck verify`: one for all entries, and further ones for the cases that must pass several times.
+ *
+ * Shape   each run starts the subject anew. One report has them all, as attempts of their cases.
+ */
+import { join } from 'node:path';
+import { caseOf, nameOf, type Verification, verificationOf } from '../../conformance/reports/verification.ts';
+import { decideAcrossRuns } from '../../conformance/runner/judging/attempts.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import { outputFilesIn } from './node-outputs.ts';
+import { discardReport } from './report-folder.ts';
+import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
+import { type RunRequest, runSubject } from './run-subject.ts';
+import type { Entry } from './verified-entries.ts';
+
+/** No repetition begins after `untilMs`, which counts from the start of the process. */
+export async function verifyingRun(
+  request: RunRequest,
+  entries: readonly Entry[],
+  untilMs: number,
+): Promise<SubjectRun & { readonly verified: readonly Verification[] }> {
+  const common = { ...request, isPart: true, outputFile: outputFilesIn(reportPath(request)) };
+  const first = await runSubject(common);
+  const { clientsMs: _clientsMs, ...ofCases } = common;
+  const further: SubjectRun[] = [];
+  for (;;) {
+    const repetitions = further.flatMap(({ report }) => report?.cases ?? []);
+    const verified = entries.map((entry) =>
+      verificationOf(entry, first.report ?? { cases: [] }, repetitions),
+    );
+    const due = entries.filter((_, at) => verified[at]!.needsRepetition).map(({ sample }) => caseOf(sample!));
+    const last = further.at(-1) ?? first;
+    const hasStalled = !last.report?.footer.complete || due.some((name) => !hasCase(last, name));
+    if (due.length === 0 || hasStalled || performance.now() > untilMs)
+      return { ...joined(first, further), verified };
+    const select = [...new Set(due)];
+    request.progress.note(
+      `Run ${further.length + 2}, because a race can pass by chance: ${select.join(', ')}`,
+    );
+    const selection = { ...request.selection, select };
+    further.push(await runSubject({ ...ofCases, selection, out: join(first.folder, '.ktck-repeat') }));
+  }
+}
+
+const hasCase = ({ report }: SubjectRun, name: string): boolean =>
+  report?.cases.some((result) => nameOf(result) === name) ?? false;
+
+function joined(first: SubjectRun, further: readonly SubjectRun[]): SubjectRun {
+  const [last] = further.slice(-1);
+  if (first.report === undefined || last === undefined) return first;
+  const { header, cases, summary } = first.report;
+  const results = new Map<string, CaseResult>(cases.map((result) => [nameOf(result), result]));
+  for (const result of further.flatMap(({ report }) => report?.cases ?? [])) {
+    const earlier = results.get(nameOf(result));
+    results.set(nameOf(result), earlier ? decideAcrossRuns(earlier, result) : result);
+  }
+  const runs = [first, ...further];
+  const stoppedEarly = last.report?.footer.stoppedEarly;
+  const written = writeReport(
+    first.folder,
+    {
+      header,
+      results: [...results.values()],
+      leftovers: runs.flatMap((run) => run.summary.leftovers),
+      clients: summary.clients,
+      ...(stoppedEarly && { stoppedEarly }),
+    },
+    { frames: new Map(runs.flatMap(({ frames }) => [...frames])), strict: false },
+  );
+  discardReport(last.folder);
+  return written;
+}

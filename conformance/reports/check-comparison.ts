@@ -1,0 +1,176 @@
+/**
+ * Compares a failure of one run with the same case in another run. `verify`, `diff` and baselines all decide by it.
+ *
+ * Shape   pure functions. A failure is fixed if a later run has made its checks again, under the same faults, and they held.
+ *         It is new if the same is true of an earlier run.
+ */
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
+import { requirementIn } from '../runner/check-names.ts';
+import { attemptsOf, isGone, isIntermittent } from '../runner/judging/attempts.ts';
+import { consequenceOfCheck, isViolation, triggerOfCheck } from '../runner/judging/checks.ts';
+import { mechanismOf } from '../runner/mechanisms.ts';
+import type { Attempt, CaseResult, CheckResult } from '../runner/result.ts';
+import { attemptCounts } from './attempts-text.ts';
+import {
+  type FailedChecks,
+  failedChecksOf,
+  hasLeftOutChecks,
+  isEarlyEnd,
+  nameOfCheck,
+} from './baseline/named-checks.ts';
+
+/** What another run has to repeat of a failed case. Baselines store it. */
+export interface Conditions {
+  readonly leftOut?: readonly string[];
+  /** Of a failure after a fault: the faults after which its records were read back. */
+  readonly faults?: readonly string[];
+  /** How often it made each failed check, if more than once. */
+  readonly made?: Readonly<Record<string, number>>;
+  /** Of a case that ended before a check: how many checks had held until then. */
+  readonly endedAfter?: number;
+}
+
+/** The failed checks of one requirement in one case, or the early end of the case. */
+export interface SeenFailure extends Conditions {
+  readonly requirement: string;
+  /** No check failed: the case ended before it. */
+  readonly isEnding: boolean;
+  /** Those of the whole case. */
+  readonly failed: FailedChecks;
+}
+
+const hasFailed = (check: CheckResult): boolean =>
+  check.diag !== 'held' && check.verdict !== 'pass' && check.verdict !== 'inapplicable';
+
+const heldCount = ({ held = {} }: CaseResult): number => Object.values(held).reduce((a, b) => a + b, 0);
+
+function timesMade(result: CaseResult, name: string): number {
+  const failed = result.checks.filter((check) => isViolation(check) && nameOfCheck(result, check) === name);
+  return (result.held?.[name] ?? 0) + failed.length;
+}
+
+export function conditionsOf(result: CaseResult): Conditions {
+  const { leftOut, readBack, checks } = result;
+  const violations = checks.filter(isViolation);
+  const made = Object.keys(failedChecksOf(result, violations))
+    .map((name) => [name, timesMade(result, name)] as const)
+    .filter(([, times]) => times > 1);
+  const isAfterFault = violations.some((check) => triggerOfCheck(check) === 'node-loss');
+  const hasEnded = checks.some(isEarlyEnd) || !['pass', 'warn', 'fail'].includes(result.verdict);
+  return {
+    ...(leftOut && { leftOut }),
+    ...(isAfterFault && { faults: readBack?.faults ?? [] }),
+    ...(made.length > 0 && { made: Object.fromEntries(made) }),
+    ...(hasEnded && heldCount(result) > 0 && { endedAfter: heldCount(result) }),
+  };
+}
+
+export const seenIn = (result: CaseResult, requirement: string, isEnding = false): SeenFailure => ({
+  ...conditionsOf(result),
+  requirement,
+  isEnding,
+  failed: failedChecksOf(result, result.checks.filter(hasFailed)),
+});
+
+/** Whether a check of the requirement has failed, also one that was excused. */
+export const failsCheckOf = (requirement: string, { checks }: Pick<Attempt, 'checks'>): boolean =>
+  checks.some((check) => check.req === requirement && hasFailed(check) && !isEarlyEnd(check));
+
+/** Why the result does not show that the failure is absent; `undefined` if it does. */
+export function whyUndecided(seen: SeenFailure, result: CaseResult): string | undefined {
+  const recurs = !seen.isEnding && attemptsOf(result).some((each) => failsCheckOf(seen.requirement, each));
+  if (!recurs) return whyNotRepeated(seen, result);
+  return result.verdict === 'pass'
+    ? 'it failed in another attempt'
+    : (result.reason ?? 'a check of it failed');
+}
+
+/** Why the case has not made the checks of the failure under the same conditions; `undefined` if it has, whatever came of them. */
+export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | undefined {
+  const { reason = 'the check was not reached', leftOut = [], readBack } = result;
+  // A crash may come from the change that was meant as the fix.
+  if (isGone(result)) return reason;
+  const counts = seen.faults !== undefined || hasLeftOutChecks(result);
+  const parts = counts ? leftOut.filter((part) => !seen.leftOut?.includes(part)) : [];
+  // After a fix, a power loss may find nothing to remove.
+  const performed = [...(readBack?.faults ?? []), ...(readBack?.withoutEffect ?? [])];
+  const faults = (seen.faults ?? []).filter((fault) => !performed.includes(fault));
+  const why =
+    parts.length > 0
+      ? `it left out ${parts.join('; ')}`
+      : faults.length > 0
+        ? `its records were not read back after ${faults.join(' and ')}`
+        : reason;
+  if (needsFinalRead(seen)) return isChecked(seen, result) && faults.length === 0 ? undefined : why;
+  if (parts.length === 0 && hasRunThrough(seen, result)) return undefined;
+  return hasPassedIt(seen, result) && (parts.length === 0 || faults.length === 0) ? undefined : why;
+}
+
+const namesOf = ({ failed, requirement }: SeenFailure): string[] =>
+  Object.keys(failed).filter((name) => requirementIn(name) === requirement);
+
+const needsFinalRead = (seen: SeenFailure): boolean =>
+  !seen.isEnding &&
+  ofAcknowledgedData.some((id) => id === seen.requirement) &&
+  (seen.faults !== undefined || namesOf(seen).some((name) => seen.failed[name] === 'lost'));
+
+const isChecked = ({ requirement }: SeenFailure, { checks }: CaseResult): boolean =>
+  checks.some((check) => check.req === requirement && (check.verdict === 'pass' || isViolation(check)));
+
+/** A case may return after a failed check, unless it went on after the same one before. */
+function hasRunThrough(seen: SeenFailure, result: CaseResult): boolean {
+  const { verdict, ending, endedEarly, reqs, checks } = result;
+  if (ending || endedEarly || !['pass', 'warn', 'fail'].includes(verdict)) return false;
+  if (seen.isEnding) return true;
+  // A requirement that only the preparation checks is absent from a pass.
+  const isSkipped = checks.length > 0 && reqs.includes(seen.requirement) && !isChecked(seen, result);
+  const further = Object.keys(failedChecksOf(result)).filter((name) => !(name in seen.failed));
+  return !isSkipped && further.every((name) => requirementIn(name) === seen.requirement);
+}
+
+function hasPassedIt(seen: SeenFailure, result: CaseResult): boolean {
+  if (seen.isEnding) return heldCount(result) > (seen.endedAfter ?? 0);
+  const names = namesOf(seen);
+  return names.length > 0 && names.every((name) => timesMade(result, name) >= (seen.made?.[name] ?? 1));
+}
+
+/** The least number of passes after a failure that chance may hide. */
+export const fewestPasses = 3;
+const mostPasses = 10;
+/** How often an unchanged race may be called fixed. */
+const acceptedChance = 0.05;
+
+/** A situation asks the same questions again, but a random history may miss a fault that is still there. */
+export const isRandomHistory = ({ isDrawn, caseId }: CaseResult): boolean =>
+  isDrawn === true && mechanismOf(caseId) !== 'situations';
+
+/** The case went wrong beside others, and not alone. So no repetition of it alone decides anything. */
+export const needsOtherCases = (result: CaseResult): boolean =>
+  result.ending?.isRace === true || (isSeenOnce(result) && isIntermittent(result));
+
+/** It has failed, but no repetition has confirmed that. */
+export const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
+
+export const dependsOnChance = (result: CaseResult): boolean =>
+  isIntermittent(result) || isSeenOnce(result) || needsOtherCases(result) || isRandomHistory(result);
+
+export const losesRecords = (requirement: string, { checks }: CaseResult): boolean =>
+  checks.some(
+    (check) => check.req === requirement && check.verdict === 'fail' && consequenceOfCheck(check) === 'lost',
+  );
+
+/** How often the case must pass before its failure is fixed. A run does not repeat a loss, so any loss may be a race. */
+export function passesNeeded(requirement: string, failed: CaseResult): number {
+  if (!isIntermittent(failed))
+    return dependsOnChance(failed) || losesRecords(requirement, failed) ? fewestPasses : 1;
+  const { failures, attempts } = attemptCounts(failed);
+  const passes = Math.ceil(Math.log(acceptedChance) / Math.log(1 - failures / attempts));
+  return Math.min(Math.max(passes, fewestPasses), mostPasses);
+}
+
+/** Of a result in which the requirement holds: in how many attempts it does. */
+export function passesIn(requirement: string, { otherAttempts = [] }: CaseResult): number {
+  const holds = ({ verdict, checks }: Attempt): boolean =>
+    verdict === 'pass' || checks.some((check) => check.req === requirement && check.verdict === 'pass');
+  return 1 + otherAttempts.filter(holds).length;
+}

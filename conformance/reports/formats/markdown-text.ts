@@ -1,0 +1,21 @@
+/** Text of a subject or a user in Markdown, where it must stay text. */
+import { oneLine, wellFormed } from './plain-text.ts';
+
+const longestText = 400;
+
+/** A code span that ends only where it should: its fence is longer than any run of backticks in the text. */
+export function code(text: string, longest = longestText): string {
+  const plain = oneLine(text);
+  const short = plain.length > longest ? `${wellFormed(plain.slice(0, longest))}…` : plain;
+  const runs = short.match(/`+/g) ?? [];
+  const fence = '`'.repeat(Math.max(0, ...runs.map((run) => run.length)) + 1);
+  return short.trim() === '' ? '' : `${fence} ${short} ${fence}`;
+}
+
+/** For a sentence, which should not look like code. */
+export const escaped = (text: string): string =>
+  oneLine(text)
+    .replace(/[\\`*_[\]<>&|~#!$]/g, '\\$&')
+    .replace(/@/g, '@&#8203;');
+
+export const tableRow = (texts: readonly (string | number)[]): string => `| ${texts.join(' | ')} |`;

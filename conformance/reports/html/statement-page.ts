@@ -1,0 +1,66 @@
+/** The page with the compatibility statement. */
+import type { VNode } from 'preact';
+import type { Report } from '../../runner/result.ts';
+import {
+  clientHeads,
+  countsOf,
+  featureHeads,
+  type Item,
+  type Reasoned,
+  type Statement,
+  statementOf,
+  statementTitle,
+} from '../statement.ts';
+import { h } from './element.ts';
+import { command, page, requirementLink, row, table } from './parts.ts';
+
+const tones = ['good', 'calm', 'bad', 'bad', 'calm'] as const;
+const shownItems = 12;
+
+export function statementPage(report: Report): VNode {
+  const statement = statementOf(report);
+  const { summary, origin, features, clients, sections } = statement;
+  const ofClients = clients.map(({ client, columns }) => row([client, ...columns]));
+  const ofFeatures = features.map(({ title, items }) =>
+    row([
+      title,
+      ...countsOf(items).map((count, at) => h('span', { class: `number ${tones[at]}` }, count || '')),
+    ]),
+  );
+  return page('/compatibility', statementTitle, [
+    h('p', { class: 'notice' }, summary),
+    h('p', {}, origin),
+    command(statement.command),
+    ...(clients.length > 0 ? [h('h3', {}, 'By client'), table('By client', clientHeads, ofClients)] : []),
+    h('h3', {}, 'By feature'),
+    table('By feature', featureHeads, ofFeatures, 'counts'),
+    ...sections.flatMap(({ title, groups }) => [h('h3', {}, title), ...groups.map(groupView)]),
+    ...untested(features),
+  ]);
+}
+
+function groupView({ reason, issue, apis, items }: Reasoned): VNode {
+  const facts = [...apis, ...(issue ? [issue] : [])].join(', ');
+  return h('details', { open: items.length <= shownItems }, [
+    h('summary', {}, [h('b', {}, reason), facts && ` (${facts})`, items.length > 0 && `: ${items.length}`]),
+    h('ul', {}, items.map(itemView)),
+  ]);
+}
+
+const itemView = ({ id, feature, title, remark }: Item): VNode =>
+  h('li', {}, [
+    h('span', { class: 'muted' }, `${feature}: `),
+    id !== undefined && requirementLink(id),
+    ` ${title}`,
+    remark && h('b', {}, ` (${remark})`),
+  ]);
+
+function untested(features: Statement['features']): VNode[] {
+  const views = features
+    .map(({ title, items }) => ({ title, items: items.filter(({ standing }) => standing === 'not tested') }))
+    .filter(({ items }) => items.length > 0)
+    .map(({ title, items }) =>
+      h('details', {}, [h('summary', {}, `${title}: ${items.length}`), h('ul', {}, items.map(itemView))]),
+    );
+  return views.length === 0 ? [] : [h('h3', {}, 'Not tested'), ...views];
+}

@@ -1,0 +1,67 @@
+/**
+ * The failures of a report that a later one leaves open, and that `ktck verify` therefore still offers.
+ *
+ * Shape   pure functions. A failure is settled if it is fixed, or if the later report has an entry for it.
+ */
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
+import type { CaseResult, ClientCell, Report } from '../runner/result.ts';
+import {
+  failsCheckOf,
+  needsOtherCases,
+  passesIn,
+  passesNeeded,
+  seenIn,
+  whyUndecided,
+} from './check-comparison.ts';
+import { violationsIn } from './diff/differences.ts';
+import { type Failure, failuresOf } from './failures.ts';
+import { fixesOf } from './fixed-and-new.ts';
+import { isSameCell, nameOf } from './verification.ts';
+
+const entriesIn = (result: CaseResult): Failure[] => failuresOf(result, () => []);
+
+function isWhole({ header, summary, footer }: Report): boolean {
+  const { argv, select, skip } = header.invocation;
+  const isNarrow =
+    select.length + skip.length > 0 || argv.some((word) => /^--(req|level|shard)(=|$)/.test(word));
+  return argv[0] === 'run' && !isNarrow && footer.complete && !summary.notRun && !summary.leftOut;
+}
+
+/** The report with only its open failures; nothing if there is none. With `fixes` the entries of the later one replace none. */
+export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all' = 'all'): Report[] {
+  const isSettled = later ? settledBy(later, report, settling === 'all') : () => false;
+  const closing: readonly ClientCell['state'][] =
+    settling === 'all' ? ['works', 'breaks', 'not offered'] : ['works'];
+  const isPlayed = (cell: ClientCell): boolean =>
+    (later?.summary.clients ?? []).some((each) => isSameCell(cell, each) && closing.includes(each.state));
+  const cases = report.cases
+    .filter((each) => !isKnownFailure(each) && entriesIn(each).some((failure) => !isSettled(failure, each)))
+    .map((each) => ({ ...each, evidence: each.evidence.filter(({ account }) => account) }));
+  const clients = (report.summary.clients ?? []).filter((cell) => cell.state === 'breaks' && !isPlayed(cell));
+  const summary = { ...report.summary, requirements: [], clients };
+  return cases.length + clients.length > 0 ? [{ ...report, cases, summary }] : [];
+}
+
+function settledBy(
+  later: Report,
+  report: Report,
+  replaces: boolean,
+): (failure: Failure, before: CaseResult) => boolean {
+  const results = new Map(later.cases.map((result) => [nameOf(result), result]));
+  const { fixed } = fixesOf(violationsIn(report.cases), later.cases);
+  const ranAll = isWhole(later);
+  return ({ requirement = '', consequence }, before) => {
+    const now = results.get(nameOf(before));
+    // Without a consequence nothing was decided. A case that a whole run lacks no longer exists.
+    if (ranAll && (consequence === undefined || (now === undefined && !before.isDrawn))) return true;
+    if (now === undefined) return false;
+    const isEnding = !failsCheckOf(requirement, before);
+    const failsAgain = isEnding
+      ? entriesIn(now).some(({ endedBy }) => endedBy)
+      : failsCheckOf(requirement, now);
+    if (failsAgain) return replaces;
+    if (whyUndecided(seenIn(before, requirement, isEnding), now) !== undefined) return false;
+    if (needsOtherCases(before)) return ranAll;
+    return fixed.includes(requirement) || passesIn(requirement, now) >= passesNeeded(requirement, before);
+  };
+}

@@ -1,0 +1,237 @@
+/**
+ * The compatibility statement of a report, arranged for all formats: what conforms, what differs on purpose, the known bugs, other
+ * violations, and what was not tested, by feature and by client.
+ *
+ * Shape   pure functions. It counts the MUST and SHOULD requirements of the claimed profiles and release. The reasons come from the baseline.
+ */
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isEnforced } from '../runner/claims.ts';
+import { runCommand } from '../runner/command-line.ts';
+import { grouped } from '../runner/grouped.ts';
+import { isGone } from '../runner/judging/attempts.ts';
+import { caseName } from '../runner/judging/case-result.ts';
+import { isViolation } from '../runner/judging/checks.ts';
+import { faultTitle } from '../runner/judging/known-faults.ts';
+import { byRequirement } from '../runner/judging/summary.ts';
+import { withUnservedVersions } from '../runner/judging/unserved-versions.ts';
+import { isKnownFailure } from '../runner/judging/verdicts.ts';
+import { mechanismOfRequirement, mechanisms } from '../runner/mechanisms.ts';
+import type { CaseResult, CheckResult, ClientCell, Explanation, Report } from '../runner/result.ts';
+import { wholeRowOf } from './baseline/whole-rows.ts';
+import { losesRecords } from './check-comparison.ts';
+import { listed } from './finding-text.ts';
+
+export const standings = [
+  'conforms',
+  'differs on purpose',
+  'known bug',
+  'other violation',
+  'not tested',
+] as const;
+export type Standing = (typeof standings)[number];
+
+/** A requirement, or a crash. */
+export interface Item {
+  /** Absent for a crash. */
+  readonly id?: string;
+  readonly feature: string;
+  readonly title: string;
+  readonly standing: Standing;
+  readonly explanations: readonly Explanation[];
+  /** Such as `loses acknowledged records`. */
+  readonly remark?: string | undefined;
+}
+
+/** The items with one reason. */
+export interface Reasoned {
+  readonly reason: string;
+  readonly issue: string | undefined;
+  readonly apis: readonly string[];
+  readonly items: readonly Item[];
+}
+
+export interface Statement {
+  /** Whole sentences: the counts, and the scope. */
+  readonly summary: string;
+  readonly origin: string;
+  readonly command: string;
+  readonly features: readonly { readonly title: string; readonly items: readonly Item[] }[];
+  /** For each client, the features of each standing, and then those that the broker does not offer. */
+  readonly clients: readonly { readonly client: string; readonly columns: readonly string[] }[];
+  readonly sections: readonly { readonly title: string; readonly groups: readonly Reasoned[] }[];
+}
+
+export const statementTitle = 'Compatibility statement';
+export const featureHeads = [
+  'feature',
+  'conforms',
+  'differs on purpose',
+  'known bugs',
+  'other violations',
+  'not tested',
+];
+export const clientHeads = [
+  'client',
+  'works',
+  'differs on purpose',
+  'known bugs',
+  'other failures',
+  'not tested',
+  'not offered',
+];
+
+const sectionTitles = {
+  'differs on purpose': 'Different on purpose',
+  'known bug': 'Known bugs',
+  'other violation': 'Other violations',
+} as const;
+
+const featureOf = (id: string): string =>
+  mechanisms.find(({ slug }) => slug === mechanismOfRequirement(id))?.title ?? 'Other';
+
+const standingOf = (explanations: readonly (Explanation | undefined)[]): Standing => {
+  if (explanations.length === 0 || explanations.includes(undefined)) return 'other violation';
+  return explanations.every((each) => each?.onPurpose) ? 'differs on purpose' : 'known bug';
+};
+
+/** Reports of earlier releases have the row only as a text. */
+function explanationOf(result: CaseResult, id?: string): Explanation | undefined {
+  const { explanations = [], knownFault, baselineRow = '' } = result;
+  if (knownFault) return { reason: faultTitle(knownFault) };
+  const own = explanations.find(({ requirement }) => requirement === id);
+  return own ?? (isKnownFailure(result) ? (explanations[0] ?? { reason: baselineRow }) : undefined);
+}
+
+function requirementItems({ header, summary, cases }: Report): Item[] {
+  const wholeRows = header.baseline?.wholeRows ?? [];
+  const violating = byRequirement(withUnservedVersions(cases), ({ checks }) =>
+    checks.filter(isViolation).map(({ req }) => req),
+  );
+  return summary.requirements.flatMap(({ id, level, state }): Item[] => {
+    const requirement = requirements[id as RequirementId];
+    const isChecked = state.startsWith('covered');
+    if (level === 'MAY' || !requirement) return [];
+    if (!isChecked && (requirement.status || !isEnforced(requirement, header.subject.claims))) return [];
+    const item = { id, feature: featureOf(id), title: requirement.title, explanations: [] };
+    if (state === 'covered-pass') return [{ ...item, standing: 'conforms' }];
+    const whole = wholeRowOf(wholeRows, id);
+    if (!isChecked)
+      return whole?.onPurpose
+        ? [{ ...item, standing: 'differs on purpose', explanations: [whole], remark: 'not tested' }]
+        : [{ ...item, standing: 'not tested' }];
+    const all = violating(id).map((result) => (level === 'SHOULD' ? whole : explanationOf(result, id)));
+    const remark = violating(id).some((result) => losesRecords(id, result))
+      ? 'loses acknowledged records'
+      : undefined;
+    const explanations = all.filter((each) => each !== undefined);
+    return [
+      {
+        ...item,
+        standing: standingOf(all),
+        explanations,
+        remark: remark ?? (level === 'SHOULD' ? level : undefined),
+      },
+    ];
+  });
+}
+
+const crashItems = ({ cases }: Report): Item[] =>
+  cases.filter(isGone).map((result) => {
+    const explanation = explanationOf(result, result.reqs[0]);
+    const what = result.verdict === 'crash' ? 'crashes' : 'stops answering';
+    return {
+      feature: featureOf(result.reqs[0]!),
+      title: `The subject ${what} in ${caseName(result.caseId, result.axes)}`,
+      standing: standingOf([explanation]),
+      explanations: explanation ? [explanation] : [],
+    };
+  });
+
+function standingOfCell(
+  cell: ClientCell,
+  items: readonly Item[],
+  { header, cases }: Report,
+): Standing | 'not offered' {
+  const { state, requirement, diagnosis, exchange, lacks = [] } = cell;
+  if (state === 'works') return 'conforms';
+  if (state === 'not tested') return state;
+  const standing = items.find(({ id }) => id !== undefined && id === requirement)?.standing;
+  if (standing === 'differs on purpose' || standing === 'known bug') return standing;
+  const apis = lacks.length > 0 ? lacks.map((each) => each.split(' ')[0]) : [exchange?.api];
+  const ofApis = (header.baseline?.wholeRows ?? []).filter(
+    ({ api }) => api !== undefined && apis.includes(api),
+  );
+  if (ofApis.length > 0 && cell.consequence !== 'lost') return standingOf(ofApis);
+  if (state === 'not offered') return state;
+  const hasSameCause = (check: CheckResult): boolean =>
+    check.diag === diagnosis && check.exchange?.api === exchange?.api;
+  const alike = cases.filter(({ checks }) => checks.some(hasSameCause));
+  return standingOf(alike.map((result) => explanationOf(result)));
+}
+
+function groupsOf(items: readonly Item[], standing: Standing, rows: readonly Explanation[]): Reasoned[] {
+  const unlisted: Explanation = { reason: 'Not in the baseline' };
+  const pairs = items
+    .filter((item) => item.standing === standing)
+    .flatMap((item) =>
+      (standing === 'other violation' ? [unlisted] : item.explanations).map((row) => ({ row, item })),
+    );
+  // An API that is not offered may have no requirement of its own.
+  const ofApis = rows
+    .filter((row) => row.api && standingOf([row]) === standing)
+    .map((row) => ({ row, item: [] }));
+  return [...grouped([...ofApis, ...pairs], ({ row }) => `${row.reason} ${row.issue}`).values()].map(
+    (own) => ({
+      reason: own[0]!.row.reason,
+      issue: own[0]!.row.issue,
+      apis: [...new Set(own.flatMap(({ row }) => row.api ?? []))],
+      items: [...new Set(own.flatMap(({ item }) => item))],
+    }),
+  );
+}
+
+export const countsOf = (items: readonly Item[]): number[] =>
+  standings.map((standing) => items.filter((item) => item.standing === standing).length);
+
+function summaryOf({ header, footer }: Report, items: readonly Item[], crashes: number): string {
+  const { release, profiles } = header.subject.claims;
+  const [conforming, onPurpose, known, others, untested] = countsOf(items);
+  return [
+    `Of the ${items.length} MUST and SHOULD requirements of Kafka ${release} (${profiles.join(', ')}), the subject meets ${conforming}.`,
+    `Different on purpose: ${onPurpose}. Known bugs: ${known}. Other violations: ${others}. Not tested: ${untested}.`,
+    ...(crashes > 0
+      ? [`It crashes or stops answering in ${crashes} ${crashes === 1 ? 'case' : 'cases'}.`]
+      : []),
+    ...(footer.complete ? [] : ['The run was stopped early.']),
+  ].join(' ');
+}
+
+export function statementOf(report: Report): Statement {
+  const { tool, startedAt, invocation, baseline } = report.header;
+  const rows = baseline?.wholeRows ?? [];
+  const titles: readonly string[] = [...mechanisms.map(({ title }) => title), 'Other'];
+  const items = requirementItems(report).sort(
+    (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
+  );
+  const crashes = crashItems(report);
+  const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
+    ([client, cells]) => {
+      const byStanding = grouped(cells, (cell) => standingOfCell(cell, items, report));
+      const featuresOf = (standing: string): string =>
+        listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
+      return { client, columns: [...standings, 'not offered'].map(featuresOf) };
+    },
+  );
+  const sections = Object.entries(sectionTitles).map(([standing, title]) => ({
+    title,
+    groups: groupsOf([...crashes, ...items], standing as Standing, rows),
+  }));
+  return {
+    summary: summaryOf(report, items, crashes.length),
+    origin: `Tested on ${startedAt.slice(0, 10)} with kafka-tck ${tool.version}, by this command:`,
+    command: runCommand(invocation.argv),
+    features: [...grouped(items, ({ feature }) => feature)].map(([title, own]) => ({ title, items: own })),
+    clients,
+    sections: sections.filter(({ groups }) => groups.length > 0),
+  };
+}
