@@ -2,11 +2,12 @@
  * Runs the cases for libraries on the mechanisms of the reference broker, and again with wrong answers to one operation at a time: every
  * case must fail for one of them. The models must also find bugs that need a sequence.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { referenceLibrary } from '../../adapters/reference-library/reference-library.ts';
+import { testSubject } from '../../cli/test-subject.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { savedLibraryCase } from '../../conformance/library/cases/model-cases.ts';
 import type { LibraryCase } from '../../conformance/library/library-case.ts';
@@ -14,6 +15,7 @@ import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { libraryModels } from '../../conformance/properties/library/library-models.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { runLibrary } from '../../conformance/runner/scheduling/run-library.ts';
+import { endAll, start } from '../support/children.ts';
 import { logBugs, smallLog } from '../support/small-log.ts';
 
 const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-library-'));
@@ -21,6 +23,7 @@ afterAll(() => rmSync(workDirectory, { recursive: true, force: true }));
 const options = { seed: 1, allowRemote: [], workDirectory, progress: () => undefined };
 const reference = await referenceLibrary.open('builtin:library', options);
 afterAll(() => reference.stop());
+afterAll(endAll);
 
 /** The cases for which the reference has no code. */
 const ofClients = [
@@ -127,6 +130,27 @@ test.each(logBugs)('a log that %s fails within eight steps, which a correct log 
     expect(verdictsOf(await run(correct, replay))).toEqual(['pass']);
   }
 });
+
+test('fuzz saves the failure of a library, and vitest replays it', async () => {
+  const [adapter, out] = [join(workDirectory, 'adapter.mjs'), join(workDirectory, 'fuzz')];
+  const source = new URL('../support/small-log.ts', import.meta.url);
+  writeFileSync(adapter, `import { smallLog } from '${source}'; export default smallLog('${logBugs[0]}');`);
+  const { status, stderr } = await start(['fuzz', '--adapter', adapter, '--seed', '1', '--out', out]).ended;
+  expect(status, stderr).toBe(1);
+  const bodies = [];
+  const words = [
+    '--adapter',
+    adapter,
+    '--cases',
+    join(out, 'scenarios'),
+    '--select',
+    'own/*',
+    '--out',
+    `${out}-again`,
+  ];
+  await testSubject({ test: (_, body) => bodies.push(body) }, words);
+  expect(bodies[0]).toThrow(/after cut-tail/);
+}, 120_000);
 
 const offering = (operation: string): LibrarySubject => ({ ...reference, operations: new Set([operation]) });
 

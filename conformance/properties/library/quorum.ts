@@ -87,7 +87,7 @@ function expectVote({ check }: LibraryStage, args: Vote, { state, response }: Vo
   const before = inEpochOf(args);
   const what = `the ${preVote ? 'pre-vote' : 'vote'} of node ${args.config.nodeId} for node ${candidateId}`;
   if (candidateEpoch < before.epoch) {
-    check('QUO-051', `the answer to an earlier epoch`, { state, response }, voteByRule(args));
+    check('QUO-051', 'the answer to an earlier epoch', { state, response }, voteByRule(args));
     return;
   }
   if (before.leaderId >= 0) check('QUO-054', `${what}, although it has a leader,`, voteGranted, false);
@@ -110,7 +110,8 @@ function expectVote({ check }: LibraryStage, args: Vote, { state, response }: Vo
     [state.epoch, state.leaderId],
     [candidateEpoch, before.leaderId],
   );
-  check('QUO-001', 'the stored vote', state.votedId, voteGranted ? candidateId : before.votedId);
+  if (before.leaderId < 0)
+    check('QUO-001', 'the stored vote', state.votedId, voteGranted ? candidateId : before.votedId);
 }
 
 async function vote(

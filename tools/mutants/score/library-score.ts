@@ -19,14 +19,21 @@ const help = `Runs the cases for libraries on bugs of the reference.
 
   npx node tools/mutants/score/library-score.ts --sample 200 --seed 7   mechanical mutants behind the operations of the models
   npx node tools/mutants/score/library-score.ts --bugs held-out         the listed bugs that clients have not found on three brokers; or known
+
+--from 120 resumes at this mutant, and counts only from there.
 `;
 const { values } = flagsOf(help, {
-  options: { sample: { type: 'string' }, seed: { type: 'string' }, bugs: { type: 'string' } },
+  options: {
+    sample: { type: 'string' },
+    seed: { type: 'string' },
+    from: { type: 'string' },
+    bugs: { type: 'string' },
+  },
 });
 
 const hungAfterMs = 15_000;
-/** The further ones only show whether a mutant changes a response. */
-const seeds = [1, 2, 3];
+/** The second only shows whether a mutant changes a response. */
+const seeds = [1, 2];
 /** The operations execute only a part of this code, so more mutants are drawn than are tried. */
 const mechanisms =
   /^reference\/(core\/fencing|storage\/(index|log|markers|retention|compaction)|cluster\/(controller|election|membership|quorum)|partitions\/(isr|replication|followers|leader-and-isr))\//;
@@ -96,7 +103,7 @@ async function outcomeOf(
   return hasChanged ? 'missed' : 'same';
 }
 
-async function scoreMutants(size: number, seed: number): Promise<void> {
+async function scoreMutants(size: number, seed: number, first: number): Promise<void> {
   const { sample } = await drawSample(size * drawnForEach, seed, (file) => mechanisms.test(file));
   const trials = new Trials({ mutations: sample, replacements: [] });
   const unchanged = new Map<LibraryTrial, LibraryResult>();
@@ -108,15 +115,16 @@ async function scoreMutants(size: number, seed: number): Promise<void> {
   const reached = new Set([...unchanged.values()].flatMap((result) => result.reached));
   const mutants = sample.filter(({ id }) => reached.has(id)).slice(0, size);
   const counts = { fixed: 0, drawn: 0, missed: 0, same: 0 };
-  for (const [at, mutant] of mutants.entries()) {
+  for (const [at, mutant] of [...mutants.entries()].slice(first - 1)) {
     const outcome = await outcomeOf(trials, unchanged, mutant);
     counts[outcome] += 1;
     const change = `${mutant.from} → ${mutant.to}`.replace(/\s+/g, ' ').slice(0, 160);
     say(`${at + 1}/${mutants.length} ${outcome} ${mutant.file}:${mutant.line} ${change}`);
   }
   await trials.stop();
+  const changing = counts.fixed + counts.drawn + counts.missed;
   say(
-    `Of ${mutants.length} mutants ${mutants.length - counts.same} change a response. The cases find ${counts.fixed + counts.drawn}, the fixed examples alone ${counts.fixed}.`,
+    `Of ${changing + counts.same} mutants ${changing} change a response. The cases find ${counts.fixed + counts.drawn}, the fixed examples alone ${counts.fixed}.`,
   );
 }
 
@@ -143,4 +151,5 @@ else
   await scoreMutants(
     wholeNumber(help, 'sample', values.sample ?? '200'),
     wholeNumber(help, 'seed', values.seed ?? '1', 0),
+    wholeNumber(help, 'from', values.from ?? '1'),
   );

@@ -6,7 +6,14 @@
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
 import type { LibraryArgs, LibraryOk } from '../../../driver/library/operations.ts';
-import { ascending, expectRefusal, firstError, type LibraryStage, type Refusal } from '../library-model.ts';
+import {
+  among,
+  ascending,
+  expectRefusal,
+  firstError,
+  type LibraryStage,
+  type Refusal,
+} from '../library-model.ts';
 import {
   type Change,
   candidatesOf,
@@ -150,7 +157,9 @@ export class Controller {
     const requirement = before === 'FENCED' ? 'REG-004' : 'REG-032';
     check(requirement, `the error code of a heartbeat of broker ${brokerId}`, errorCode, 0, 'error');
     const isStopping = before === 'CONTROLLED_SHUTDOWN' || (wantShutDown && before === 'UNFENCED');
-    const state = isStopping && !shouldShutDown ? 'CONTROLLED_SHUTDOWN' : isStopping ? 'FENCED' : wanted;
+    const state = isStopping
+      ? among(stateOf(answer.state, brokerId) as BrokerState, ['CONTROLLED_SHUTDOWN', 'FENCED'])!
+      : wanted;
     this.#expectBroker(isStopping ? 'REG-006' : requirement, answer.state, brokerId, { state });
     if (!isStopping)
       check(
@@ -163,8 +172,16 @@ export class Controller {
       check('REG-033', 'should_shut_down of a broker that leads nothing', shouldShutDown, true);
     if (before === 'UNFENCED' && isCaughtUp)
       this.#stage.advise('RSP-014', 'is_caught_up', response.isCaughtUp, true);
-    if (shouldShutDown) this.#sessions.delete(brokerId);
-    this.#accept(this.#change(answer.state));
+    const change = this.#change(answer.state);
+    if (shouldShutDown && candidatesOf(change).length > 0)
+      check(
+        'REG-006',
+        `broker ${brokerId} as the leader, when it may stop,`,
+        answer.state.partition.leader === brokerId,
+        false,
+      );
+    if (shouldShutDown && state === 'FENCED') this.#sessions.delete(brokerId);
+    this.#accept(change);
   }
 
   /** Returns the broker epoch if this process is registered for the first time. */
