@@ -287,7 +287,8 @@ export class Leadership {
       removed.filter((id) => !this.#mayLeave(id)),
       [],
     );
-    if (event.event !== 'wait' || !this.#mayPropose) return;
+    // The first proposal during a wait stays open, and holds back the removal of others.
+    if (event.event !== 'wait' || !this.#mayPropose || proposedIsr) return;
     const overdue = isr.filter(
       (id) => this.#nowMs - (this.followers.get(id)?.possiblyMs ?? this.#nowMs) > 1.5 * lagMs,
     );
