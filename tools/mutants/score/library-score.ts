@@ -11,7 +11,6 @@ import { libraryModels } from '../../../conformance/properties/library/library-m
 import { temporaryDirectory } from '../../../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse, wholeNumber } from '../../flags.ts';
 import { changesOf, readBugs } from './bug-lists.ts';
-import type { Mutation } from './instrument.ts';
 import type { LibraryChanges, LibraryResult, LibraryTrial } from './library-worker.ts';
 import { drawSample } from './sample.ts';
 
@@ -20,7 +19,7 @@ const help = `Runs the cases for libraries on bugs of the reference.
   npx node tools/mutants/score/library-score.ts --sample 200 --seed 7   mechanical mutants behind the operations of the models
   npx node tools/mutants/score/library-score.ts --bugs held-out         the listed bugs that clients have not found on three brokers; or known
 
---from 120 resumes at this mutant, and counts only from there.
+With --bugs, --from 5 resumes at the fifth bug, and counts only from there.
 `;
 const { values } = flagsOf(help, {
   options: {
@@ -31,7 +30,7 @@ const { values } = flagsOf(help, {
   },
 });
 
-const hungAfterMs = 15_000;
+const hungAfterMs = { fixed: 4_000, drawn: 15_000 };
 /** The second only shows whether a mutant changes a response. */
 const seeds = [1, 2];
 /** The operations execute only a part of this code, so more mutants are drawn than are tried. */
@@ -69,9 +68,11 @@ class Trials {
       });
       await once(this.#worker, 'message');
     }
+    const limitMs =
+      hungAfterMs[trial.on && fixed.some(({ caseId }) => caseId === trial.caseId) ? 'fixed' : 'drawn'];
     this.#worker.postMessage(trial);
     try {
-      return (await once(this.#worker, 'message', { signal: AbortSignal.timeout(hungAfterMs) }))[0];
+      return (await once(this.#worker, 'message', { signal: AbortSignal.timeout(limitMs) }))[0];
     } catch {
       await this.#worker.terminate();
       this.#worker = undefined;
@@ -85,25 +86,31 @@ class Trials {
   }
 }
 
-type Outcome = 'fixed' | 'drawn' | 'missed' | 'same';
+/** A mutant that is missing here has changed no response. */
+type Outcomes = Map<string, 'fixed' | 'drawn' | 'missed'>;
 
-async function outcomeOf(
+/** Tries the mutants together, and each half again if a response has changed. */
+async function tryGroup(
   trials: Trials,
-  unchanged: ReadonlyMap<LibraryTrial, LibraryResult>,
-  { id }: Mutation,
-): Promise<Outcome> {
-  let hasChanged = false;
-  for (const [trial, { reached, responses }] of unchanged) {
-    if (hasChanged && trial.seed > 1) break;
-    if (!reached.includes(id)) continue;
-    const result = await trials.run({ ...trial, on: id });
-    if (result.failure && trial.seed === 1) return fixed.includes(trial) ? 'fixed' : 'drawn';
-    hasChanged ||= result.responses !== responses;
+  trial: LibraryTrial,
+  responses: string,
+  on: readonly string[],
+  outcomes: Outcomes,
+): Promise<void> {
+  if (on.length === 0) return;
+  const result = await trials.run({ ...trial, on });
+  if (result.responses === responses) return;
+  if (on.length === 1) {
+    const finder = fixed.includes(trial) ? 'fixed' : 'drawn';
+    outcomes.set(on[0]!, result.failure && trial.seed === 1 ? finder : 'missed');
+    return;
   }
-  return hasChanged ? 'missed' : 'same';
+  const half = Math.ceil(on.length / 2);
+  for (const part of [on.slice(0, half), on.slice(half)])
+    await tryGroup(trials, trial, responses, part, outcomes);
 }
 
-async function scoreMutants(size: number, seed: number, first: number): Promise<void> {
+async function scoreMutants(size: number, seed: number): Promise<void> {
   const { sample } = await drawSample(size * drawnForEach, seed, (file) => mechanisms.test(file));
   const trials = new Trials({ mutations: sample, replacements: [] });
   const unchanged = new Map<LibraryTrial, LibraryResult>();
@@ -114,22 +121,36 @@ async function scoreMutants(size: number, seed: number, first: number): Promise<
   }
   const reached = new Set([...unchanged.values()].flatMap((result) => result.reached));
   const mutants = sample.filter(({ id }) => reached.has(id)).slice(0, size);
-  const counts = { fixed: 0, drawn: 0, missed: 0, same: 0 };
-  for (const [at, mutant] of [...mutants.entries()].slice(first - 1)) {
-    const outcome = await outcomeOf(trials, unchanged, mutant);
-    counts[outcome] += 1;
-    const change = `${mutant.from} → ${mutant.to}`.replace(/\s+/g, ' ').slice(0, 160);
-    say(`${at + 1}/${mutants.length} ${outcome} ${mutant.file}:${mutant.line} ${change}`);
+  const outcomes: Outcomes = new Map();
+  const count = (outcome: string): number => [...outcomes.values()].filter((each) => each === outcome).length;
+  const summary = (): string =>
+    `Of ${mutants.length} mutants ${outcomes.size} change a response. The cases find ${count('fixed') + count('drawn')}, the fixed examples alone ${count('fixed')}.`;
+  for (const [trial, baseline] of unchanged) {
+    const isOpen = (id: string): boolean =>
+      !outcomes.has(id) || (trial.seed === 1 && outcomes.get(id) === 'missed');
+    const open = mutants.map(({ id }) => id).filter((id) => baseline.reached.includes(id) && isOpen(id));
+    // Those that are known to change a response would split every group.
+    for (const id of open.filter((each) => outcomes.has(each)))
+      await tryGroup(trials, trial, baseline.responses, [id], outcomes);
+    await tryGroup(
+      trials,
+      trial,
+      baseline.responses,
+      open.filter((each) => !outcomes.has(each)),
+      outcomes,
+    );
+    say(`After ${trial.caseId}, seed ${trial.seed}: ${summary()}`);
   }
   await trials.stop();
-  const changing = counts.fixed + counts.drawn + counts.missed;
-  say(
-    `Of ${changing + counts.same} mutants ${changing} change a response. The cases find ${counts.fixed + counts.drawn}, the fixed examples alone ${counts.fixed}.`,
-  );
+  for (const { file, line, from, to } of mutants.filter(({ id }) => outcomes.get(id) === 'missed'))
+    say(`not found: ${file}:${line} ${`${from} → ${to}`.replace(/\s+/g, ' ')}`);
+  say(summary());
 }
 
-async function scoreBugs(list: 'known' | 'held-out'): Promise<void> {
-  const bugs = readBugs(list).filter(({ foundBy }) => !foundBy?.equalNodes);
+async function scoreBugs(list: 'known' | 'held-out', from: number): Promise<void> {
+  const bugs = readBugs(list)
+    .filter(({ foundBy }) => !foundBy?.equalNodes)
+    .slice(from - 1);
   let found = 0;
   for (const bug of bugs) {
     const trials = new Trials({ mutations: [], replacements: changesOf(bug) });
@@ -145,11 +166,11 @@ async function scoreBugs(list: 'known' | 'held-out'): Promise<void> {
   say(`${found} of ${bugs.length} bugs that clients have not found on three brokers are found.`);
 }
 
-if (values.bugs === 'known' || values.bugs === 'held-out') await scoreBugs(values.bugs);
+if (values.bugs === 'known' || values.bugs === 'held-out')
+  await scoreBugs(values.bugs, wholeNumber(help, 'from', values.from ?? '1'));
 else if (values.bugs !== undefined) refuse(help, `--bugs takes known or held-out, not '${values.bugs}'.`);
 else
   await scoreMutants(
     wholeNumber(help, 'sample', values.sample ?? '200'),
     wholeNumber(help, 'seed', values.seed ?? '1', 0),
-    wholeNumber(help, 'from', values.from ?? '1'),
   );

@@ -22,8 +22,8 @@ export interface LibraryChanges {
 export interface LibraryTrial {
   readonly caseId: string;
   readonly seed: number;
-  /** Without a mutant, the result says which ones would have made a difference. */
-  readonly on?: string;
+  /** The mutants that are switched on. Without any, the result says which ones would have made a difference. */
+  readonly on?: readonly string[];
 }
 
 export interface LibraryResult {
@@ -68,7 +68,7 @@ const library = await referenceLibrary.open('builtin:library', {
 });
 
 parentPort!.on('message', async ({ caseId, seed, on }: LibraryTrial) => {
-  Object.assign(switches, { on: new Set(on && [on]), reached: new Set(), isRecording: on === undefined });
+  Object.assign(switches, { on: new Set(on), reached: new Set(), isRecording: on === undefined });
   const responses = createHash('sha256');
   const call: LibrarySubject['call'] = async (operation, args) => {
     const answer = await library.call(operation, args);
