@@ -322,7 +322,7 @@ export interface LeftOut {
   readonly cases: readonly string[];
   /** Cases that did not run with all values of their axes. */
   readonly partly: readonly string[];
-  /** The cases that had begun and did not end, with their axis values. Reports of earlier releases lack them. */
+  /** The cases that had begun and did not end. Reports of earlier releases lack them. */
   readonly unfinished?: readonly string[];
   /** Requirements that only these cases check. */
   readonly requirements: readonly string[];

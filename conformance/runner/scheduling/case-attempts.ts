@@ -95,7 +95,7 @@ export class CaseAttempts {
     const attempt = (this.#attempts.get(name) ?? 0) + (given.existingTopic ? 0 : 1);
     this.#attempts.set(name, attempt);
     listener.started(definition, axis);
-    record.begin(name);
+    record.noteBegun(definition.id, name);
     const beganMs = performance.now();
     const startedAt = record.elapsedMs;
     const { executed, recorder, data } = await this.#execute(host, planned, setting, attempt);

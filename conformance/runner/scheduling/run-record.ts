@@ -45,7 +45,8 @@ export class RunRecord {
   readonly #attempts = new Map<string, Map<number, AttemptFacts>>();
   /** Those of them that do not run again, and await the restart of a cluster. */
   readonly #complete = new Set<string>();
-  readonly #running = new Set<string>();
+  /** The ids of the cases under way, by name. */
+  readonly #running = new Map<string, string>();
   #isClosed = false;
 
   constructor(options: RunOptions) {
@@ -69,7 +70,7 @@ export class RunRecord {
 
   /** The cases that have begun and not ended. */
   get unfinished(): string[] {
-    return [...this.#running];
+    return [...new Set(this.#running.values())];
   }
 
   get elapsedMs(): number {
@@ -81,8 +82,8 @@ export class RunRecord {
     return this.#stoppedEarly === undefined;
   }
 
-  begin(name: string): void {
-    this.#running.add(name);
+  noteBegun(caseId: string, name: string): void {
+    this.#running.set(name, caseId);
   }
 
   noteEnded(name: string): void {
