@@ -187,6 +187,11 @@ export interface Client extends Waiter {
   ): Promise<FetchResult>;
   /** Fetches from `offset` until the high watermark; returns whole batches. */
   fetchAll(topic: string, partition: number, offset?: bigint): Promise<ParsedBatch[]>;
+  /**
+   * The end of the log for consumers. It asks ListOffsets and Fetch, and where they differ, the records decide. So one wrong field
+   * fails only the cases that are about it.
+   */
+  endOffset(topic: string, partition: number): Promise<bigint>;
   listOffset(
     topic: string,
     partition: number,

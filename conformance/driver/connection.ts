@@ -5,13 +5,18 @@
  * Units   timeouts are milliseconds before scaling.
  * Errors  `request` reports a missing response only if the broker answers on another connection and a second, equal wait has also passed.
  */
+
 import { type DecodedFrame, decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
 import { rowsOf } from './destinations.ts';
-import { CaseEnded, OperationFailed, unexpected } from './endings.ts';
+import { CaseEnded, type Ending, OperationFailed, unexpected } from './endings.ts';
 import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
+import { apiNameOf } from './ranges.ts';
+import type { Sent } from './refusals.ts';
+import { fittingHeaderText, unreadText } from './responses/framing.ts';
+import { responsesOf } from './responses/response-checks.ts';
 import type { Restrictions } from './restrictions.ts';
 import { keepSecret } from './secrets.ts';
 import { framed, goneEnding, probe, runningNodes, type Session } from './session.ts';
@@ -21,6 +26,9 @@ import { highestVersion, typedCall } from './typed-calls.ts';
 
 type Received = Operations['wire.receive']['ok'];
 type Frame = { kind: 'frame'; frame: Uint8Array } | { kind: 'closed' } | { kind: 'timeout' };
+type NotedFrame =
+  | Exclude<Frame, { kind: 'frame' }>
+  | { kind: 'frame'; frame: Uint8Array; noted: TranscriptFrame };
 interface Waiting {
   readonly correlationId: number;
   readonly api: string;
@@ -40,6 +48,13 @@ const noBytes = new Uint8Array(0);
 /** UNSUPPORTED_VERSION. ApiVersions returns it in a response of version 0, whatever version was requested (KIP-511). */
 const unsupportedVersion = 35;
 
+const answeredAcksZero: Ending = {
+  kind: 'unexpected',
+  diagnosis: 'wrong-correlation',
+  message: 'a Produce with acks=0 was answered',
+  requirement: 'PRD-001',
+};
+
 /** A connection over `wire.*` operations. */
 export class WireConnection implements Connection {
   readonly #session: Session;
@@ -50,12 +65,16 @@ export class WireConnection implements Connection {
   isClosed = false;
   /** May end the case instead of sending a request. */
   beforeSend: ((api: string, body: Tree) => void) | undefined;
+  /** The same, for all connections of a client. */
+  beforeEachSend: ((request: Sent) => void) | undefined;
   restrictions: Restrictions | undefined;
   readonly #opening: Opening;
   /** How long the broker wants no request after its last response. */
   #throttleMs = 0;
   #waiting: Waiting[] = [];
   #correlation = 0;
+  /** The correlation ids of Produce requests with acks=0. */
+  readonly #withoutAcks = new Set<number | undefined>();
   /** The last request is a Produce with acks=0. */
   #expectsNoResponse = false;
   readonly call = typedCall(this.request.bind(this), (api) => highestVersion(this.#session, api));
@@ -112,6 +131,7 @@ export class WireConnection implements Connection {
 
   async send(api: string, version: number, wanted: Tree, options: RequestOptions = {}): Promise<number> {
     this.beforeSend?.(api, wanted);
+    this.beforeEachSend?.({ api, version, body: wanted });
     const body = this.restrictions?.beforeSend(api, wanted) ?? wanted;
     if (this.#throttleMs > 0) await this.#awaitThrottle();
     const correlationId = options.correlationId ?? ++this.#correlation;
@@ -121,9 +141,11 @@ export class WireConnection implements Connection {
       ...(options.unknownTags ? { unknownTags: options.unknownTags } : {}),
     });
     const sent = this.#note('sent', 'frame', payload, { api, version });
+    responsesOf(this.#transcript)?.sent({ api, version, body, sent });
     // A Produce with acks=0 is never answered; waiting for it would shift every later answer by one.
     const isAnswered = !(api === 'Produce' && body.acks === 0);
     if (isAnswered) this.#waiting.push({ correlationId, api, version, body, sent });
+    else this.#withoutAcks.add(correlationId);
     await this.#write(framed(payload));
     this.#expectsNoResponse = !isAnswered;
     return correlationId;
@@ -133,27 +155,34 @@ export class WireConnection implements Connection {
     const waiting = this.#waiting[0];
     const frame = await this.#nextFrame(timeoutMs, waiting);
     if (frame.kind !== 'frame') return frame;
+    if (correlationIdOf(frame.frame) !== waiting?.correlationId && this.#isOfAcksZero(frame.frame))
+      throw new CaseEnded(answeredAcksZero);
     if (!waiting)
       return unexpected('unasked-answer', 'a frame arrived though no request was waiting for one');
     this.#waiting.shift();
-    return this.#decoded(waiting, frame.frame);
+    return this.#decoded(waiting, frame.noted);
   }
 
   async sendBytes(bytes: Uint8Array): Promise<void> {
     this.#note('sent', 'bytes', bytes);
+    responsesOf(this.#transcript)?.sentBytes();
     await this.#write(bytes);
   }
 
   async sendFrame(payload: Uint8Array): Promise<void> {
     this.#note('sent', 'frame', payload);
+    // Emulated clients encode ApiVersions themselves, which changes nothing.
+    if (payload[0] !== 0 || apiNameOf(payload[1] ?? -1) !== 'ApiVersions')
+      responsesOf(this.#transcript)?.sentBytes();
     await this.#write(framed(payload));
   }
 
   /** Also removes the oldest request from the waiting ones, since the frame is its response. */
   async receiveFrame(timeoutMs?: number): Promise<Frame> {
     const frame = await this.#nextFrame(timeoutMs, this.#waiting[0]);
-    if (frame.kind === 'frame') this.#waiting.shift();
-    return frame;
+    if (frame.kind !== 'frame') return frame;
+    this.#waiting.shift();
+    return { kind: 'frame', frame: frame.frame };
   }
 
   async close(): Promise<void> {
@@ -191,7 +220,11 @@ export class WireConnection implements Connection {
     await perform(this.#session.subject, 'wire.send', { connection: this.#handle, bytes: toBase64(bytes) });
   }
 
-  async #nextFrame(timeoutMs: number | undefined, waiting: Waiting | undefined): Promise<Frame> {
+  #isOfAcksZero(frame: Uint8Array): boolean {
+    return this.#withoutAcks.has(correlationIdOf(frame));
+  }
+
+  async #nextFrame(timeoutMs: number | undefined, waiting: Waiting | undefined): Promise<NotedFrame> {
     const awaitsClose = this.#expectsNoResponse && timeoutMs === undefined && waiting === undefined;
     const answer = await (awaitsClose ? this.#receiveClose() : this.#receiveNext(timeoutMs));
     if ('closed' in answer) {
@@ -204,8 +237,7 @@ export class WireConnection implements Connection {
       return { kind: 'timeout' };
     }
     const frame = fromBase64(answer.frame);
-    this.#note('received', 'frame', frame, waiting);
-    return { kind: 'frame', frame };
+    return { kind: 'frame', frame, noted: this.#note('received', 'frame', frame, waiting) };
   }
 
   async #receiveNext(timeoutMs?: number): Promise<Received> {
@@ -277,7 +309,8 @@ export class WireConnection implements Connection {
     return unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
   }
 
-  #decoded(waiting: Waiting, frame: Uint8Array): Reply {
+  #decoded(waiting: Waiting, received: TranscriptFrame): Reply {
+    const frame = received.bytes;
     const { api, version, correlationId } = waiting;
     const found = correlationIdOf(frame);
     if (found !== correlationId) {
@@ -292,6 +325,10 @@ export class WireConnection implements Connection {
         if (hmac instanceof Uint8Array) keepSecret(hmac);
     if (this.#isUsual) this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
     const trailingBytes = frame.byteLength - decoded.end;
+    // A single byte could also be a tagged-field count too many at the end, which most clients ignore.
+    if (trailingBytes > 1 && api !== 'ApiVersions' && fittingHeaderText(api, version, frame))
+      unreadable(waiting, frame, `it has ${unreadText(trailingBytes)}`);
+    responsesOf(this.#transcript)?.received(waiting, received, decoded.body, trailingBytes);
     return { kind: 'answer', header: decoded.header, body: decoded.body, frame, trailingBytes };
   }
 
@@ -299,11 +336,7 @@ export class WireConnection implements Connection {
     try {
       return decodeResponse(waiting.api, writtenVersion(waiting, frame), frame);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      return unexpected(
-        'undecodable',
-        `the answer to ${waiting.api} v${waiting.version} cannot be read: ${why}`,
-      );
+      return unreadable(waiting, frame, error instanceof Error ? error.message : String(error));
     }
   }
 
@@ -330,6 +363,11 @@ export class WireConnection implements Connection {
     if (request?.sent) journal?.exchanged(request.sent, frame);
     return frame;
   }
+}
+
+function unreadable({ api, version }: Waiting, frame: Uint8Array, why: string): never {
+  const header = fittingHeaderText(api, version, frame);
+  return unexpected('undecodable', `the answer to ${api} v${version} cannot be read: ${why}${header}`);
 }
 
 const correlationIdOf = (frame: Uint8Array): number | undefined =>

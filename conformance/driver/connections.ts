@@ -16,6 +16,7 @@ export class Connections {
   readonly #shared = new Map<number, Promise<WireConnection>>();
   readonly #opening: Opening;
   readonly restrictions: Restrictions;
+  beforeEachSend: WireConnection['beforeEachSend'];
 
   constructor(
     session: Session,
@@ -49,6 +50,7 @@ export class Connections {
       },
     );
     connection.restrictions = this.restrictions;
+    connection.beforeEachSend = this.beforeEachSend;
     this.#open.add(connection);
     return connection;
   }

@@ -3,8 +3,11 @@
  *
  * Shape   pure functions. A check without a difference, as in reports of earlier releases, has only the harm.
  */
+
 import type { Harm } from '../../spec/requirements/define.ts';
+import { requirements } from '../../spec/requirements/index.ts';
 import type { Difference } from './difference.ts';
+import type { Observation } from './expectations.ts';
 import { type Consequence, consequences } from './meaning.ts';
 
 const byHarm: Readonly<Record<Harm, Consequence>> = {
@@ -31,6 +34,12 @@ const table: Readonly<Record<Difference['kind'], (difference: Difference, harm: 
 
 export const consequenceOf = (difference: Difference | undefined, harm: Harm): Consequence =>
   difference === undefined ? byHarm[harm] : table[difference.kind](difference, harm);
+
+export const consequenceOfObservation = ({
+  consequence,
+  difference,
+  requirement,
+}: Observation): Consequence => consequence ?? consequenceOf(difference, requirements[requirement].harm);
 
 export const isHarmless = (consequence?: Consequence): boolean =>
   consequence !== undefined && consequences.indexOf(consequence) >= consequences.indexOf('timing');

@@ -6,7 +6,7 @@
  */
 
 import { errorName } from '../../spec/protocol/errors.ts';
-import { NONE, OFFSET_OUT_OF_RANGE } from '../../spec/protocol/generated/error-codes.ts';
+import { NONE } from '../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -35,20 +35,23 @@ import {
   readProduce,
 } from './data-requests.ts';
 import type { KeyType } from './destinations.ts';
-import { CaseEnded, unexpected } from './endings.ts';
+import { agreedEnd, readToEnd } from './end-of-log.ts';
+import { CaseEnded, untestable } from './endings.ts';
 import { isFailoverOverdue } from './leaders.ts';
 import { CaseListener } from './listener.ts';
 import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { Preconditions } from './preconditions.ts';
-import { type VersionRange, versionUpTo } from './ranges.ts';
+import { type VersionRange, versionUpTo, withoutTopicIds } from './ranges.ts';
+import type { Sent } from './refusals.ts';
+import { responsesOf } from './responses/response-checks.ts';
 import type { Restrictions } from './restrictions.ts';
 import { leaderErrors, startingCoordinatorErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
 import { goneEnding, probe, probeAll, runningNodes, type Session } from './session.ts';
 import { thresholds } from './thresholds.ts';
-import { topicIdOf } from './topics.ts';
-import type { Transcript } from './transcript.ts';
+import { hasZeroTopicId, topicIdOf } from './topics.ts';
+import type { RecentExchanges, Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
 import { CaseWaits, clockOf, endAfterTimeout, preparation, promised } from './waits.ts';
 
@@ -56,8 +59,6 @@ type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
 type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 
-/** `fetchAll` ends the case after this many consecutive empty responses below the high watermark. */
-const maxEmptyResponses = 10;
 const shortWaitMs = 100;
 
 export class KafkaClient implements Client {
@@ -88,6 +89,7 @@ export class KafkaClient implements Client {
       other && { account: other.account },
       other?.client.restrictions,
     );
+    this.#connections.beforeEachSend = (request) => this.#requireTopicIds(request);
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
     this.#topics = new CaseTopics(this, session, this.#connections, this.#router);
     this.waits = other?.client.waits ?? new CaseWaits(clockOf(session.subject, session.deadlines));
@@ -158,11 +160,12 @@ export class KafkaClient implements Client {
   }
 
   versions(api: string): VersionRange | undefined {
-    return this.#session.common(api);
+    const range = this.#session.common(api);
+    return this.preconditions.learnt.lacksTopicIds ? withoutTopicIds(api, range) : range;
   }
 
   version(api: string, atMost?: number): number {
-    return highestVersion(this.#session, api, atMost);
+    return highestVersion({ common: (name) => this.versions(name) }, api, atMost);
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
@@ -182,11 +185,16 @@ export class KafkaClient implements Client {
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<CreatedTopic> {
-    return await this.#topics.create(name, options);
+    if (name !== this.#session.existingTopic?.name) responsesOf(this.#transcript)?.creating(name);
+    return await this.#crossChecking(async () => await this.#topics.create(name, options));
   }
 
   async deleteTopic(name: string): Promise<void> {
     await this.#topics.delete(name);
+  }
+
+  recentExchanges(): RecentExchanges {
+    return this.#transcript.recent();
   }
 
   /** Whether `createTopic` has created the topic, and `deleteTopic` has not deleted it. */
@@ -251,32 +259,11 @@ export class KafkaClient implements Client {
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
-    const batches: ParsedBatch[] = [];
-    let next = offset;
-    for (let emptyResponses = 0; ; ) {
-      const result = await this.fetch(topic, partition, next, { maxWaitMs: 500 });
-      if (result.errorCode !== 0)
-        unexpected(
-          'fetch-error',
-          `Fetch at offset ${next} is answered with ${errorName(result.errorCode) ?? `error ${result.errorCode}`}`,
-          result.errorCode === OFFSET_OUT_OF_RANGE ? 'records' : undefined,
-        );
-      batches.push(...result.batches);
-      const last = result.batches.at(-1);
-      if (!last) {
-        if (next >= result.highWatermark) return batches;
-        // max_wait_ms can pass before a slow disk has answered; consumers fetch again too.
-        if (++emptyResponses === maxEmptyResponses)
-          unexpected('no-progress', `Fetch at ${next} is below the high watermark but empty`);
-        continue;
-      }
-      emptyResponses = 0;
-      const after = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
-      if (after <= next)
-        unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
-      next = after;
-      if (next >= result.highWatermark) return batches;
-    }
+    return await readToEnd(this, topic, partition, offset);
+  }
+
+  async endOffset(topic: string, partition: number): Promise<bigint> {
+    return await this.#crossChecking(async () => await agreedEnd(this, topic, partition));
   }
 
   async listOffset(
@@ -349,6 +336,19 @@ export class KafkaClient implements Client {
     for (const listener of this.#listeners.splice(0)) await listener.close();
     for (const client of this.#ofAccounts) await client.dispose();
     await this.#connections.closeAll();
+  }
+
+  async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
+    return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
+  }
+
+  /** No client sends the zero id. The case starts again, with the versions that name topics. */
+  #requireTopicIds({ api, version, body }: Sent): void {
+    if (!responsesOf(this.#transcript)?.lacksTopicIds || !hasZeroTopicId(api, version, body)) return;
+    const reason = `${api} v${version} needs a topic id, and Metadata returns the zero id`;
+    if (this.preconditions.learnt.lacksTopicIds) untestable('declined', reason);
+    this.preconditions.learn({ lacksTopicIds: true });
+    this.preconditions.startAgain(reason);
   }
 
   /** Versions from 13 on name topics by id. */

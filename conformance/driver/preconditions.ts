@@ -13,6 +13,8 @@ export interface Learnt {
   ignoresAssignments?: true;
   /** It accepts segments below 1 MiB and uses larger ones. */
   hasLargeSegments?: true;
+  /** It advertises versions with topic ids, and Metadata returns the zero id. */
+  lacksTopicIds?: true;
   /** It admits a new member of a group without MEMBER_ID_REQUIRED. */
   admitsAtOnce?: true;
   /** Only runner/execution/version-probe.ts reads them. */

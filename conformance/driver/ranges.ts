@@ -54,6 +54,13 @@ const lastWithoutIds: Readonly<Record<string, number>> = {
   Produce: 12,
 };
 
+export const needsTopicIds = (api: string, version: number): boolean =>
+  version > (lastWithoutIds[api] ?? version);
+
+/** The part of the range that names topics, if there is one. */
+export const withoutTopicIds = (api: string, range: VersionRange | undefined): VersionRange | undefined =>
+  (range && commonRange(range, { min: 0, max: lastWithoutIds[api] ?? range.max })) ?? range;
+
 /** By API, the advertised versions that get no readable response. */
 export type UnservedVersions = Readonly<Record<string, readonly number[]>>;
 
@@ -88,8 +95,7 @@ export function usableRange(
   const highest = (name: string): number | undefined =>
     servedPart(name, specified(name), unserved[name])?.max;
   const range = specified(api);
-  const max = lastWithoutIds[api];
   const lacksIds =
-    max !== undefined && (highest('Metadata') ?? 10) < 10 && (highest('CreateTopics') ?? 0) < 7;
-  return servedPart(api, (lacksIds && commonRange(range, { min: 0, max })) || range, unserved[api]);
+    api in lastWithoutIds && (highest('Metadata') ?? 10) < 10 && (highest('CreateTopics') ?? 0) < 7;
+  return servedPart(api, lacksIds ? withoutTopicIds(api, range) : range, unserved[api]);
 }

@@ -13,10 +13,11 @@ import { harmless } from '../wire/harmless.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
+import { rowsOf } from './destinations.ts';
 import { CaseEnded, hasCause, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
 import { perform } from './perform.ts';
-import { versionUpTo } from './ranges.ts';
+import { needsTopicIds, versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
 import { thresholds } from './thresholds.ts';
 import { isDefault, settingsToTry } from './topic-settings.ts';
@@ -164,7 +165,11 @@ async function createByRequest(
     const code = result?.errorCode;
     if (result?.errorCode === 0) {
       const { topicId, configs: described } = result;
-      return { ...(topicId && { topicId }), described: described ?? [], isAssigned: placed };
+      return {
+        ...(topicId && topicId !== zeroTopicId && { topicId }),
+        described: described ?? [],
+        isAssigned: placed,
+      };
     }
     if ((code === notController || code === topicAlreadyExists) && attempt < 50) {
       await perform(session.subject, 'time.advance', { ms: 100 });
@@ -276,3 +281,10 @@ export async function topicIdOf(session: Session, connection: Requester, name: s
   const id = body.topics[0]?.topicId;
   return typeof id === 'string' ? id : zeroTopicId;
 }
+
+/** Whether the request names a topic by the zero id. */
+export const hasZeroTopicId = (api: string, version: number, body: Tree): boolean =>
+  needsTopicIds(api, version) &&
+  [body, ...rowsOf(body.groups)]
+    .flatMap(({ topics, topicData }) => rowsOf(topics ?? topicData))
+    .some(({ topicId }) => topicId === zeroTopicId);

@@ -28,7 +28,11 @@ const compatibleFrom: Readonly<Record<string, number>> = {
 };
 
 /** The highest common version, at most `atMost`, or else a later one that is compatible. Ends the case as inapplicable if there is none. */
-export function highestVersion(session: Session, api: string, atMost = Number.MAX_SAFE_INTEGER): number {
+export function highestVersion(
+  session: Pick<Session, 'common'>,
+  api: string,
+  atMost = Number.MAX_SAFE_INTEGER,
+): number {
   const range = session.common(api);
   if (range && range.min <= atMost) return Math.min(range.max, atMost);
   if (range && atMost >= (compatibleFrom[api] ?? Number.POSITIVE_INFINITY)) return range.min;

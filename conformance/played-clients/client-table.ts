@@ -11,13 +11,15 @@
 import { once } from 'node:events';
 import { splitClause } from '../../spec/requirements/clauses.ts';
 import { digest } from '../driver/chance.ts';
-import { isAboutData } from '../driver/consequences.ts';
+import { isAboutData, isHarmless } from '../driver/consequences.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
+import type { Observation } from '../driver/expectations.ts';
 import { KafkaClient } from '../driver/kafka-client.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { prefixOf, type Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
+import { CheckedTranscript } from '../driver/responses/response-checks.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
 import { absence, type Session } from '../driver/session.ts';
 import { Transcript } from '../driver/transcript.ts';
@@ -26,7 +28,8 @@ import { CaseSubject } from '../runner/execution/case-subject.ts';
 import { ClusterHost } from '../runner/execution/cluster-host.ts';
 import type { VersionProbe } from '../runner/execution/version-probe.ts';
 import { checkedField } from '../runner/judging/checked-field.ts';
-import { exchangeOf } from '../runner/judging/exchanges.ts';
+import { exchangeOf, sourceOf } from '../runner/judging/exchanges.ts';
+import { causeOfFailure } from '../runner/judging/first-cause.ts';
 import { type ClientCell, type ClientFeature, clientFeatures } from '../runner/result.ts';
 import { type PlayedClient, playedClients } from './clients.ts';
 import { features, play, type TopicChange } from './features.ts';
@@ -183,7 +186,7 @@ class Table {
     if (playsCell?.({ client: facts.name, feature }) === false) return notTested('it was not selected');
     const { advertised } = this.#host.session;
     const topic = `${this.#prefix}${feature}-${++this.#plays}`;
-    const transcript = new Transcript();
+    const transcript = new CheckedTranscript(this.#host.session.nodes);
     const time = this.#time;
     const change: TopicChange = async (step) => {
       this.#inTopicChange.add(place);
@@ -235,23 +238,39 @@ class Table {
   }
 }
 
-function outcomeOf(error: unknown, isOffered: boolean, transcript: Transcript): Outcome {
+function outcomeOf(error: unknown, isOffered: boolean, transcript: CheckedTranscript): Outcome {
   const isUnusable = error instanceof CaseEnded && error.ending.kind === 'unexpected';
   const broken = isUnusable ? unserved(error.ending.diagnosis, error.message) : error;
   if (!(broken instanceof Broken)) {
     const isExpected = [CaseEnded, OperationFailed, AdapterFault].some((kind) => error instanceof kind);
     return notTested(isExpected ? (error as Error).message : `the answers cannot be used: ${error}`);
   }
-  const { field, ...facts } = broken.facts;
+  const { field, after = transcript.recent(), ...facts } = broken.facts;
+  const [frames = []] = facts.lacks ? [] : after;
+  const wrong = isOffered && causeOfFailure(transcript.responses.found, facts.consequence, frames);
+  if (wrong) return brokenBy(wrong, broken);
   const { requirement, clause } =
     broken.requirement && isOffered ? splitClause<string>(broken.requirement) : {};
-  const [frames = []] = facts.lacks ? [] : transcript.recent();
   const exchange = exchangeOf(frames, field === undefined ? undefined : checkedField({ field }, frames));
   return {
     state: isOffered ? 'breaks' : 'not offered',
     cause: withoutSecrets(broken.message),
     ...facts,
     ...(requirement && { requirement }),
+    ...(clause && { clause }),
+    ...(exchange && { exchange }),
+  };
+}
+
+/** The cell shows the first wrong response, and then what the client has made of it. */
+function brokenBy(wrong: Observation, { message }: Broken): Outcome {
+  const { requirement, clause, at, actual, expected, consequence } = wrong;
+  const { exchange } = sourceOf(wrong);
+  return {
+    state: 'breaks',
+    cause: withoutSecrets(`${at} is ${actual}, expected ${expected}; ${message}`),
+    requirement,
+    consequence: consequence === undefined || isHarmless(consequence) ? 'stall' : consequence,
     ...(clause && { clause }),
     ...(exchange && { exchange }),
   };

@@ -23,6 +23,8 @@ export class Consumer {
   /** One letter for each record that the application has got. */
   values = '';
   position = 0n;
+  /** As the last Fetch has it: the high watermark, or with read_committed the last stable offset. */
+  #end: { readonly field: string; readonly offset: bigint } | undefined;
   /** Of the last batch. */
   leaderEpoch = -1;
   readonly #player: Player;
@@ -84,6 +86,9 @@ export class Consumer {
     if (rowsOf(rowsOf(response.responses)[0]?.partitions).length === 0) return;
     requireEntry(player, 'Fetch', response.responses, this.#topic);
     const { batches, partition } = readFetch(response);
+    const field =
+      this.#isolationLevel === 1 && 'lastStableOffset' in partition ? 'lastStableOffset' : 'highWatermark';
+    this.#end = { field, offset: partition[field] as bigint };
     if (partition.records === null && player.failsOn('null records'))
       throw new Broken('Fetch without an error has null records, not empty ones', 'FET-042', {
         field: 'records',
@@ -99,6 +104,13 @@ export class Consumer {
       );
     const isVisible = isCommitted(this.#isolationLevel === 1 ? rowsOf(partition.abortedTransactions) : []);
     for (const batch of batches) this.#take(batch, isVisible(batch));
+  }
+
+  /** After a Fetch at the end of the log. `kcat -e` exits when this end is its position. */
+  requireEnd(): void {
+    const { field, offset = this.position } = this.#end ?? {};
+    if (offset < 0n && this.#player.failsOn('no end in an empty Fetch response'))
+      throw new Broken('the client never reaches the end of the partition', 'FET-009.1', { field: field! });
   }
 
   #epochIn(api: 'Fetch' | 'ListOffsets'): number {

@@ -170,14 +170,24 @@ async function produce(player: Player, name: string, isIdempotent: boolean, retr
       : {};
     const offset = await write(player, topic, batch, how);
     if (offset === BigInt(at)) continue;
-    if (retries && offset === BigInt(2 * at))
-      throw new Broken('a batch that an idempotent producer sends again is stored twice', 'IDM-001', {
-        consequence: 'records',
-      });
+    if (retries && offset === BigInt(2 * at)) throw await afterRetry(player, name, offset, at);
     throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007.1', {
       consequence: 'offset',
     });
   }
+}
+
+/** The retry has taken offsets. Only the log shows whether it was stored. */
+async function afterRetry({ client }: Player, topic: string, offset: bigint, at: number): Promise<Broken> {
+  const after = client.recentExchanges();
+  const stored = await client.fetchAll(topic, 0).catch(() => []);
+  if (stored.flatMap(({ records }) => records).length > values.length)
+    return new Broken('a batch that an idempotent producer sends again is stored twice', 'IDM-001', {
+      consequence: 'records',
+      after,
+    });
+  const gap = `the retry of a batch leaves a gap: the next batch gets offset ${offset} instead of ${at}`;
+  return new Broken(gap, 'PRD-007.1', { consequence: 'offset', after });
 }
 
 /** Reads until the consumer has these values, and asks once more at the end of the log. */
@@ -194,6 +204,7 @@ async function readUpTo(consumer: Consumer, wanted: string): Promise<void> {
       'FET-015',
       facts,
     );
+  consumer.requireEnd();
 }
 
 async function readAll(player: Player, topic: Topic): Promise<Consumer> {

@@ -30,7 +30,7 @@ import { type SentValues, sentValues } from './sent-values.ts';
 import { type Flaw, failingOn } from './strictness.ts';
 
 /** What a step knows about its failure, besides the rule. */
-interface Facts extends Pick<Meaning, 'consequence' | 'field'> {
+interface Facts extends Pick<Meaning, 'consequence' | 'field' | 'after'> {
   readonly diagnosis?: Cause;
   /** APIs or versions that the broker would have to advertise. */
   readonly lacks?: readonly string[];

@@ -51,6 +51,13 @@ function encoded(player: Player, records: readonly RecordSpec[], how: Writing): 
   });
 }
 
+function asRetry(error: unknown): never {
+  if (!(error instanceof Broken) || error.facts.diagnosis !== 'refused') throw error;
+  throw new Broken(`${error.message} for the retry of a batch that it has stored`, 'IDM-001', {
+    consequence: 'error',
+  });
+}
+
 /** Writes one batch, and returns its base offset. */
 export async function write(player: Player, topic: Topic, values: string, how: Writing): Promise<bigint> {
   const { producer, transactionalId = null, atMost = Number.POSITIVE_INFINITY } = how;
@@ -72,7 +79,9 @@ export async function write(player: Player, topic: Topic, values: string, how: W
     const response = await player.ask('Produce', body, { atMost: limit });
     requireEntry(player, 'Produce', response.responses, topic);
     if (how.isRepeated)
-      await player.ask('Produce', body, { atMost: limit, handles: ['DUPLICATE_SEQUENCE_NUMBER'] });
+      await player
+        .ask('Produce', body, { atMost: limit, handles: ['DUPLICATE_SEQUENCE_NUMBER'] })
+        .catch(asRetry);
     return readProduce(response).baseOffset;
   } catch (error) {
     const undetected = player.undetected('format 2');

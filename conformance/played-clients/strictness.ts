@@ -11,6 +11,7 @@ export const failingOn = {
   'a tag of another version': ['java', 'librdkafka'],
   'a wrong checksum': ['java', 'franz-go', 'sarama', 'kafka-python', 'aiokafka'],
   'null records': ['kafka-python'],
+  'no end in an empty Fetch response': ['kcat'],
   'null configs': ['java'],
   'a marker without a value': ['sarama'],
   'a marker that is not transactional': ['franz-go'],

@@ -7,10 +7,12 @@
 
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { VersionRange } from '../driver/ranges.ts';
+import { type VersionRange, withoutTopicIds } from '../driver/ranges.ts';
+import { noTopicId } from '../driver/responses/cluster-view.ts';
 import { isPlayed, negotiated, playedClients } from '../played-clients/clients.ts';
 import { features } from '../played-clients/features.ts';
 import { isCutShort, triggerOfCheck } from '../runner/judging/checks.ts';
+import { wrongResponse } from '../runner/judging/first-cause.ts';
 import { servedVersions } from '../runner/judging/unserved-versions.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
@@ -55,9 +57,12 @@ export function sendersIn(
   const versionsRun = new Map<string, Set<unknown>>();
   for (const { caseId, axes } of results)
     versionsRun.set(caseId, (versionsRun.get(caseId) ?? new Set()).add(axes?.version));
+  const lacksTopicIds = results.some(({ checks }) => checks.some(({ key }) => key === noTopicId));
+  // Without topic ids, clients fall back to the versions that name topics.
   const offered = (api: string): VersionRange | undefined => {
     const [, min, max] = /^(\d+)-(\d+)$/.exec(apiVersions ? (apiVersions[api] ?? '') : '0-999') ?? [];
-    return min === undefined ? undefined : { min: Number(min), max: Number(max) };
+    const range = min === undefined ? undefined : { min: Number(min), max: Number(max) };
+    return lacksTopicIds ? withoutTopicIds(api, range) : range;
   };
   const sending = (apis: readonly string[], version?: number): string[] =>
     everyClient.filter((name) =>
@@ -74,6 +79,7 @@ export function sendersIn(
     const { api, version } = (check.diag === 'wrong-correlation' ? undefined : check.exchange) ?? {};
     const ofMechanism = requestsOf[mechanismOfRequirement(check.req)];
     if (api === undefined) return sending(ofMechanism ?? []);
+    if (check.diag === wrongResponse) return sending([api]);
     // Only a case that has tried several versions shows that the others work.
     const hasTriedOthers = result.axes?.version === version && versionsRun.get(result.caseId)!.size > 1;
     const isOfVersion = check.req === servedVersions || mechanismOfRequirement(check.req) === 'protocol';

@@ -5,6 +5,7 @@
  *         same `key` have one cause. Labels and reasons are only shown: nothing here reads them.
  */
 
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isAboutData, isHarmless } from '../driver/consequences.ts';
@@ -13,6 +14,7 @@ import { playedClients } from '../played-clients/clients.ts';
 import { grouped } from '../runner/grouped.ts';
 import { isGone } from '../runner/judging/attempts.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../runner/judging/checks.ts';
+import { wrongResponse } from '../runner/judging/first-cause.ts';
 import { mayBeTopicRace, topicRace } from '../runner/judging/repetitions.ts';
 import { servedVersions } from '../runner/judging/unserved-versions.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../runner/result.ts';
@@ -35,6 +37,15 @@ export interface Failure {
   readonly requirement?: string | undefined;
   /** Requirements whose violation would explain it. */
   readonly followsFrom?: readonly string[];
+  /** The requirement of the earlier failure in its case from which it follows. It makes no entry. */
+  readonly followUpOf?: string | undefined;
+  /** The checks below the case have found the field that is wrong. */
+  readonly isWrongResponse?: boolean;
+  /** The key is the error with which a valid request was answered. */
+  readonly isRefusal?: boolean;
+  readonly afterErrors?: CheckResult['afterErrors'];
+  /** Absent in reports of earlier releases. */
+  readonly isAfterFault?: boolean | undefined;
   readonly caseId?: string;
   readonly result?: CaseResult;
   readonly cell?: ClientCell;
@@ -66,6 +77,7 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
       verdict: 'breaks',
       requirement,
       cell,
+      isRefusal: diagnosis === 'refused' && shared !== undefined && requirement === undefined,
       trigger: 'ordinary',
       consequence,
       found: cause,
@@ -86,13 +98,22 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
   const broken = checks.filter(
     (check) => isViolation(check) && (!hasEnded || isAboutData(check.consequence)),
   );
-  const byRequirement = [...grouped(broken, (check) => (isCutShort(check) ? '' : check.req)).values()];
-  const failures = [
-    ...byRequirement.map((own) => failureOf(result, own, senders)),
+  const causes = new Set(broken.flatMap(({ req, followUpOf }) => (followUpOf ? [] : req)));
+  const isFollowUp = ({ followUpOf = '' }: CheckResult): boolean => causes.has(followUpOf);
+  const byRequirement = grouped(
+    broken.filter((check) => !(isFollowUp(check) && causes.has(check.req))),
+    (check) => (isCutShort(check) ? '' : check.req),
+  );
+  const failures: Failure[] = [
+    ...[...byRequirement.values()].map((own) => ({
+      ...failureOf(result, own, senders),
+      followUpOf: isFollowUp(own[0]!) ? own[0]!.followUpOf : undefined,
+    })),
     ...endingOf(result, senders),
   ];
   // A failed check may also stop its case.
-  const mayHaveStopped = verdict === 'fail' && failures.length === 1 && !result.isDrawn && !result.leftOut;
+  const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
+  const mayHaveStopped = verdict === 'fail' && firsts.length === 1 && !result.isDrawn && !result.leftOut;
   const unchecked = result.reqs.filter((id) => !checks.some(({ req }) => req === id));
   const isTopicLost = failures.some(({ key }) => key === lostTopic);
   const accepted = failures.filter(
@@ -151,7 +172,13 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
   const own = { key: isCommon ? cause : `${cause} ${exchange?.api ?? caseId}`, title: caseId };
   const followsFrom = cause === 'not-repeated' && result.checks.some(mayBeTopicRace) ? [topicRace] : [];
   return [
-    { ...ended, followsFrom, ...(refusal ? { key: refusal, exchange } : own), trigger: 'fault', clients: [] },
+    {
+      ...ended,
+      followsFrom,
+      ...(refusal ? { key: refusal, exchange, isRefusal: true } : own),
+      trigger: 'fault',
+      clients: [],
+    },
   ];
 }
 
@@ -173,6 +200,10 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
     key: keyOf(check, consequence) ?? req,
     heading: keyOf(check, consequence) ?? asideHeading(check, consequence),
     verdict: check.verdict,
+    isWrongResponse: diag === wrongResponse,
+    isRefusal: exchange?.error !== undefined && keyOf(check, consequence) === causeTitle('refused', exchange),
+    afterErrors: check.afterErrors,
+    isAfterFault: check.isAfterFault,
     account: accountLines(result, req),
     requirement: req,
     followsFrom: [
@@ -225,11 +256,19 @@ function triggerOfAccepted(check: CheckResult): Trigger {
 
 const tiers = { ordinary: 1, 'node-loss': 1, fault: 2, invalid: 3, undecided: 4, harmless: 5 } as const;
 
-type Rated = Pick<Failure, 'trigger' | 'consequence'>;
+type Rated = Pick<Failure, 'trigger' | 'consequence' | 'followUpOf'>;
 
 /** Whether a correct application loses acknowledged records. */
-export const isLoss = ({ trigger, consequence }: Rated): boolean =>
-  consequence === 'lost' && trigger !== 'invalid';
+export const isLoss = ({ trigger, consequence, followUpOf }: Rated): boolean =>
+  consequence === 'lost' && trigger !== 'invalid' && followUpOf === undefined;
+
+/** Whether a correct application can miss records or get wrong ones, with or without a fault. */
+export const isWrongData = (failure: Rated & Pick<Failure, 'requirement'>): boolean =>
+  failure.trigger !== 'invalid' &&
+  failure.followUpOf === undefined &&
+  (failure.consequence === 'lost' ||
+    failure.consequence === 'records' ||
+    (isAboutData(failure.consequence) && ofAcknowledgedData.some((id) => id === failure.requirement)));
 
 /** Lower is worse: lost records, then by trigger and consequence, and last what harms no application. */
 export function severityOf(rated: Rated): number {

@@ -76,12 +76,21 @@ export function linesOf(finding: Finding): FindingLine[] {
   return lines.flatMap(([label, text]) => (text ? [{ label, text }] : []));
 }
 
-export const harmText = (trigger: Trigger, consequence: Consequence): string =>
-  `${triggerTexts[trigger]}, ${consequenceTexts[consequence]}`;
+/** What was observed says more than the trigger of the requirement. */
+function conditionText(trigger: Trigger, isAfterFault: boolean | undefined): string {
+  if (isAfterFault === false && trigger === 'fault') return 'In a race or with a rare request';
+  if (isAfterFault === false && trigger === 'node-loss') return 'Before any broker was lost';
+  return isAfterFault && trigger === 'fault'
+    ? 'After a broker was stopped, paused or cut off'
+    : triggerTexts[trigger];
+}
+
+export const harmText = (trigger: Trigger, consequence: Consequence, isAfterFault?: boolean): string =>
+  `${conditionText(trigger, isAfterFault)}, ${consequenceTexts[consequence]}`;
 
 function worstText({ worst }: Finding): string | undefined {
   if (worst?.consequence === undefined) return undefined;
-  return `${harmText(worst.trigger, worst.consequence)}: see ${worst.caseId}.`;
+  return `${harmText(worst.trigger, worst.consequence, worst.isAfterFault)}: see ${worst.caseId}.`;
 }
 
 /** For example `3 failures in 2 cases`; empty where only played clients have failed. */
@@ -97,6 +106,7 @@ export function effectText({
   consequence,
   affects,
   clients,
+  isAfterFault,
 }: Finding): string {
   const blocked = count > 0 ? ` It leaves ${count} ${count === 1 ? 'case' : 'cases'} unfinished.` : '';
   if (consequence === undefined) return `Nothing was decided.${blocked}`;
@@ -104,7 +114,7 @@ export function effectText({
   if (what.endsWith('.')) return `${what}${blocked}`;
   const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger !== 'ordinary');
   const who = cells.length > 0 ? ` It breaks ${cellsText(cells)}.` : isTold ? '' : ` Affects ${affects}.`;
-  return `${harmText(trigger, consequence)}.${who}${blocked}`;
+  return `${harmText(trigger, consequence, isAfterFault)}.${who}${blocked}`;
 }
 
 /** For example `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */

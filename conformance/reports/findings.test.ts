@@ -52,9 +52,9 @@ test('a crash after the loss of a node is not blamed on an invalid request of th
   expect(triggers).toEqual(['invalid', 'node-loss']);
 });
 
-test('ranks ordinary traffic above faults, invalid input and harmless differences, however often they fail', () => {
+test('ranks wrong data first, and ordinary traffic above faults, invalid input and harmless differences, however often they fail', () => {
   const all = [...Array(9).fill(otherCode), sideField, ...Array(5).fill(unchecked), duplicate, silentMember];
-  expect(order(...all)).toEqual(['GRP-007', 'IDM-001', 'VAL-019', 'LOF-002', 'TXN-003']);
+  expect(order(...all)).toEqual(['IDM-001', 'GRP-007', 'VAL-019', 'LOF-002', 'TXN-003']);
 });
 
 test('lost records come before broken clients, and a lost broker is ordinary', () => {

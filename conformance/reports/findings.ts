@@ -1,10 +1,11 @@
 /**
  * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
  *
- * Shape   first lost records and crashes, then what breaks the played clients, then a cause that blocks many cases, then
+ * Shape   first lost records, other wrong data and crashes, then what breaks the played clients, then a cause that blocks many cases, then
  *         the rest by trigger and consequence (failures.ts).
  *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients.
  */
+import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/consequences.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
@@ -13,14 +14,22 @@ import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import type { CaseResult, ClientCell, Header, Summary } from '../runner/result.ts';
 import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
-import { type Failure, failuresOf, failuresOfCell, isLoss, severityOf } from './failures.ts';
+import { type Failure, failuresOf, failuresOfCell, isLoss, isWrongData, severityOf } from './failures.ts';
 import { groupedByCause } from './follow-ups.ts';
 
 /** Failures with one cause, and the simplest of them as the example. */
 export interface Finding
   extends Pick<
     Failure,
-    'verdict' | 'trigger' | 'consequence' | 'found' | 'frequency' | 'exchange' | 'account' | 'action'
+    | 'verdict'
+    | 'trigger'
+    | 'consequence'
+    | 'found'
+    | 'frequency'
+    | 'exchange'
+    | 'account'
+    | 'action'
+    | 'isAfterFault'
   > {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
@@ -45,6 +54,8 @@ export interface Finding
   readonly unchecked: readonly string[];
   /** Whether these cases are many, or would have shown whether records survive a fault. */
   readonly isBlocking: boolean;
+  /** Whether a known client can miss records or get wrong ones. */
+  readonly showsWrongData: boolean;
   /** The failure by which it ranks, if the example is milder. */
   readonly worst: Failure | undefined;
   /** Its requirement, or else its number in the list. */
@@ -90,6 +101,7 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
       (a, b) =>
         Number(b.verdict === 'kit-fault') - Number(a.verdict === 'kit-fault') ||
         Number(isLoss(b)) - Number(isLoss(a)) ||
+        Number(b.showsWrongData) - Number(a.showsWrongData) ||
         Number(isCrash(b)) - Number(isCrash(a)) ||
         b.cells.length - a.cells.length ||
         blockedBy(b) - blockedBy(a) ||
@@ -123,13 +135,19 @@ function agreeingWith(cells: readonly ClientCell[], failure: Failure): Failure {
 /** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. An unreadable response is not. */
 function underOwnRules(failures: readonly Failure[]): Failure[] {
   const rules = new Map<string, Set<string | undefined>>();
-  for (const { key, requirement } of failures) rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
+  for (const { key, requirement } of failures.filter(({ followUpOf }) => !followUpOf))
+    rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
   return failures.map((each) =>
-    rules.get(each.key)!.size === 1 && each.endedBy !== 'undecodable'
+    rules.get(each.key)?.size === 1 && each.endedBy !== 'undecodable'
       ? { ...each, key: each.requirement ?? each.key }
       : each,
   );
 }
+
+/** A request that no known client sends does not put an entry first, except for acknowledged data. */
+const reachesClients = (failure: Failure): boolean =>
+  isWrongData(failure) &&
+  (failure.clients.length > 0 || ofAcknowledgedData.some((id) => id === failure.requirement));
 
 /** The process ends without invalid input. */
 const isCrash = ({ verdict, trigger }: Unranked): boolean => verdict === 'crash' && trigger !== 'invalid';
@@ -179,7 +197,7 @@ function rankOf({ worst, clients, ...example }: Unranked): number {
 }
 
 function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<string>): Unranked {
-  const own = group.filter((failure) => failure.key === key);
+  const own = group.filter((failure) => failure.key === key && failure.followUpOf === undefined);
   const { example, worst } = examplesOf(own.length > 0 ? own : group);
   const { verdict, trigger, consequence, found, frequency, exchange, account, action, title, heading } =
     example;
@@ -207,6 +225,8 @@ function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<
     clients: clients.length,
     affects: affectedText(clients),
     ...blockingOf(group, decided),
+    showsWrongData: own.some(reachesClients),
+    isAfterFault: example.isAfterFault,
     worst: worst.consequence === consequence ? undefined : worst,
     sample: sampleOf(own.length > 0 ? own : group),
   };
@@ -245,8 +265,10 @@ const simplerFirst = (a: Failure, b: Failure): number =>
 function examplesOf(failures: readonly Failure[]): Record<'example' | 'worst', Failure> {
   const sorted = failures.toSorted((a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b));
   const worst = sorted[0]!;
+  const wrongField = sorted.find((each) => each.isWrongResponse && !isHarmless(each.consequence));
   const ordinary = sorted.find((each) => each.trigger === 'ordinary' && !isHarmless(each.consequence));
-  return { example: isLoss(worst) ? worst : (ordinary ?? worst), worst };
+  const wrongData = sorted.find(reachesClients);
+  return { example: isLoss(worst) ? worst : (wrongData ?? wrongField ?? ordinary ?? worst), worst };
 }
 
 function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {

@@ -1,29 +1,61 @@
 /**
- * Lists a failure under the more basic failure that explains it.
+ * Lists a failure under the failure that explains it: the first one of its case, a refusal that came before it, or the
+ * violation of a more basic requirement.
  *
- * Shape   only under one that has occurred in the run, and never under one that ranks lower or has a milder
+ * Shape   a requirement explains another only if it was violated in the run, and neither ranks lower nor has a milder
  *         consequence for records.
  */
 import { isHarmless } from '../driver/consequences.ts';
 import { grouped } from '../runner/grouped.ts';
-import { type Failure, severityOf } from './failures.ts';
+import { type Failure, isWrongData, severityOf } from './failures.ts';
+
+/** Cases also provoke errors on purpose, so a refusal explains other failures only if this many cases or cells have met it. */
+const commonRefusal = 2;
 
 /** The failures by the key of their entry. */
 export function groupedByCause(failures: readonly Failure[]): Map<string, Failure[]> {
-  const byKey = grouped(failures, ({ key }) => key);
+  const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
+  const byKey = grouped(firsts, ({ key }) => key);
+  const byResult = grouped(firsts, ({ result }) => result);
+  const refusals = grouped(
+    firsts.filter(({ isRefusal }) => isRefusal),
+    ({ exchange }) => `${exchange?.api} ${exchange?.error}`,
+  );
+  const meeting = new Map<string, Set<unknown>>();
+  for (const failure of failures)
+    for (const error of errorsOf(failure))
+      meeting.set(error, (meeting.get(error) ?? new Set()).add(failure.caseId ?? failure.cell));
+  const refusalBefore = (failure: Failure): Failure[] =>
+    failure.isWrongResponse || (isWrongData(failure) && failure.isAfterFault !== false)
+      ? []
+      : errorsOf(failure).flatMap(
+          (error) => (meeting.get(error)!.size >= commonRefusal && refusals.get(error)?.[0]) || [],
+        );
+  const causesOf = (failure: Failure): Failure[] => [
+    ...(byResult.get(failure.result) ?? []).filter(
+      ({ requirement }) => requirement !== undefined && requirement === failure.followUpOf,
+    ),
+    ...refusalBefore(failure),
+    ...(failure.followsFrom ?? []).flatMap(
+      (id) => byKey.get(id)?.find((each) => explains(each, failure)) ?? [],
+    ),
+  ];
   const rootOf = (failure: Failure, seen: readonly string[]): string => {
-    const causes = (failure.followsFrom ?? []).filter((id) => !seen.includes(id));
-    const cause = causes.flatMap((id) => byKey.get(id) ?? []).find((each) => explains(each, failure));
+    const cause = causesOf(failure).find(({ key }) => !seen.includes(key));
     return cause ? rootOf(cause, [...seen, cause.key]) : failure.key;
   };
-  return grouped(failures, (failure) => rootOf(failure, [failure.key]));
+  return grouped(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
 }
+
+const errorsOf = ({ afterErrors, exchange }: Failure): string[] => [
+  ...Object.entries(afterErrors ?? {}).map(([api, error]) => `${api} ${error}`),
+  ...(exchange?.error ? [`${exchange.api} ${exchange.error}`] : []),
+];
 
 function explains(cause: Failure, follower: Failure): boolean {
   if (cause.trigger === 'invalid' && follower.trigger !== 'invalid') return false;
+  if (isWrongData(follower) && !isWrongData(cause))
+    return follower.consequence === 'offset' && !!cause.isWrongResponse;
   if (severityOf(cause) > severityOf(follower)) return false;
-  if (isHarmless(cause.consequence)) return cause.consequence === follower.consequence;
-  return (
-    follower.consequence !== 'records' || cause.consequence === 'records' || cause.consequence === 'lost'
-  );
+  return !isHarmless(cause.consequence) || cause.consequence === follower.consequence;
 }

@@ -1,7 +1,7 @@
 /** Tests what an entry shows of many failures on a young broker, and which failures it joins. */
 import { expect, test } from 'vitest';
 import { decide } from '../runner/judging/attempts.ts';
-import { Repetitions } from '../runner/judging/repetitions.ts';
+import { mayBeTopicRace } from '../runner/judging/repetitions.ts';
 import { checked, ended } from '../self/made-results.ts';
 import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
@@ -14,10 +14,11 @@ const lines = (...cases) =>
   Object.fromEntries(linesOf(findings(...cases)[0]).map(({ label, text }) => [label, text]));
 const ordinary = differs('LOF-003', -1n, 2n, {}, { id: 'a/plain' });
 
-test('what also fails without a fault is shown without it, unless records are lost', () => {
+test('what also fails without a fault is shown without it, unless records are lost or wrong', () => {
   const afterFault = (consequence) => differs('LOF-003', 1, 2, { consequence, trigger: 'node-loss' });
   expect(lines(afterFault('offset'), ordinary).Effect).toMatch(/^In ordinary/);
-  expect(lines(afterFault('records'), ordinary)).toMatchObject({
+  expect(lines(afterFault('records'), ordinary).Effect).toMatch(/^When a broker is lost.*wrong ones/);
+  expect(lines(afterFault('stall'), ordinary)).toMatchObject({
     Effect: expect.stringMatching(/^In ordinary/),
     Worst: expect.stringMatching(/^When a broker is lost.*a\/b/),
   });
@@ -32,11 +33,11 @@ test.each([
   expect(findings(...[...followers, requirement].map(accepts))).toMatchObject([{ requirement, followers }]);
 });
 
-test('an entry that ends cases before their faults says so, and only a loss comes before it', () => {
+test('an entry that ends cases before their faults says so, and only wrong data comes before it', () => {
   const wait = { kind: 'unexpected', diagnosis: 'timed-out', message: 'x', requirement: 'GUA-064' };
   const blocked = ['a', 'b', 'c'].map((name) => ended(wait, { id: `a/${name}`, checks: ['GUA-016'] }));
   const others = [differs('TXN-004', ['x'], [], 'records'), differs('GUA-014', 0, 1, 'lost-records')];
-  expect(findings(...others, ...blocked).map(({ name }) => name)).toEqual(['GUA-014', 'GUA-064', 'TXN-004']);
+  expect(findings(...others, ...blocked).map(({ name }) => name)).toEqual(['GUA-014', 'TXN-004', 'GUA-064']);
   expect(lines(...blocked)).toMatchObject({
     Effect: expect.stringContaining('It leaves 3 cases'),
     Blocks: 'No case has checked GUA-016.',
@@ -58,7 +59,7 @@ test('a panic of a background task comes first, under its own words', () => {
 test('a topic that is refused only beside other cases counts under the race', () => {
   const refused = (req) => differs(req, -1, 0, 'error', { exchange: { api: 'CreateTopics', version: 7 } });
   const result = refused('TOP-021');
-  expect(new Repetitions(false, []).needsRepetition({ definition: {}, result })).toBe(true);
+  expect(result.checks.some(mayBeTopicRace)).toBe(true);
   const repeated = decide([result, { ...differs('TOP-021', 0, 0), attempt: 2 }]);
   expect(findings(repeated, refused('TOP-059'))).toMatchObject([{ requirement: 'TOP-059', failures: 2 }]);
 });

@@ -169,11 +169,12 @@ export class Progress {
       const { key, trigger, consequence, action } = failure;
       const isSerious =
         trigger !== 'invalid' &&
+        failure.followUpOf === undefined &&
         (consequence === 'lost' || consequence === 'records' || consequence === 'crash');
       if (!isSerious || this.#seriousEntries.has(`${key} ${consequence}`)) return [];
       this.#seriousEntries.add(`${key} ${consequence}`);
       return paragraph(
-        harmless(`${harmText(trigger, consequence)}. ${action}.`),
+        harmless(`${harmText(trigger, consequence, failure.isAfterFault)}. ${action}.`),
         this.#screen,
         '  Serious: ',
         4,

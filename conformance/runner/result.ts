@@ -69,6 +69,12 @@ export interface CheckResult {
   readonly key?: string;
   /** The requirement that defines the compared value, if it is another one. */
   readonly followsFrom?: string;
+  /** The requirement of an earlier failure of this case, from which this one follows. */
+  readonly followUpOf?: string;
+  /** The APIs that had returned only errors in this case before the check, each with its last error. */
+  readonly afterErrors?: Readonly<Record<string, string>>;
+  /** Whether the case had stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
   /** Why the check does not count. Its verdict is `inconclusive`. */
   readonly excusedBy?: Excuse;
   /** Only in reports of earlier releases: the run had already failed, and had shortened a wait of the case. */

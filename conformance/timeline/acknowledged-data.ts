@@ -24,6 +24,7 @@ export interface Finding extends Contradiction {
   readonly scope: Scope;
   /** Otherwise the broker does not return its data even without a fault, which is another bug than a loss. */
   readonly isDueToFault: boolean;
+  readonly isAfterFault: boolean;
 }
 
 export interface AcknowledgedData {
@@ -89,6 +90,7 @@ function findingsIn(scope: Scope, { calls }: Treatment): Finding[] {
   return scope.violations.map((violation) => ({
     ...violation,
     scope,
+    isAfterFault: isAfterFault(violation),
     isDueToFault:
       isAfterFault(violation) &&
       !(violation.violates === 'replaced' && scope.isUnreadable && !violation.wasServed),

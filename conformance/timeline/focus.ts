@@ -3,10 +3,13 @@
  *
  * Shape   by the exchange that was checked and by the typed difference; labels and messages are not read.
  */
+
 import { isAboutData } from '../driver/consequences.ts';
+import { rowsOf } from '../driver/destinations.ts';
 import type { Difference } from '../driver/difference.ts';
 import type { Consequence } from '../driver/meaning.ts';
 import type { TranscriptFrame } from '../driver/transcript.ts';
+import type { Tree } from '../wire/tree.ts';
 import type { Contradiction, TimelineEvent } from './events.ts';
 import type { Journal } from './journal.ts';
 import { outcomeOf, type Reading, type Scope } from './scope.ts';
@@ -33,16 +36,23 @@ export interface Focus {
 }
 
 export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
-  const { exchanges = [], consequence, difference, partition } = suspicion;
+  const { exchanges = [], consequence, difference } = suspicion;
+  const readings = exchanges.map((frames) => journal.readingOf(frames));
+  const isOfData = consequence !== undefined && isAboutData(consequence);
+  const partition = suspicion.partition ?? (isOfData ? undefined : awaitedPartition(journal, readings));
   const all = journal
     .scopes()
     .all.filter(({ name }) => partition === undefined || name === `partition ${partition}`);
-  const readings = exchanges.map((frames) => journal.readingOf(frames));
+  const isTelling = (each: Reading | undefined): boolean =>
+    each?.api !== 'Metadata' ||
+    each.events.some(({ scope }) => partition === undefined || scope.name === `partition ${partition}`);
   // Cases ask for the brokers between two attempts at what they wait for.
-  const reading = readings.find((each) => each?.api !== 'Metadata' || each.events.length > 0) ?? readings[0];
-  const named = likeliestFirst(readings.find((each) => each?.events.length)?.events ?? [], difference);
+  const reading = readings.find(isTelling) ?? readings[0];
+  const named = likeliestFirst(
+    [reading, ...readings].find((each) => each?.events.length)?.events ?? [],
+    difference,
+  );
   const names = new Set(named.map(({ scope }) => scope.name));
-  const isOfData = consequence !== undefined && isAboutData(consequence);
   const candidates = all.flatMap((scope) => {
     const earlier = scope.contradictions.filter(
       ({ about, event }) =>
@@ -71,6 +81,36 @@ export function focusOf(journal: Journal, suspicion: Suspicion): Focus {
     confirmation: best && confirmationOf(best.fitting),
     checked: reading && checkedEvent(reading, named, scope),
   };
+}
+
+/**
+ * Of the partitions in the last responses to Metadata, one of the case's own that lacks a running leader, or else an in-sync replica.
+ * None if another request came last.
+ */
+function awaitedPartition(journal: Journal, readings: readonly (Reading | undefined)[]): string | undefined {
+  const other = readings.findIndex((each) => each?.api !== 'Metadata');
+  const last = readings.slice(0, other < 0 ? undefined : other) as Reading[];
+  const { topics } = journal.scopes();
+  const rows = last.flatMap(({ request, response, atMs }) => {
+    const isOwn = ({ name }: Tree): boolean =>
+      rowsOf(request.topics).some((asked) => asked.name === name) ||
+      topics.partitionsOf(String(name)).some(({ events }) => events.some(({ kind }) => kind === 'write'));
+    const isAway = (node: unknown): boolean =>
+      /^node\.(stop|pause)$/.test(
+        journal.calls.findLast((call) => call.args.node === node && call.atMs <= atMs)?.operation ?? '',
+      );
+    return rowsOf(response?.topics)
+      .filter(isOwn)
+      .flatMap(({ name, partitions }) =>
+        rowsOf(partitions).map(({ partitionIndex, leaderId, isrNodes, replicaNodes }) => ({
+          name: `${name}-${partitionIndex}`,
+          isLed: leaderId !== -1 && !isAway(leaderId),
+          isInSync: rowsOf(isrNodes).length >= rowsOf(replicaNodes).length,
+        })),
+      );
+  });
+  const newest = rows.filter((row, at) => rows.findIndex(({ name }) => name === row.name) === at);
+  return (newest.find(({ isLed }) => !isLed) ?? newest.find(({ isInSync }) => !isInSync))?.name;
 }
 
 /** An exchange that was read again has new events, and is found by its time. */

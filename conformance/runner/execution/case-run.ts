@@ -1,4 +1,5 @@
 /** One run of a case: the context that the case gets, and what it has observed so far. */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
@@ -9,10 +10,10 @@ import { makeExpect, type Observation } from '../../driver/expectations.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
 import { makeCluster } from '../../driver/node-control.ts';
 import type { Preconditions, UnmetSetting } from '../../driver/preconditions.ts';
+import { CheckedTranscript } from '../../driver/responses/response-checks.ts';
 import { returnLeadership } from '../../driver/returning-leader.ts';
 import { CaseSecurity } from '../../driver/security.ts';
 import type { Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { Trace } from '../judging/verdicts.ts';
 import { type AxisValues, missingApi } from '../plan.ts';
@@ -55,7 +56,7 @@ export class CaseRun {
   readonly session: Session;
   /** For the runner's own probes, which go on when the case is halted. */
   readonly watched: Session;
-  readonly transcript = new Transcript();
+  readonly transcript: CheckedTranscript;
   readonly client: KafkaClient;
   readonly names: ReturnType<typeof topicNames>;
   readonly context: CaseContext;
@@ -78,6 +79,7 @@ export class CaseRun {
     const { isStopped, mayBeCutOff } = this.caseSubject;
     this.watched = { ...session, isStopped, mayBeCutOff };
     this.session = { ...this.watched, subject: this.caseSubject.subject };
+    this.transcript = new CheckedTranscript(session.nodes, () => this.caseSubject.hasDisturbed);
     this.client = new KafkaClient(this.session, this.transcript);
     this.client.preconditions = preconditions;
     this.client.readsFiles = definition.needs?.includes('disk') ?? false;
@@ -91,6 +93,8 @@ export class CaseRun {
   get trace(): Trace {
     return {
       observations: [...this.#observations],
+      wrongResponses: this.transcript.responses.found,
+      refusals: this.transcript.responses.refusals,
       counters: this.#counters,
       leftOut: [...this.#leftOut],
       unchecked: this.#unchecked,

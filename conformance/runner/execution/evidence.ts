@@ -9,6 +9,7 @@ import { withoutCredentials } from '../../driver/credentials.ts';
 import type { TranscriptFrame } from '../../driver/transcript.ts';
 import type { TraceNode } from '../../wire/trace.ts';
 import { checkedField, checkedFrames } from '../judging/checked-field.ts';
+import { failedObservations } from '../judging/first-cause.ts';
 import type { Judgement } from '../judging/verdicts.ts';
 import type { Evidence } from '../result.ts';
 import type { Executed } from './execute.ts';
@@ -38,7 +39,7 @@ export function evidenceOf(
     if (field && frame.direction === 'received') entry.wanted.set(field.path, field);
     chosen.set(frame.ordinal, entry);
   };
-  const failed = trace.observations.filter(({ passed }) => !passed);
+  const failed = failedObservations(trace, judgement.checks);
   for (const observation of failed.slice(0, shownFailures)) {
     const exchange = checkedFrames(observation);
     const field = checkedField(observation, exchange);

@@ -7,6 +7,7 @@ import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { grouped } from '../grouped.ts';
 import { checkedFrames } from '../judging/checked-field.ts';
 import { consequenceOfObservation, isCutShort } from '../judging/checks.ts';
+import { failedObservations, wrongResponse } from '../judging/first-cause.ts';
 import type { Evidence, Verdict } from '../result.ts';
 import type { FrameStore } from './evidence.ts';
 import type { JudgedRun } from './run-options.ts';
@@ -47,8 +48,11 @@ export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot'
 function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
   const counts = ({ passed, requirement }: Observation): boolean =>
     !passed && checks.some(({ req, verdict }) => req === requirement && !calm.includes(verdict));
-  const severityOf = (each: Observation): number => consequences.indexOf(consequenceOfObservation(each));
-  const failed = trace.observations.filter(counts).sort((a, b) => severityOf(a) - severityOf(b));
+  const severityOf = (each: Observation): number =>
+    each.diagnosis === wrongResponse ? -1 : consequences.indexOf(consequenceOfObservation(each));
+  const failed = failedObservations(trace, checks)
+    .filter(counts)
+    .sort((a, b) => severityOf(a) - severityOf(b));
   const ofChecks = [...grouped(failed, ({ requirement }) => requirement).values()].map(([worst]) =>
     suspicionOf(worst!),
   );

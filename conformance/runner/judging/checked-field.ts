@@ -50,8 +50,10 @@ export function checkedField(
   const isTyped = difference?.kind === 'error' || isOffset(difference);
   // Of the error codes of a response and of its only partition, the latter.
   const innermost = withValue.filter(({ path }) => difference?.kind === 'error' && path !== 'errorCode');
-  // Unlike a number, a text or null in a tuple is hardly ever computed.
-  const isCopied = difference?.path?.endsWith(']') && /^(null$|")/.test(difference.actual);
+  // Unlike other numbers, one below −1, or a text or null in a tuple, is hardly ever computed.
+  const isCopied =
+    (difference?.path?.endsWith(']') && /^(null$|")/.test(difference.actual)) ||
+    Number(difference?.actual) < -1;
   const ofOneName = isCopied && new Set(withValue.map(nameOf)).size === 1 ? withValue.slice(0, 1) : [];
   return (
     stated ??

@@ -3,27 +3,32 @@
  *
  * Shape   pure functions. The readers at the end also take checks of earlier releases, which have only texts.
  */
+
 import { clausesOf } from '../../../spec/requirements/clauses.ts';
 import type { Harm, Trigger } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseFacts } from '../../case.ts';
-import { consequenceOf, isAboutData } from '../../driver/consequences.ts';
+import { consequenceOf, consequenceOfObservation, isAboutData } from '../../driver/consequences.ts';
 import type { Ending, Unexpected } from '../../driver/endings.ts';
 import type { Observation } from '../../driver/expectations.ts';
 import type { Consequence } from '../../driver/meaning.ts';
+import type { Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { checkName } from '../check-names.ts';
 import { grouped } from '../grouped.ts';
 import type { CheckResult } from '../result.ts';
 import { exchangeOfEnding, sourceOf } from './exchanges.ts';
+import { type Causes, causesIn, errorsBefore } from './first-cause.ts';
 
 /** One run of a case. */
 interface Checked {
   readonly definition: CaseFacts;
   readonly observations: readonly Observation[];
+  readonly wrongResponses?: readonly WrongResponse[] | undefined;
+  readonly refusals?: readonly Refusal[] | undefined;
   readonly ending: Ending | undefined;
   readonly earlierEndings?: readonly Unexpected[] | undefined;
-  readonly isAfterFault: boolean | undefined;
+  readonly isAfterFault?: boolean | undefined;
   /** Whether a violation counts against the subject. */
   enforces(id: RequirementId): boolean;
 }
@@ -32,29 +37,32 @@ const shownFailures = 20;
 
 /** One check for each failed observation, and one for each declared requirement without failures. */
 export function checksOf(checked: Checked): CheckResult[] {
-  const { definition, observations, ending, earlierEndings = [] } = checked;
+  const { definition, ending, earlierEndings = [] } = checked;
+  const { added, causeOf } = causesIn(checked);
+  const observations = [...added, ...checked.observations];
+  const withCause = (check: CheckResult, failure: Observation | Ending): CheckResult => {
+    const followUpOf = causeOf.get(failure);
+    return followUpOf ? { ...check, followUpOf } : check;
+  };
   const violated = observations.filter(({ passed }) => !passed).map(({ requirement }) => requirement);
   const checks = [...new Set([...definition.checks, ...violated])].flatMap((id) => {
     const mine = observations.filter(({ requirement }) => requirement === id);
     const failed = mine.filter(({ passed }) => !passed);
     if (failed.length === 0) return mine.length > 0 ? [heldCheck(checked, id, mine)] : [];
-    return shownOf(failed).map((observation, at) => failedCheck(checked, observation, at + 1));
+    return shownOf(failed, causeOf).map((each, at) => withCause(failedCheck(checked, each, at + 1), each));
   });
   const endings = ending?.kind === 'unexpected' ? [ending, ...earlierEndings] : earlierEndings;
-  return [...checks, ...endings.map((each) => unexpectedCheck(checked, each))];
+  return [...checks, ...endings.map((each) => withCause(unexpectedCheck(checked, each), each))];
 }
 
-export const consequenceOfObservation = ({
-  consequence,
-  difference,
-  requirement,
-}: Observation): Consequence => consequence ?? consequenceOf(difference, requirements[requirement].harm);
+export { consequenceOfObservation };
 
 /** The first twenty, and the first of each name and consequence among the others. */
-function shownOf(failed: readonly Observation[]): Observation[] {
+function shownOf(failed: readonly Observation[], causeOf: Causes['causeOf']): Observation[] {
   const alike = grouped(
     failed,
-    (each) => `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)} ${each.excusedBy}`,
+    (each) =>
+      `${checkName(each.requirement, each.at)} ${consequenceOfObservation(each)} ${each.excusedBy} ${causeOf.has(each)}`,
   );
   const firsts = new Set([...alike.values()].map(([first]) => first));
   return failed.filter((each, at) => at < shownFailures || firsts.has(each));
@@ -75,7 +83,17 @@ export function heldNames(
 }
 
 function failedCheck(checked: Checked, observation: Observation, number: number): CheckResult {
-  const { requirement: id, diagnosis, expected, actual, at, ambiguity, difference, key } = observation;
+  const {
+    requirement: id,
+    diagnosis,
+    expected,
+    actual,
+    at,
+    ambiguity,
+    difference,
+    key,
+    isAfterFault,
+  } = observation;
   const clause = observation.clause ?? impliedClause(id, difference?.errors);
   const { exchange, definedBy } = sourceOf(observation);
   return {
@@ -93,8 +111,10 @@ function failedCheck(checked: Checked, observation: Observation, number: number)
     ...(difference && { difference }),
     ...(exchange && { exchange }),
     ...(definedBy && definedBy !== id && { followsFrom: definedBy }),
+    ...errorsBefore(checked.refusals, observation.after),
+    ...(isAfterFault !== undefined && { isAfterFault }),
     consequence: consequenceOfObservation(observation),
-    trigger: observation.trigger ?? triggerIn(checked.definition, id, observation.isAfterFault),
+    trigger: observation.trigger ?? triggerOfFailure(checked.definition, observation),
     specUrl: specUrlOf(id),
   };
 }
@@ -122,6 +142,14 @@ export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, is
   if (trigger !== undefined || own !== 'ordinary') return trigger ?? own;
   if (isDrawn) return 'fault';
   return isAfterFault ? 'node-loss' : own;
+}
+
+/** Wrong data after a restart is shown with that condition, also under a rule that other faults can violate. */
+function triggerOfFailure(definition: CaseFacts, observation: Observation): Trigger {
+  const { requirement, isAfterFault } = observation;
+  const trigger = triggerIn(definition, requirement, isAfterFault);
+  const isOfLoss = isAfterFault && !definition.isDrawn && isAboutData(consequenceOfObservation(observation));
+  return trigger === 'fault' && isOfLoss && definition.trigger === undefined ? 'node-loss' : trigger;
 }
 
 function verdictOf(
@@ -159,12 +187,15 @@ function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
     ...verdictOf(checked, { ...ending, requirement: id, passed: false }),
     diag: ending.diagnosis,
     message: ending.message,
-    expected: ending.requirement
-      ? 'this state within the timeout'
-      : 'a response with which the case can continue',
+    expected:
+      ending.requirement && ending.diagnosis !== 'wrong-correlation'
+        ? 'this state within the timeout'
+        : 'a response with which the case can continue',
     actual: ending.message,
     ...(ending.awaited !== undefined && { path: ending.awaited }),
     ...(exchange && { exchange }),
+    ...errorsBefore(checked.refusals, ending.after),
+    ...(isAfterFault !== undefined && { isAfterFault }),
     consequence: ending.consequence ?? (isTolerated ? 'detail' : 'stall'),
     trigger: triggerIn(definition, id, isAfterFault),
     specUrl: specUrlOf(id),

@@ -90,7 +90,7 @@ export function dataObservations(data: AcknowledgedData, wasRead: boolean): Obse
   return [...failed, ...held];
 }
 
-function observationOf({ violates, scope, event, text, isDueToFault }: Finding): Observation {
+function observationOf({ violates, scope, event, text, isDueToFault, isAfterFault }: Finding): Observation {
   const rule = dataRules[violates!];
   const records = recordCounts[violates as keyof typeof recordCounts];
   const isLoss = isDueToFault && violates !== 'repeated' && violates !== 'outcome';
@@ -104,7 +104,8 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
     actual: `${rule.actual} (${scope.name}: node ${event.node} ${text})`,
     difference: { kind: 'log', actual: rule.actual, expected: rule.expected, ...(records && { records }) },
     consequence: violates === 'disputed' ? 'stall' : isLoss ? 'lost' : otherwise,
-    trigger: isDueToFault ? 'node-loss' : 'fault',
+    trigger: isDueToFault ? 'node-loss' : isAfterFault ? 'fault' : 'ordinary',
+    isAfterFault,
     after: event.frames ? [event.frames] : [],
     ...(scope instanceof PartitionScope && { partition: `${scope.topic.name}-${scope.index}` }),
   };
@@ -112,7 +113,10 @@ function observationOf({ violates, scope, event, text, isDueToFault }: Finding):
 
 export const isReported = (observation: Observation, { checks, knownFault }: CaseResult): boolean =>
   !observation.passed &&
-  checks.some((check) => reports(check, observation) && (knownFault || !understates(check, observation)));
+  checks.some(
+    (check) =>
+      reports(check, observation) && (knownFault || !(check.followUpOf || understates(check, observation))),
+  );
 
 /** A case calls a lost commit a wrong offset, which ranks below many small faults. */
 const understates = (check: CheckResult, { consequence }: Observation): boolean =>

@@ -13,6 +13,7 @@ import type { CaseFacts } from '../../case.ts';
 import type { Ending, Unexpected } from '../../driver/endings.ts';
 import type { Observation } from '../../driver/expectations.ts';
 import { appliesTo } from '../../driver/releases.ts';
+import type { Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { RecentExchanges } from '../../driver/transcript.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { type Claims, isEnforced } from '../claims.ts';
@@ -23,6 +24,9 @@ import { exchangeOfEnding } from './exchanges.ts';
 /** The observations of one run of a case, and how it ended. */
 export interface Trace {
   readonly observations: readonly Observation[];
+  /** What the checks below the case have found; see first-cause.ts. */
+  readonly wrongResponses?: readonly WrongResponse[] | undefined;
+  readonly refusals?: readonly Refusal[] | undefined;
   readonly counters: Readonly<Record<string, number>>;
   /** The parts of the case that did not run. */
   readonly leftOut?: readonly string[];
@@ -66,10 +70,10 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
 }
 
 function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
-  const { fault, observations, earlierEndings, isAfterFault } = trace;
+  const { fault } = trace;
   const ending = enforcedEnding(trace, claims);
   const enforces = (id: RequirementId): boolean => isEnforced(requirements[id], claims);
-  const checks = checksOf({ definition, observations, ending, earlierEndings, isAfterFault, enforces });
+  const checks = checksOf({ ...trace, definition, ending, enforces });
   // Records that were lost before an adapter failed or the case threw are still lost.
   if (fault && checks.some(showsWrongData))
     return { verdict: 'fail', attribution: 'subject', checks, reason: fault.message };

@@ -55,5 +55,8 @@ export default defineCase({
       evidence('answers');
     }
     expect('FET-029', highest, 'high watermark after fifteen acknowledged records').equals(15n);
+    const atEnd = await client.fetch(topic, 0, 15n, { ...options, maxWaitMs: 100 });
+    for (const field of ['highWatermark', 'lastStableOffset'] as const)
+      expect('FET-009.1', atEnd[field], `${field} in a response without records`, { field }).equals(15n);
   },
 });

@@ -46,6 +46,15 @@ async function newTopic(
   return found === 'unanswered' ? undefined : found;
 }
 
+/** librdkafka sends version 4, the last one with the older header. */
+async function ofOlderCreateTopics({ client, topicName }: CaseContext, trials: VersionTrials): Promise<void> {
+  const { min = 0, max = 0 } = client.versions('CreateTopics') ?? {};
+  if (min > 4 || max <= 4) return;
+  const topics = [{ name: topicName('validated'), numPartitions: 1, replicationFactor: 1 }];
+  const body = (version: number) => ({ topics, timeoutMs, ...(version > 0 && { validateOnly: true }) });
+  await trials.send('CreateTopics', { upTo: 4, body });
+}
+
 async function ofTopics(
   { client }: CaseContext,
   trials: VersionTrials,
@@ -179,6 +188,7 @@ export default defineCase({
     }
     // A cluster that has just started may give its first topic no leader.
     const topic = (await newTopic(context, trials, 1)) ?? (await newTopic(context, trials, 2));
+    if (topic) await ofOlderCreateTopics(context, trials);
     await trials.send('InitProducerId', {
       body: () => ({ transactionalId: null, transactionTimeoutMs: 60_000 }),
     });

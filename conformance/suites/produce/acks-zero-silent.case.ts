@@ -9,7 +9,7 @@ export default defineCase({
   axes: { version: { api: 'Produce', from: 3 } },
   minEvidence: { appended: 3 },
 
-  async run({ client, expect, axis, evidence, topicName, untestable }) {
+  async run({ client, expect, axis, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
     const bytes = batch(records(1, await wallClock(client)));
@@ -19,7 +19,11 @@ export default defineCase({
     }
 
     const reply = await connection.tryRequest('Metadata', client.version('Metadata', 8), { topics: [] });
-    if (reply.kind === 'timeout') untestable('the next request on the connection got no response');
+    if (reply.kind === 'timeout')
+      expect
+        .undeclared('PIPE-001.1', reply, 'reply to the request after three with acks=0')
+        .isAnswer()
+        .orStop();
     expect('PRD-001.1', reply, 'the first bytes after three requests with acks=0').isAnswer().orStop();
     const end = await endOffset(client, topic);
     expect('PRD-001.3', end, 'log end offset after three Produce requests with acks=0', 'records').equals(3n);

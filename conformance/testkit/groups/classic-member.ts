@@ -172,7 +172,7 @@ export class Member extends ClassicRequests {
   async leave(): Promise<number | undefined> {
     const version = this.#client.version('LeaveGroup');
     const response = await this.#call(this.leaveRequest(version));
-    return version >= 3 ? response.members?.[0]?.errorCode : response.errorCode;
+    return version >= 3 && !response.errorCode ? response.members?.[0]?.errorCode : response.errorCode;
   }
 
   /** Commits an offset of partition 0 and returns its error code. */

@@ -6,14 +6,9 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, ProduceResult } from '../../driver/client.ts';
 
-/**
- * The log end offset, which is the high watermark with one replica. It is taken from Fetch, so that a broker whose ListOffsets returns
- * another one fails only the cases for ListOffsets.
- */
+/** The log end offset, which is the high watermark with one replica. */
 export async function endOffset(client: Client, topic: string, partition = 0): Promise<bigint> {
-  const { offset } = await client.listOffset(topic, partition, -1n);
-  const { errorCode, highWatermark } = await client.fetch(topic, partition, offset, { maxWaitMs: 0 });
-  return errorCode === NONE ? highWatermark : offset;
+  return await client.endOffset(topic, partition);
 }
 
 /** The subject's wall clock in whole milliseconds. */

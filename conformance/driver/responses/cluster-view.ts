@@ -1,0 +1,187 @@
+/** Checks Metadata and FindCoordinator: each response in itself, and against what CreateTopics and Metadata have returned. */
+import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
+import { rowsOf } from '../destinations.ts';
+import { zeroTopicId } from '../topics.ts';
+import { show } from '../values.ts';
+import {
+  detail,
+  type Exchange,
+  type Report,
+  reporterOf,
+  type SentRequest,
+  type WrongResponse,
+} from './wrong-response.ts';
+
+/** The key of the check that finds the zero id for a topic that exists. */
+export const noTopicId = 'no-topic-id';
+
+const stall = { consequence: 'stall', reach: 'state' } as const;
+
+const ofFailure = { ...stall, needsFailure: true } as const;
+
+export class ClusterView {
+  /** The subject has returned the zero id for a topic that exists. */
+  lacksTopicIds = false;
+  readonly #report: Report;
+  readonly #names = new Map<Value | undefined, string>();
+  readonly #created = new Map<Value | undefined, Tree>();
+  #brokers: readonly Tree[] = [];
+  #zeroId: WrongResponse | undefined;
+  #coordinator: readonly [Exchange, Tree] | undefined;
+
+  /** By partition, the leader epoch of the last Metadata, as it is reported if the leader refuses it. */
+  readonly #epochs = new Map<string, WrongResponse>();
+  readonly #nodes: readonly Value[];
+
+  constructor(report: Report, nodes: readonly number[]) {
+    this.#nodes = nodes;
+    this.#report = report;
+  }
+
+  nameOf({ name, topic, topicId }: Tree): string | undefined {
+    return (name ?? topic ?? this.#names.get(topicId)) as string | undefined;
+  }
+
+  /** A case that is about topic ids has relied on the zero id once it names a topic by it. */
+  sent({ api, body }: SentRequest): void {
+    const isById = ({ name, topicId }: Tree): boolean =>
+      topicId === zeroTopicId && (!name || api === 'Metadata');
+    if (this.#zeroId && rowsOf(body.topics).some(isById)) this.#report({ ...this.#zeroId, reach: 'data' });
+  }
+
+  /** `isSteady`: the case has changed neither the brokers nor the replicas, and has deleted no topic. */
+  check(exchange: Exchange, isSteady: boolean): void {
+    const { api, body, response } = exchange;
+    if (api === 'Metadata' && !response.errorCode) this.#checkMetadata(exchange, isSteady);
+    if (api === 'FindCoordinator')
+      for (const row of response.coordinators ? rowsOf(response.coordinators) : [response])
+        if (row.errorCode === 0) this.#checkCoordinator(exchange, row, isSteady);
+        else this.#checkNoCoordinator(exchange, row);
+    if (api !== 'CreateTopics' || body.validateOnly) return;
+    for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
+      this.#created.set(topic.name, topic);
+      this.#noteId(exchange, topic);
+    }
+  }
+
+  /** A leader may learn its epoch later than another broker, so only its own Metadata counts. */
+  epochRefused({ api, sent }: Exchange, partition: string, epoch: Value | undefined, error: string): void {
+    const wrong = this.#epochs.get(partition);
+    if (wrong && wrong.actual === epoch && wrong.exchange.sent.node === sent.node)
+      this.#report({ ...wrong, expected: `an epoch that ${api} does not refuse with ${error}` });
+  }
+
+  #noteId(exchange: Exchange, topic: Tree): void {
+    const { name, topicId } = topic;
+    if (topicId !== zeroTopicId) return void (topicId && this.#names.set(topicId, String(name)));
+    this.lacksTopicIds ||= exchange.api === 'Metadata';
+    this.#zeroId = {
+      exchange,
+      rule: 'TOP-020',
+      field: 'topicId',
+      actual: topicId,
+      expected: 'an id other than zero',
+      key: noTopicId,
+      // ZooKeeper mode has no ids below inter.broker.protocol.version 2.8.
+      ...ofFailure,
+      consequence: 'state',
+      reach: 'value',
+    };
+    this.#report(this.#zeroId);
+  }
+
+  #checkMetadata(exchange: Exchange, isSteady: boolean): void {
+    const { response } = exchange;
+    const wrong = reporterOf(this.#report, exchange, response, stall);
+    const brokers = rowsOf(response.brokers);
+    const ids = brokers.map(({ nodeId }) => nodeId);
+    this.#brokers = brokers;
+    if (this.#coordinator && isSteady) this.#compareCoordinator(...this.#coordinator);
+    // A broker that is still fenced lists none.
+    if (brokers.length === 0 && isSteady) wrong('META-017', 'brokers', 'a broker', { needsFailure: true });
+    for (const broker of brokers) this.#checkAddress(exchange, broker, 'META-017');
+    for (const topic of rowsOf(response.topics).filter(({ errorCode }) => errorCode === 0)) {
+      this.#noteId(exchange, topic);
+      if (isSteady) this.#checkTopic(exchange, topic, ids);
+    }
+    const { controllerId = -1 } = response;
+    if (controllerId !== -1 && !ids.includes(controllerId))
+      wrong('META-013', 'controllerId', `-1 or one of ${show(ids)}`, { reach: 'value', needsFailure: true });
+  }
+
+  #checkTopic(exchange: Exchange, topic: Tree, brokers: readonly (Value | undefined)[]): void {
+    const partitions = rowsOf(topic.partitions);
+    const ofTopic = reporterOf(this.#report, exchange, topic, stall);
+    const created = this.#created.get(topic.name);
+    if (partitions.length === 0) ofTopic('META-017.3', 'partitions', 'a partition', { needsFailure: true });
+    const ids = [topic.topicId, created?.topicId];
+    if (ids.every((id) => id && id !== zeroTopicId) && !sameValue(ids[0]!, ids[1]!))
+      ofTopic('TOP-020', 'topicId', `${show(ids[1])}, as in CreateTopics`);
+    const seen = new Set<Value | undefined>();
+    for (const row of partitions) {
+      const wrong = reporterOf(this.#report, exchange, row, stall);
+      const index = Number(row.partitionIndex);
+      if (index < 0 || index >= partitions.length || seen.has(index))
+        wrong('META-017.3', 'partitionIndex', 'the numbers from 0, each once', { needsFailure: true });
+      seen.add(index);
+      if (row.errorCode !== 0) continue;
+      this.#checkReplicas(exchange, row, brokers);
+      const epoch = { exchange, field: 'leaderEpoch', actual: row.leaderEpoch, expected: '' };
+      this.#epochs.set(`${topic.name}-${index}`, {
+        ...epoch,
+        rule: 'META-008.1',
+        ...stall,
+        needsFailure: true,
+      });
+    }
+  }
+
+  #checkReplicas(exchange: Exchange, row: Tree, brokers: readonly (Value | undefined)[]): void {
+    const wrong = reporterOf(this.#report, exchange, row, stall);
+    const { leaderId } = row;
+    const [replicas, isr] = [row.replicaNodes, row.isrNodes] as [Value[], Value[]];
+    const race = { needsFailure: true };
+    if (leaderId === -1) wrong('META-017.1', 'leaderId', 'a leader, or an error for the partition', race);
+    else if (!brokers.includes(leaderId) && replicas.includes(leaderId!) && brokers.length > 0)
+      wrong('META-017.1', 'nodeId', `a broker with the id of the leader, ${leaderId}`, {
+        ...race,
+        actual: brokers[0],
+      });
+    else if (!brokers.includes(leaderId)) wrong('META-017.1', 'leaderId', `one of ${show(brokers)}`, race);
+    else if (!isr.every((id) => replicas.includes(id)))
+      wrong('META-017.2', 'replicaNodes', `a list with the in-sync replicas ${show(isr)}`, race);
+    else if (!isr.includes(leaderId!))
+      wrong('TOP-007', 'isrNodes', `a list with the leader ${leaderId}`, race);
+  }
+
+  #checkCoordinator(exchange: Exchange, row: Tree, isSteady: boolean): void {
+    this.#checkAddress(exchange, row, 'TOP-026.1');
+    if (!isSteady) return;
+    this.#coordinator = [exchange, row];
+    const known = new Set([...this.#nodes, ...this.#brokers.map(({ nodeId }) => nodeId)]);
+    if (!known.has(row.nodeId))
+      reporterOf(this.#report, exchange, row, ofFailure)('TOP-026.1', 'nodeId', `one of ${show([...known])}`);
+    this.#compareCoordinator(exchange, row);
+  }
+
+  #compareCoordinator(exchange: Exchange, row: Tree): void {
+    const wrong = reporterOf(this.#report, exchange, row, { ...ofFailure, reach: 'value' });
+    const listed = this.#brokers.find(({ nodeId }) => nodeId === row.nodeId);
+    for (const field of ['host', 'port'].filter((name) => listed && listed[name] !== row[name]))
+      wrong('TOP-026.1', field, `${show(listed![field])}, as in Metadata`);
+  }
+
+  #checkNoCoordinator(exchange: Exchange, row: Tree): void {
+    const wrong = reporterOf(this.#report, exchange, row, detail);
+    for (const [field, value] of Object.entries({ nodeId: -1, host: '', port: -1 }))
+      if (row[field] !== value) wrong('WIRE-021', field, `${show(value)} with an error`);
+  }
+
+  /** The runner connects by id, so a wrong address misleads no case. */
+  #checkAddress(exchange: Exchange, row: Tree, rule: 'META-017' | 'TOP-026.1'): void {
+    const wrong = reporterOf(this.#report, exchange, row, { ...detail, consequence: 'stall' });
+    if (Number(row.nodeId) < 0) wrong(rule, 'nodeId', 'the id of a broker', { reach: 'state' });
+    if (row.host === '') wrong(rule, 'host', 'a host');
+    if (Number(row.port) <= 0) wrong(rule, 'port', 'a port');
+  }
+}

@@ -1,0 +1,97 @@
+/** Checks that a response has an entry for each topic, partition, group or member of its request, under the same name. */
+import type { Tree, Value } from '../../wire/tree.ts';
+import { rowsOf } from '../destinations.ts';
+import { show } from '../values.ts';
+import { detail, type Exchange, type Report } from './wrong-response.ts';
+
+/** A list of the request, and the list of the response that answers it. */
+type Level = readonly [asked: string, answered: string];
+
+const topics: Level = ['topics', 'topics'];
+const partitions: Level = ['partitions', 'partitions'];
+const indexes: Level = ['partitionIndexes', 'partitions'];
+
+const nestings: Readonly<Record<string, readonly (readonly Level[])[]>> = {
+  Produce: [
+    [
+      ['topicData', 'responses'],
+      ['partitionData', 'partitionResponses'],
+    ],
+  ],
+  Fetch: [[['topics', 'responses'], partitions]],
+  ListOffsets: [[topics, partitions]],
+  OffsetForLeaderEpoch: [[topics, partitions]],
+  DeleteRecords: [[topics, partitions]],
+  Metadata: [[topics]],
+  CreateTopics: [[topics]],
+  FindCoordinator: [[['coordinatorKeys', 'coordinators']]],
+  LeaveGroup: [[['members', 'members']]],
+  OffsetCommit: [[topics, partitions]],
+  TxnOffsetCommit: [[topics, partitions]],
+  OffsetFetch: [
+    [topics, indexes],
+    [['groups', 'groups'], topics, indexes],
+  ],
+  AddPartitionsToTxn: [
+    [
+      ['v3AndBelowTopics', 'resultsByTopicV3AndBelow'],
+      ['partitions', 'resultsByPartition'],
+    ],
+  ],
+};
+
+/** The fields that name an entry. The first one counts that the version has. */
+const names = [
+  ...['name', 'topic', 'topicId', 'groupId', 'key', 'memberId'],
+  ...['partitionIndex', 'index', 'partition'],
+];
+
+export function checkEntries(exchange: Exchange, report: Report): void {
+  if (!mayOmitEntries(exchange))
+    for (const levels of nestings[exchange.api] ?? [])
+      checkLevel(exchange, levels, exchange.body, exchange.response, report);
+}
+
+function mayOmitEntries({ api, body, response }: Exchange): boolean {
+  if (api === 'Metadata') return rowsOf(body.topics).some(({ name, topicId }) => !name || topicId);
+  if (api === 'LeaveGroup') return rowsOf(body.members).some(({ memberId }) => !memberId);
+  if (api !== 'Fetch') return false;
+  // A quota empties a response.
+  const isEmpty = rowsOf(response.responses).length === 0;
+  return Number(body.sessionEpoch) > 0 || (isEmpty && !!response.throttleTimeMs);
+}
+
+function checkLevel(
+  exchange: Exchange,
+  [level, ...inner]: readonly Level[],
+  asked: Tree,
+  answered: Tree,
+  report: Report,
+): void {
+  if (!level || answered.errorCode || answered[level[1]] === undefined) return;
+  const [wanted, rows] = [rowsOf(asked[level[0]]), rowsOf(answered[level[1]])];
+  const field = names.find((name) => rows[0]?.[name] !== undefined) ?? '';
+  const nameOf = (entry: Value): Value | undefined =>
+    typeof entry === 'object' ? [field, ...names].map((name) => (entry as Tree)[name]).find(isGiven) : entry;
+  const byName = new Map(rows.map((row) => [row[field], row]));
+  for (const entry of wanted) {
+    const name = nameOf(entry);
+    const row = byName.get(name);
+    if (row) checkLevel(exchange, inner, entry, row, report);
+    if (row || name === undefined) continue;
+    const requested = new Set(wanted.map(nameOf));
+    const other = rows.find((each) => !requested.has(each[field])) ?? (rows.length > byName.size && rows[0]);
+    const found = other
+      ? { field, actual: other[field], expected: `${show(name)}, as in the request` }
+      : { field: level[1], actual: [...byName.keys()], expected: `an entry for ${show(name)}` };
+    // The test kit fetches again with a wait, as a consumer would.
+    const isRepeated = exchange.body.maxWaitMs === 0 && answered === exchange.response && rows.length === 0;
+    const effect = isRepeated
+      ? { ...detail, needsFailure: true }
+      : ({ consequence: 'stall', reach: 'data' } as const);
+    report({ exchange, rule: 'RSP-001', ...found, ...effect });
+    return;
+  }
+}
+
+const isGiven = (value: Value | undefined): boolean => value !== undefined;

@@ -1,0 +1,99 @@
+/**
+ * Finds the one field that disagrees with the others about the end of a new partition.
+ *
+ * Shape   the end lies between the number of records that were acknowledged and the number that were sent. A field outside
+ *         these bounds is wrong if another one is within them, and no other is outside on the same side: if two agree,
+ *         the log itself is wrong, and the checks of records report that.
+ */
+import type { Value } from '../../wire/tree.ts';
+import type { BatchHeader } from './batch-headers.ts';
+import type { WrongResponse } from './wrong-response.ts';
+
+export interface Bounds {
+  readonly least: number;
+  readonly most: number;
+}
+
+/** What a response says about the end. */
+interface Claim extends Bounds {
+  readonly field: string;
+  readonly value: number;
+  /** Absent for a value that only confirms or contradicts others. */
+  readonly wrong?: Omit<WrongResponse, 'field' | 'actual' | 'expected'> | undefined;
+}
+
+const mostClaims = 50;
+
+export class LogEnd implements Bounds {
+  least = 0;
+  most = 0;
+  /** The node that has acknowledged the records. Other replicas may lag. */
+  leader: number | undefined;
+  /** By producer id, the base offsets of its transactional batches. */
+  readonly transactional = new Map<Value | undefined, Set<Value | undefined>>();
+  /** By producer id, when its open transaction began. */
+  readonly #open = new Map<Value | undefined, number>();
+  /** How often each idempotent batch was sent. */
+  readonly #sent = new Map<string | undefined, number>();
+  readonly #acknowledged = new Set<string>();
+  readonly #outside: Claim[] = [];
+  /** By field, the last bounds within which it was. */
+  readonly #within = new Map<string, Bounds>();
+  readonly #sides = { low: new Set<string>(), high: new Set<string>() };
+
+  /** Returns the number of offsets that the request may take. */
+  sending(headers: readonly BatchHeader[], isWhole: boolean): number {
+    const spans = headers.map(({ span, recordCount }) => Math.max(span, recordCount, 0));
+    const count = isWhole ? spans.reduce((sum, each) => sum + each, 0) : Number.POSITIVE_INFINITY;
+    this.most += count;
+    for (const { identity } of headers)
+      if (identity) this.#sent.set(identity, (this.#sent.get(identity) ?? 0) + 1);
+    return count;
+  }
+
+  get hasTransactions(): boolean {
+    return this.transactional.size > 0;
+  }
+
+  beginning(producerId: Value | undefined, atMs = 0): void {
+    if (!this.transactional.has(producerId)) this.transactional.set(producerId, new Set());
+    if (!this.#open.has(producerId)) this.#open.set(producerId, atMs);
+  }
+
+  /** Each of these transactions may now get its marker. */
+  ending(mayEnd: (producerId: Value | undefined, beganMs: number) => boolean): void {
+    for (const [producerId, beganMs] of this.#open)
+      if (mayEnd(producerId, beganMs) && this.#open.delete(producerId)) this.most++;
+  }
+
+  /** Returns false for a batch that was sent several times, because any of these requests may have stored it. */
+  acknowledged({ identity, span, recordCount }: BatchHeader, isVisible: boolean): boolean {
+    if (identity !== undefined && this.#acknowledged.has(identity)) return false;
+    if (identity !== undefined) this.#acknowledged.add(identity);
+    if (isVisible && span === recordCount) this.least += Math.max(0, span);
+    return (this.#sent.get(identity) ?? 1) === 1;
+  }
+
+  /** Returns whether the value is within its bounds. */
+  claim(claim: Claim): boolean {
+    const { field, value, least, most, wrong } = claim;
+    const isWithin = least <= value && value <= most;
+    if (isWithin)
+      this.#within.set(field, { least: Math.max(least, this.#within.get(field)?.least ?? 0), most });
+    else this.#sides[value < least ? 'low' : 'high'].add(field);
+    if (!isWithin && wrong && this.#outside.length < mostClaims) this.#outside.push(claim);
+    return isWithin;
+  }
+
+  get wrongResponses(): WrongResponse[] {
+    return this.#outside.flatMap(({ field, value, least, most, wrong }) => {
+      const isLow = value < least;
+      const isConfirmed = [...this.#within].some(
+        ([other, bounds]) => other !== field && (isLow ? bounds.least >= least : bounds.most >= most),
+      );
+      if (!isConfirmed || this.#sides[isLow ? 'low' : 'high'].size > 1) return [];
+      const bound = least === most ? `${least}` : isLow ? `at least ${least}` : `at most ${most}`;
+      return [{ ...wrong!, field, actual: BigInt(value), expected: `${bound}, as other responses show` }];
+    });
+  }
+}

@@ -1,0 +1,70 @@
+/** Checks the responses to members of groups and to producers that ask for an id, each against its own request. */
+
+import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
+import { sameValue, type Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../destinations.ts';
+import { zeroTopicId } from '../topics.ts';
+import { show } from '../values.ts';
+import { type Exchange, type Report, reporterOf } from './wrong-response.ts';
+
+const stall = { consequence: 'stall', reach: 'state' } as const;
+const ofOwnValue = { reach: 'value' } as const;
+
+export function checkMember(exchange: Exchange, report: Report): void {
+  const { api, body, response } = exchange;
+  const wrong = reporterOf(report, exchange, response, stall);
+  if (api === 'JoinGroup' && response.errorCode === MEMBER_ID_REQUIRED && !response.memberId)
+    wrong('GRP-003.1', 'memberId', 'a new member id');
+  if (response.errorCode !== 0) return;
+  if (api === 'JoinGroup' || api === 'SyncGroup')
+    for (const field of ['protocolType', 'protocolName'])
+      if (body[field] && (response[field] ?? body[field]) !== body[field])
+        wrong('RSP-003.2', field, show(body[field]), ofOwnValue);
+  if (api === 'JoinGroup') checkJoined(exchange, report);
+  if (api === 'ConsumerGroupHeartbeat' && Number(body.memberEpoch) >= 0) {
+    if (Number(response.memberEpoch) <= 0) wrong('CGP-001.1', 'memberEpoch', 'an epoch above 0');
+    if (Number(response.heartbeatIntervalMs) <= 0)
+      wrong('CGP-001.1', 'heartbeatIntervalMs', 'an interval', ofOwnValue);
+    if (body.memberId ? (response.memberId ?? body.memberId) !== body.memberId : !response.memberId)
+      wrong('CGP-001.1', 'memberId', 'the id of the member');
+    for (const topic of rowsOf((response.assignment as Tree | null)?.topicPartitions))
+      if (topic.topicId === zeroTopicId)
+        reporterOf(report, exchange, topic, stall)('CGP-001.2', 'topicId', 'the id of a topic');
+  }
+  if (api !== 'InitProducerId') return;
+  const isIdempotent = body.transactionalId === null;
+  const rule = isIdempotent ? 'TOP-024.1' : 'TXN-002';
+  const ofProducer = { reach: 'data' } as const;
+  if (Number(response.producerId) < 0) wrong(rule, 'producerId', 'a producer id', ofProducer);
+  if (isIdempotent ? response.producerEpoch !== 0 : Number(response.producerEpoch) < 0)
+    wrong(rule, 'producerEpoch', isIdempotent ? '0' : 'an epoch', ofProducer);
+}
+
+function checkJoined(exchange: Exchange, report: Report): void {
+  const { body, response } = exchange;
+  const wrong = reporterOf(report, exchange, response, stall);
+  const { memberId, leader } = response;
+  const members = rowsOf(response.members);
+  const protocol = rowsOf(body.protocols).find(({ name }) => name === response.protocolName);
+  const own = members.find((member) => member.memberId === memberId);
+  if (Number(response.generationId) < 0) wrong('GRP-004.1', 'generationId', 'a generation');
+  if (!protocol) wrong('GRP-008.1', 'protocolName', 'a protocol of the request');
+  if (!memberId || (body.memberId && memberId !== body.memberId))
+    wrong('GRP-004', 'memberId', body.memberId ? `${show(body.memberId)}, as in the request` : 'a member id');
+  else if (members.length > 0 && leader !== memberId)
+    wrong('GRP-004', 'leader', 'the member that gets the list of members');
+  else if (leader === memberId && members.length === 0) wrong('GRP-004.2', 'members', 'all members');
+  else if (leader === memberId && !own)
+    reporterOf(report, exchange, members[0]!, stall)('GRP-004.2', 'memberId', 'a list with the leader');
+  if (own && protocol) checkOwnEntry(exchange, own, protocol, report);
+}
+
+function checkOwnEntry(exchange: Exchange, own: Tree, protocol: Tree, report: Report): void {
+  const wrong = reporterOf(report, exchange, own, stall);
+  const { groupInstanceId = null } = exchange.body;
+  // The member may have joined again on another connection.
+  if (!sameValue(own.metadata!, protocol.metadata ?? new Uint8Array(0)))
+    wrong('GRP-004.2', 'metadata', 'that of the request', { ...ofOwnValue, needsFailure: true });
+  if (groupInstanceId !== null && own.groupInstanceId !== groupInstanceId)
+    wrong('RSP-003.1', 'groupInstanceId', show(groupInstanceId), ofOwnValue);
+}

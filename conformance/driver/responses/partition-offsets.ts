@@ -1,0 +1,243 @@
+/** Checks the offsets in the responses to Produce, Fetch and ListOffsets, for the topics that the case has created. */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../destinations.ts';
+import type { TranscriptFrame } from '../transcript.ts';
+import { batchHeaders } from './batch-headers.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { LogEnd } from './log-end.ts';
+import {
+  detail,
+  type Exchange,
+  type Report,
+  reporterOf,
+  type SentRequest,
+  type WrongResponse,
+} from './wrong-response.ts';
+
+/** A partition of a request. */
+interface Asked {
+  readonly partition: string;
+  readonly row: Tree;
+  readonly end: LogEnd;
+  /** The lower bound of the end when the request was sent, and the offsets that the request may take. */
+  readonly least: number;
+  readonly count: number;
+}
+
+const ofOffsets = { consequence: 'offset', reach: 'data' } as const;
+/** Before this time, no transaction ends without a request. */
+const shortestTimeoutMs = 500;
+const [latest, earliest] = [-1n, -2n];
+
+export class PartitionOffsets {
+  readonly #report: Report;
+  readonly #view: ClusterView;
+  readonly #hasOneBroker: boolean;
+  readonly #topics = new Set<string | undefined>();
+  readonly #ends = new Map<string, LogEnd>();
+  readonly #asked = new WeakMap<TranscriptFrame, Map<string, Asked | undefined>>();
+  /** By partition and node, the log start offsets that a later Fetch can still refute. */
+  readonly #starts = new Map<string, Map<string, WrongResponse>>();
+
+  constructor(report: Report, view: ClusterView, hasOneBroker: boolean) {
+    this.#report = report;
+    this.#view = view;
+    this.#hasOneBroker = hasOneBroker;
+  }
+
+  get wrongEnds(): WrongResponse[] {
+    return [...this.#ends.values()].flatMap((end) => end.wrongResponses);
+  }
+
+  creating(topic: string): void {
+    this.#topics.add(topic);
+  }
+
+  sent({ api, body, sent }: SentRequest): void {
+    if (api === 'AddPartitionsToTxn')
+      for (const { name, partitions } of rowsOf(body.v3AndBelowTopics))
+        for (const index of rowsOf(partitions))
+          this.#endOf(`${name}-${index}`).beginning(body.v3AndBelowProducerId, sent.atMs);
+    if (api === 'EndTxn' || api === 'InitProducerId')
+      for (const end of this.#ends.values()) end.ending((id) => api !== 'EndTxn' || id === body.producerId);
+    if (!['Produce', 'Fetch', 'ListOffsets'].includes(api) || !isOfClient(body)) return;
+    const asked = new Map<string, Asked | undefined>();
+    for (const [partition, row] of this.#partitionsIn(body)) {
+      const end = this.#endOf(partition);
+      const { headers, isWhole } = batchHeaders(row.records);
+      const count = end.sending(headers, isWhole);
+      for (const { isTransactional, producerId } of headers)
+        if (isTransactional) end.beginning(producerId, sent.atMs);
+      // A response does not say which of two entries for one partition it answers.
+      asked.set(
+        partition,
+        asked.has(partition) ? undefined : { partition, row, end, least: end.least, count },
+      );
+    }
+    this.#asked.set(sent, asked);
+  }
+
+  /** `isSteady`: nothing but the requests of clients has changed the partitions. */
+  check(exchange: Exchange, isSteady: boolean): void {
+    const all = this.#asked.get(exchange.sent);
+    if (!all || exchange.response.errorCode) return;
+    for (const [partition, row] of this.#partitionsIn(exchange.response)) {
+      const asked = all.get(partition);
+      const error = errorName(Number(row.errorCode)) ?? '';
+      if (asked && isSteady && error.endsWith('_LEADER_EPOCH'))
+        this.#view.epochRefused(exchange, partition, asked.row.currentLeaderEpoch, error);
+      if (!asked || row.errorCode !== 0) continue;
+      asked.end.ending((_, beganMs) => (exchange.received.atMs ?? 0) - beganMs > shortestTimeoutMs);
+      if (exchange.api === 'Produce') this.#checkProduced(exchange, asked, row, isSteady);
+      else if (exchange.api === 'Fetch') this.#checkFetched(exchange, asked, row, isSteady);
+      else if (exchange.version > 0) this.#checkListed(exchange, asked, row, isSteady);
+    }
+  }
+
+  #checkProduced(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
+    const { end, count, partition } = asked;
+    const { headers } = batchHeaders(asked.row.records);
+    if (headers.length !== 1 || !(count > 0 && Number.isFinite(count))) return;
+    const value = Number(row.baseOffset);
+    const { node } = exchange.sent;
+    end.leader = (end.leader ?? node) === node ? node : -1;
+    const isNew = end.acknowledged(headers[0]!, exchange.body.acks === -1 || this.#hasOneBroker);
+    end.transactional.get(headers[0]!.producerId)?.add(row.baseOffset);
+    const wrong = {
+      exchange,
+      rule: 'PRD-007.1',
+      partition,
+      ...ofOffsets,
+      needsFailure: end.hasTransactions,
+    } as const;
+    if (value < 0)
+      this.#report({ ...wrong, field: 'baseOffset', actual: row.baseOffset, expected: 'an offset' });
+    else if (isSteady && isNew)
+      end.claim({ field: 'baseOffset', value, least: asked.least, most: end.most - count, wrong });
+    this.#checkStart(exchange, asked, row, 'PRD-020.2', isSteady);
+  }
+
+  #checkFetched(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
+    const { end, partition } = asked;
+    const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
+    const [highWatermark, stable] = [Number(row.highWatermark), Number(row.lastStableOffset)];
+    const last = batchHeaders(row.records).headers.at(-1);
+    const servedEnd = last ? last.baseOffset + last.span : 0;
+    // Only a consumer with read_committed depends on the last stable offset.
+    const ofStable = exchange.body.isolationLevel === 1 ? ofOffsets : detail;
+    const about = { exchange, rule: 'FET-009.1', partition } as const;
+    const bounds = this.#boundsOf(exchange, asked);
+    if (highWatermark < 0) wrong('FET-009.1', 'highWatermark', 'an offset', { partition });
+    else if (stable < 0) wrong('FET-009.1', 'lastStableOffset', 'an offset', { partition, ...ofStable });
+    else if (stable > highWatermark) {
+      // Apache Kafka reads the high watermark first.
+      const more = { partition, needsFailure: true };
+      if (servedEnd > highWatermark || (isSteady && highWatermark < bounds.least))
+        wrong('FET-009.1', 'highWatermark', `at least lastStableOffset, ${stable}`, more);
+      else wrong('FET-009.1', 'lastStableOffset', `at most highWatermark, ${highWatermark}`, more);
+    }
+    this.#checkStart(exchange, asked, row, 'FET-009.1', isSteady);
+    if (!isSteady) return;
+    this.#checkAborted(exchange, asked, row);
+    if (last && servedEnd >= bounds.least) end.claim({ field: 'records', value: servedEnd, ...bounds });
+    if (last) this.#refuteStarts(exchange, asked);
+    const ofEnd = { ...about, ...ofOffsets, needsFailure: end.hasTransactions };
+    if (
+      highWatermark < 0 ||
+      !end.claim({ field: 'highWatermark', value: highWatermark, ...bounds, wrong: ofEnd })
+    ) {
+      if (stable !== highWatermark && stable >= bounds.least && stable <= bounds.most)
+        end.claim({ field: 'lastStableOffset', value: stable, ...bounds });
+    } else if (stable >= 0 && !end.hasTransactions)
+      end.claim({ field: 'lastStableOffset', value: stable, ...bounds, wrong: { ...about, ...ofStable } });
+  }
+
+  #checkAborted(exchange: Exchange, { end, partition }: Asked, { abortedTransactions }: Tree): void {
+    for (const aborted of rowsOf(abortedTransactions)) {
+      const effect = { consequence: 'records', reach: 'data', needsFailure: true } as const;
+      const wrong = reporterOf(this.#report, exchange, aborted, effect);
+      const offsets = end.transactional.get(aborted.producerId);
+      if (!offsets) wrong('MARK-007', 'producerId', 'that of a transaction in this partition', { partition });
+      else if (!offsets.has(aborted.firstOffset))
+        wrong('MARK-007', 'firstOffset', 'the offset of a batch of this producer', { partition });
+    }
+  }
+
+  #checkListed(exchange: Exchange, asked: Asked, row: Tree, isSteady: boolean): void {
+    const { end, partition } = asked;
+    const wrong = reporterOf(this.#report, exchange, row, ofOffsets);
+    const [timestamp, value] = [asked.row.timestamp as bigint, Number(row.offset)];
+    if (timestamp === latest || timestamp === earliest) {
+      const rule = timestamp === latest ? 'LOF-001.1' : 'LOF-002.1';
+      if (row.timestamp !== -1n) wrong(rule, 'timestamp', '-1', detail);
+      if (value < 0) return void wrong(rule, 'offset', 'an offset', { partition });
+      if (timestamp === earliest) return void this.#checkStart(exchange, asked, row, rule, isSteady);
+      if (isSteady && !(exchange.body.isolationLevel === 1 && end.hasTransactions)) {
+        const about = { exchange, rule, partition, ...ofOffsets, needsFailure: end.hasTransactions } as const;
+        end.claim({ field: 'offset', value, ...this.#boundsOf(exchange, asked), wrong: about });
+      }
+    } else if (timestamp >= 0n && value < -1) wrong('LOF-004', 'offset', 'an offset or -1');
+    else if (timestamp >= 0n && value >= 0 && (row.timestamp as bigint) < timestamp)
+      if (row.timestamp === -1n) wrong('LOF-008.1', 'timestamp', `at least ${timestamp}, or offset -1`);
+      else wrong('LOF-008.1', 'timestamp', `at least ${timestamp}`, { consequence: 'state' });
+  }
+
+  #checkStart(
+    exchange: Exchange,
+    asked: Asked,
+    row: Tree,
+    rule: WrongResponse['rule'],
+    isSteady: boolean,
+  ): void {
+    const { partition, end } = asked;
+    const field = exchange.api === 'ListOffsets' ? 'offset' : 'logStartOffset';
+    const actual = row[field] as bigint | undefined;
+    if (actual === undefined || actual === 0n) return;
+    // A consumer that begins at the earliest offset skips the records below it.
+    const effect = field === 'offset' ? ({ consequence: 'lost', reach: 'data' } as const) : detail;
+    const wrong = { exchange, rule, field, actual, partition, ...effect, expected: 'an offset' };
+    if (actual < 0n) return void this.#report(wrong);
+    if (!isSteady) return;
+    if (actual > end.most)
+      this.#report({ ...wrong, ...(field === 'offset' && ofOffsets), expected: `at most ${end.most}` });
+    const place = `${partition} ${exchange.sent.node}`;
+    const open = this.#starts.get(place) ?? new Map<string, WrongResponse>();
+    if (open.get(exchange.api)?.actual !== actual) this.#starts.set(place, open.set(exchange.api, wrong));
+  }
+
+  /** The node has served records at the offset of this Fetch, so its log has not started above it. */
+  #refuteStarts(exchange: Exchange, { partition, row }: Asked): void {
+    for (const wrong of this.#starts.get(`${partition} ${exchange.sent.node}`)?.values() ?? []) {
+      const { received } = wrong.exchange;
+      const isEarlier = received.ordinal < exchange.sent.ordinal || received === exchange.received;
+      if (isEarlier && (wrong.actual as bigint) > (row.fetchOffset as bigint))
+        this.#report({
+          ...wrong,
+          expected: `at most ${row.fetchOffset}, which Fetch serves`,
+          needsFailure: true,
+        });
+    }
+  }
+
+  #boundsOf({ sent }: Exchange, { end, least }: Asked): { least: number; most: number } {
+    return { least: sent.node === end.leader ? least : 0, most: end.most };
+  }
+
+  #endOf(partition: string): LogEnd {
+    if (!this.#ends.has(partition)) this.#ends.set(partition, new LogEnd());
+    return this.#ends.get(partition)!;
+  }
+
+  *#partitionsIn(message: Tree): Generator<readonly [partition: string, row: Tree]> {
+    for (const topic of rowsOf(message.topics ?? message.topicData ?? message.responses)) {
+      const name = this.#view.nameOf(topic);
+      if (!this.#topics.has(name)) continue;
+      for (const row of rowsOf(topic.partitions ?? topic.partitionData ?? topic.partitionResponses))
+        yield [`${name}-${row.partitionIndex ?? row.index ?? row.partition}`, row];
+    }
+  }
+}
+
+export const isOfClient = ({ replicaId = -1, replicaState }: Tree): boolean =>
+  replicaId === -1 && ((replicaState as Tree | undefined)?.replicaId ?? -1) === -1;

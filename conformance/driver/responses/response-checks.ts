@@ -1,0 +1,165 @@
+/**
+ * The checks below a case: each response in itself, and against the other responses about its partition or group.
+ *
+ * Shape   responses are compared only until the first fault, or the first request that changes the cluster in another way
+ *         than clients do. From then on, the checker of acknowledged data applies. runner/judging/first-cause.ts decides which
+ *         findings count.
+ */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { Transcript, type TranscriptFrame } from '../transcript.ts';
+import { show } from '../values.ts';
+import { ClusterView } from './cluster-view.ts';
+import { CoordinatedState } from './coordinated-state.ts';
+import { checkEntries } from './entries.ts';
+import { fittingHeaderText, unreadText } from './framing.ts';
+import { checkMember } from './members.ts';
+import { isOfClient, PartitionOffsets } from './partition-offsets.ts';
+import {
+  type Exchange,
+  firstErrorOf,
+  type Refusal,
+  type SentRequest,
+  type WrongResponse,
+} from './wrong-response.ts';
+
+const readingApis =
+  /^(Describe|List)|Describe$|^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch)$/;
+const apisOfClients: ReadonlySet<string> = new Set([
+  ...['Produce', 'Fetch', 'DeleteRecords', 'CreateTopics', 'CreatePartitions'],
+  ...['AlterConfigs', 'IncrementalAlterConfigs'],
+  ...['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'ConsumerGroupHeartbeat', 'DeleteGroups'],
+  ...['OffsetCommit', 'OffsetFetch', 'OffsetDelete'],
+  ...['InitProducerId', 'AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'],
+]);
+const mostFindings = 200;
+
+export class ResponseChecks {
+  readonly #found = new Map<string, WrongResponse>();
+  readonly #report = (wrong: WrongResponse): void => this.#add(wrong);
+  readonly #view: ClusterView;
+  readonly #coordinated: CoordinatedState;
+  readonly #offsets: PartitionOffsets;
+  readonly #hasFault: () => boolean;
+  /** Responses whose offsets the test kit has compared with others, or has not used. */
+  readonly #crossChecked = new WeakSet<TranscriptFrame>();
+  readonly #refusals = new Map<string, Refusal | undefined>();
+  #crossChecks = 0;
+  #hasOtherRequests = false;
+
+  constructor(brokers: readonly { readonly id: number }[], hasFault = (): boolean => false) {
+    this.#view = new ClusterView(
+      this.#report,
+      brokers.map(({ id }) => id),
+    );
+    this.#coordinated = new CoordinatedState(this.#report, this.#view);
+    this.#offsets = new PartitionOffsets(this.#report, this.#view, brokers.length === 1);
+    this.#hasFault = hasFault;
+  }
+
+  /** In the order of their responses. */
+  get found(): WrongResponse[] {
+    for (const wrong of this.#offsets.wrongEnds) this.#add({ ...wrong, isAfterFault: false });
+    return [...this.#found.values()].sort(
+      (a, b) => a.exchange.received.ordinal - b.exchange.received.ordinal,
+    );
+  }
+
+  get refusals(): Refusal[] {
+    return [...this.#refusals.values()].flatMap((each) => each ?? []);
+  }
+
+  get lacksTopicIds(): boolean {
+    return this.#view.lacksTopicIds;
+  }
+
+  /** The topic is about to be created, so its partitions begin at offset 0. */
+  creating(topic: string): void {
+    this.#offsets.creating(topic);
+  }
+
+  /** A wrong offset in the responses to this work does not mislead the case. */
+  async crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#crossChecks++;
+    try {
+      return await work();
+    } finally {
+      this.#crossChecks--;
+    }
+  }
+
+  sentBytes(): void {
+    this.#hasOtherRequests = true;
+  }
+
+  sent(request: SentRequest): void {
+    const { api, body } = request;
+    this.#hasOtherRequests ||= !readingApis.test(api) && !(apisOfClients.has(api) && isOfClient(body));
+    this.#view.sent(request);
+    this.#offsets.sent(request);
+    if (this.#isSteady) this.#coordinated.sent(request);
+  }
+
+  received(request: SentRequest, received: TranscriptFrame, response: Tree, trailingBytes: number): void {
+    const exchange: Exchange = { ...request, response, received };
+    if (this.#crossChecks > 0) this.#crossChecked.add(received);
+    if (trailingBytes > 0 && request.api !== 'ApiVersions') this.#addTrailing(exchange, trailingBytes);
+    this.#noteRefusal(exchange);
+    checkEntries(exchange, this.#report);
+    checkMember(exchange, this.#report);
+    this.#view.check(exchange, this.#isSteady);
+    this.#offsets.check(exchange, this.#isSteady);
+    if (this.#isSteady) this.#coordinated.check(exchange);
+  }
+
+  get #isSteady(): boolean {
+    return !this.#hasOtherRequests && !this.#hasFault();
+  }
+
+  #noteRefusal({ api, response, received }: Exchange): void {
+    const known = this.#refusals.get(api);
+    if (this.#refusals.has(api) && (!known || known.until !== undefined)) return;
+    const code = firstErrorOf(response);
+    const error = errorName(Number(code)) ?? String(code);
+    if (!code) this.#refusals.set(api, known && { ...known, until: received.ordinal });
+    else if (known?.error !== error) this.#refusals.set(api, { api, error, from: received.ordinal });
+  }
+
+  #addTrailing(exchange: Exchange, count: number): void {
+    const { api, version, received } = exchange;
+    const header = fittingHeaderText(api, version, received.bytes);
+    this.#add({
+      exchange,
+      rule: header ? 'WIRE-004.2' : 'WIRE-019.1',
+      field: 'the end',
+      actual: unreadText(count),
+      isText: true,
+      expected: `none${header}`,
+      ...(header ? { consequence: 'stall', reach: 'data' } : { consequence: 'detail', reach: 'value' }),
+    });
+  }
+
+  /** Keeps the first response with each wrong value. */
+  #add(wrong: WrongResponse): void {
+    const { api, sent, received } = wrong.exchange;
+    const isUnused = wrong.partition !== undefined && this.#crossChecked.has(received);
+    const reach = isUnused ? 'value' : wrong.reach;
+    const name = `${api} ${wrong.field} ${show(wrong.actual)} ${reach} ${wrong.needsFailure}`;
+    const isAfterFault = wrong.isAfterFault ?? this.#hasFault();
+    if (!this.#found.has(name) && this.#found.size < mostFindings)
+      this.#found.set(name, { ...wrong, reach, isAfterFault, exchange: { api, sent, received } });
+  }
+}
+
+/** The transcript of a case or of an emulated client. */
+export class CheckedTranscript extends Transcript {
+  readonly responses: ResponseChecks;
+
+  constructor(...args: ConstructorParameters<typeof ResponseChecks>) {
+    super();
+    this.responses = new ResponseChecks(...args);
+  }
+}
+
+export const responsesOf = (transcript: Transcript): ResponseChecks | undefined =>
+  transcript instanceof CheckedTranscript ? transcript.responses : undefined;

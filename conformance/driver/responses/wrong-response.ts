@@ -1,0 +1,73 @@
+/** What the rules below the cases get, and what they find. */
+import type { WithClause } from '../../../spec/requirements/clauses.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { rowsOf } from '../destinations.ts';
+import type { Consequence } from '../meaning.ts';
+import type { TranscriptFrame } from '../transcript.ts';
+
+export interface SentRequest {
+  readonly api: string;
+  readonly version: number;
+  readonly body: Tree;
+  readonly sent: TranscriptFrame;
+}
+
+export interface Exchange extends SentRequest {
+  readonly response: Tree;
+  readonly received: TranscriptFrame;
+}
+
+/** What a case that relies on a value can get wrong: records and offsets too, only other things, or only this value. */
+export type Reach = 'data' | 'state' | 'value';
+
+export interface WrongResponse {
+  readonly exchange: Pick<Exchange, 'api' | 'sent' | 'received'>;
+  readonly rule: WithClause<RequirementId>;
+  /** As in the schema, for example `highWatermark`. */
+  readonly field: string;
+  readonly actual: unknown;
+  readonly expected: string;
+  readonly consequence: Consequence;
+  readonly reach: Reach;
+  /** A race or a timeout could also cause it, so it counts only if the case goes wrong after it. */
+  readonly needsFailure?: boolean;
+  /** `actual` is a description, not a value. */
+  readonly isText?: boolean;
+  readonly isAfterFault?: boolean;
+  readonly partition?: string;
+  /** See `Meaning`. */
+  readonly key?: string;
+}
+
+export type Report = (wrong: WrongResponse) => void;
+
+/** Reports the fields of one row of a response. */
+export const reporterOf =
+  (
+    report: Report,
+    exchange: Exchange,
+    row: Tree,
+    common: Pick<WrongResponse, 'consequence' | 'reach' | 'needsFailure'>,
+  ) =>
+  (rule: WrongResponse['rule'], field: string, expected: string, more: Partial<WrongResponse> = {}): void =>
+    report({ exchange, rule, field, actual: row[field], expected, ...common, ...more });
+
+/** The value is wrong, but no case depends on it. */
+export const detail = { consequence: 'detail', reach: 'value' } as const;
+
+/** The first error code at any depth. */
+export function firstErrorOf(row: Tree): Value | undefined {
+  const inner = Object.values(row).flatMap(rowsOf);
+  return (
+    row.errorCode || row.partitionErrorCode || inner.map((each) => firstErrorOf(each ?? {})).find(Boolean)
+  );
+}
+
+/** An API that has returned only errors, from its first response until one without an error. Positions are ordinals of frames. */
+export interface Refusal {
+  readonly api: string;
+  readonly error: string;
+  readonly from: number;
+  readonly until?: number;
+}

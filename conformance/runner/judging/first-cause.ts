@@ -1,0 +1,194 @@
+/**
+ * Finds, within one run of a case, the earlier wrong response or failed check from which a failure follows.
+ *
+ * Shape   pure functions. A wrong response that the checks below the case have found counts if the case goes wrong after
+ *         it, or if the case is about its requirement. Other cases keep their verdicts.
+ */
+
+import { splitClause } from '../../../spec/requirements/clauses.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import type { CaseFacts } from '../../case.ts';
+import { consequenceOfObservation, isAboutData, isHarmless } from '../../driver/consequences.ts';
+import type { Cause, Ending } from '../../driver/endings.ts';
+import type { Observation } from '../../driver/expectations.ts';
+import type { Consequence } from '../../driver/meaning.ts';
+import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
+import type { RecentExchanges, TranscriptFrame } from '../../driver/transcript.ts';
+import { show } from '../../driver/values.ts';
+import type { CheckResult } from '../result.ts';
+import { checkedField, checkedFrames, nameOf } from './checked-field.ts';
+
+/** The diagnosis of a check that was made below the case. */
+export const wrongResponse = 'wrong-response';
+
+interface Attempt {
+  readonly definition: CaseFacts;
+  readonly observations: readonly Observation[];
+  readonly wrongResponses?: readonly WrongResponse[] | undefined;
+  readonly ending: Ending | undefined;
+  enforces(id: RequirementId): boolean;
+}
+
+export interface Causes {
+  /** The wrong responses that count. */
+  readonly added: readonly Observation[];
+  /** For each follow-up, the requirement of its cause. */
+  readonly causeOf: ReadonlyMap<Observation | Ending, RequirementId>;
+}
+
+/** A case that ends so could not go on with the responses that it got. */
+const stuck: readonly Cause[] = ['no-topic', 'refused', 'not-reached', 'unusable-answers'];
+
+export function causesIn(attempt: Attempt): Causes {
+  const { definition, observations, wrongResponses = [], ending, enforces } = attempt;
+  const wrong = wrongResponses
+    .filter((each) => !observations.some((check) => lacksError(each, check)))
+    .map((each) => ({ ...each, observation: observationOf(each) }))
+    .filter(({ observation }) => enforces(observation.requirement));
+  const failed = observations.filter((each) => !each.passed && !each.excusedBy && enforces(each.requirement));
+  // The steps of a drawn case are played several times, and a preparation that reports a fault goes on without harm.
+  const steps = definition.isDrawn
+    ? []
+    : failed.filter((each) => definition.checks.includes(each.requirement));
+  const causes = new Map<Observation | Ending, Observation>();
+  const note = (later: Observation | Ending, cause: Observation | undefined): void =>
+    void (cause && causes.set(later, causes.get(cause) ?? cause));
+
+  const declared = wrong.filter(
+    ({ needsFailure, observation }) => !needsFailure && definition.checks.includes(observation.requirement),
+  );
+  for (const later of declared) {
+    const earlier = wrong.slice(0, wrong.indexOf(later));
+    note(later.observation, earlier.find(({ reach }) => reach === 'data')?.observation);
+  }
+  const misleading = steps.filter(isMisleading).slice(0, mostCauses);
+  for (const [at, later] of failed.entries())
+    note(
+      later,
+      wrong.find((each) => explainsCheck(each, later))?.observation ??
+        misleading.find((each) => failed.indexOf(each) < at && explainsLater(each, later)),
+    );
+  if (ending && isStuck(ending)) {
+    const consequence = (ending.kind === 'unexpected' && ending.consequence) || 'stall';
+    note(ending, wrong.find(({ reach }) => reaches(reach, consequence))?.observation ?? misleading[0]);
+  }
+  const counted = new Set([...declared.map(({ observation }) => observation), ...causes.values()]);
+  return {
+    added: wrong.map(({ observation }) => observation).filter((each) => counted.has(each)),
+    causeOf: new Map([...causes].map(([later, { requirement }]) => [later, requirement])),
+  };
+}
+
+const mostCauses = 20;
+
+/** For an emulated client that has failed at this exchange. */
+export function causeOfFailure(
+  found: readonly WrongResponse[],
+  consequence: Consequence = 'stall',
+  frames: readonly TranscriptFrame[] = [],
+): Observation | undefined {
+  // A client that lacks a version has no exchange, and fails whatever the responses were.
+  const cause = frames.length > 0 && found.find(({ reach }) => reaches(reach, consequence));
+  return cause ? observationOf(cause) : undefined;
+}
+
+const positionOf = (after: RecentExchanges = []): number =>
+  after[0]?.at(-1)?.ordinal ?? Number.POSITIVE_INFINITY;
+
+/** Only the report can tell whether the case has provoked such an error, by comparing it with other cases. */
+export function errorsBefore(
+  refusals: readonly Refusal[] = [],
+  after?: RecentExchanges,
+): Pick<CheckResult, 'afterErrors'> {
+  const position = positionOf(after);
+  const open = refusals.filter(
+    ({ from, until }) => from <= position && (until === undefined || position < until),
+  );
+  return open.length > 0
+    ? { afterErrors: Object.fromEntries(open.map(({ api, error }) => [api, error])) }
+    : {};
+}
+
+/** If the response should have had an error, its error code is wrong, and not the values that go with an error. */
+const lacksError = ({ exchange, actual }: WrongResponse, failed: Observation): boolean =>
+  actual === -1n &&
+  failed.difference?.kind === 'error' &&
+  failed.difference.actual === 'NONE' &&
+  (failed.after ?? []).some((frames) => frames.at(-1) === exchange.received);
+
+const isStuck = (ending: Ending): boolean =>
+  ending.kind === 'unexpected' || (ending.kind === 'inconclusive' && stuck.includes(ending.cause));
+
+const reaches = (reach: Reach, consequence: Consequence): boolean =>
+  reach === 'data' || (reach === 'state' && !isAboutData(consequence));
+
+/** No wrong offset and no refusal makes a broker repeat or change a record. */
+const showsOtherRecords = ({ difference }: Observation): boolean =>
+  !!(difference?.records?.repeated || difference?.records?.changed);
+
+function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
+  const { exchange, rule, field, actual, reach, isAfterFault } = wrong;
+  const consequence = consequenceOfObservation(later);
+  if (exchange.received.ordinal > positionOf(later.after) || showsOtherRecords(later)) return false;
+  // What a broker returns after a fault may be a part of the loss.
+  if (consequence === 'lost' && isAfterFault) return false;
+  if (reaches(reach, consequence)) return true;
+  const frames = checkedFrames(later);
+  const checked = checkedField(later, frames);
+  if (checked) return frames.at(-1)?.api === exchange.api && nameOf(checked) === field;
+  const isRecent = later.after?.some((each) => each.at(-1)?.api === exchange.api) ?? false;
+  return (
+    isRecent &&
+    (later.difference?.actual === show(actual) || later.requirement === splitClause(rule).requirement)
+  );
+}
+
+/** Whether the case is in another state than it assumes. After an invalid request that was accepted, it checks that state. */
+function isMisleading(observation: Observation): boolean {
+  const consequence = consequenceOfObservation(observation);
+  const trigger = observation.trigger ?? requirements[observation.requirement].trigger;
+  return !isHarmless(consequence) && consequence !== 'accepted' && trigger !== 'invalid';
+}
+
+function explainsLater(earlier: Observation, later: Observation): boolean {
+  const [first, second] = [consequenceOfObservation(earlier), consequenceOfObservation(later)];
+  if (!isAboutData(second) || first === 'lost') return true;
+  if (showsOtherRecords(later) || (second === 'lost' && (later.isAfterFault || first !== 'error')))
+    return false;
+  return first === 'error' || first === 'records' || first === second;
+}
+
+function observationOf(wrong: WrongResponse): Observation {
+  const { exchange, rule, field, expected, consequence, partition, key, isAfterFault } = wrong;
+  const { api, sent, received } = exchange;
+  const actual = wrong.isText ? String(wrong.actual) : show(wrong.actual);
+  return {
+    ...splitClause<RequirementId>(rule),
+    passed: false,
+    diagnosis: wrongResponse,
+    at: `${field} of the ${api} response`,
+    actual,
+    expected,
+    difference: { kind: 'other', actual, expected },
+    consequence,
+    api,
+    field,
+    after: [[sent, received]],
+    isAfterFault: isAfterFault ?? false,
+    ...(partition && { partition }),
+    ...(key && { key }),
+  };
+}
+
+/** The failed observations of a judged case, after the wrong responses that count in it. */
+export function failedObservations(
+  { observations, wrongResponses = [] }: Pick<Attempt, 'observations' | 'wrongResponses'>,
+  checks: readonly CheckResult[],
+): Observation[] {
+  const counts = ({ at, actual }: Observation): boolean =>
+    checks.some((check) => check.diag === wrongResponse && check.path === at && check.actual === actual);
+  return [
+    ...wrongResponses.map(observationOf).filter(counts),
+    ...observations.filter(({ passed }) => !passed),
+  ];
+}
