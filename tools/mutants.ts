@@ -45,6 +45,8 @@ Mutants that a program makes show how many unknown bugs the cases find:
   npm run mutants -- --fields --only Fetch.              fields whose name contains it
   npm run mutants -- --fields --changed                  only fields for which no case is recorded
   npm run mutants -- --fields --own                      only on the recorded cases
+  npm run mutants -- --fields --reports --seed 500       100 wrong values, refusals and headers: 90 % of the reports must
+                                                         begin with the fault; takes only --sample, --only and --select
 
 Bugs that were written without a case run with only the means of a subject file:
 
@@ -73,6 +75,7 @@ const { values } = flagsOf(help, {
     generated: { type: 'boolean', default: false },
     'subject-file': { type: 'boolean', default: false },
     fields: { type: 'boolean', default: false },
+    reports: { type: 'boolean', default: false },
     bugs: { type: 'string' },
     sample: { type: 'string' },
     seed: { type: 'string' },
@@ -89,6 +92,7 @@ if (!isScored && (values['subject-file'] || values.sample || values.seed || valu
     help,
     '--subject-file, --sample, --seed, --select and --continue need --generated, --fields or --bugs.',
   );
+if (values.reports && !values.fields) refuse(help, '--reports needs --fields.');
 if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
   refuse(help, '--write records a subset of the mutants only with --own, and never a share.');
 if (!isShare(values.share ?? '1/1')) refuse(help, `--share takes one like 2/4, not '${values.share}'.`);

@@ -15,7 +15,10 @@ const noRecords = new Uint8Array(0);
 const nowhere = { nodeId: -1, host: '', port: -1 };
 
 /** The answer of a broker that has done nothing. The error stands where Apache Kafka puts it. */
-export function refusal({ api, version, request }: Call, name: ErrorName): Tree {
+export function refusal(
+  { api, version, request }: Pick<Call, 'api' | 'version' | 'request'>,
+  name: ErrorName,
+): Tree {
   const errorCode = errorCodes[name];
   switch (api) {
     case 'Produce':

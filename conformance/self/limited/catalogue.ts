@@ -16,6 +16,7 @@ import {
   refusedAssignments,
 } from './placement.ts';
 import { clampedSetting, ignoredSetting, refusedSetting } from './settings.ts';
+import { wrongResponseForms, wrongResponseNamed } from './wrong-responses.ts';
 
 const release = '4.3.1';
 
@@ -43,6 +44,7 @@ export const limitationForms: readonly string[] = [
   ...['hides:API', 'min:API:VERSION', 'max:API:VERSION'],
   ...['drops:API:VERSION', 'closes:API:VERSION', 'truncates:API:VERSION'],
   ...['refuses:SETTING', 'ignores:SETTING', 'clamps:SETTING:MINIMUM'],
+  ...wrongResponseForms,
   ...fixed.keys(),
 ];
 
@@ -63,7 +65,7 @@ export function limitationNamed(name: string): Limitation | undefined {
     if (form === 'ignores') return ignoredSetting(what);
     if (form === 'clamps number') return clampedSetting(what, Number(number));
   }
-  return fixed.get(name);
+  return fixed.get(name) ?? wrongResponseNamed(name, release);
 }
 
 /** No client works without these, so they are only narrowed. */

@@ -23,6 +23,10 @@ export interface Limitation {
   request?(sent: Sent, brokers: number): Sent;
   /** The response that the client gets. */
   response?(body: Tree, sent: Sent): Tree;
+  /** The response to a request that the broker does not get. */
+  answer?(sent: Sent): Tree | undefined;
+  /** The bytes of the response that the client gets. */
+  frame?(payload: Uint8Array, sent: Sent): Uint8Array;
 }
 
 /** Changes each row at a path of lists, such as `topics.partitions`. */

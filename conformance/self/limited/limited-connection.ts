@@ -17,11 +17,19 @@ import type { Limitation } from './limitation.ts';
 const maxRequestBytes = 104_857_600;
 const unknownVersion = 32_767;
 
+interface Waiting {
+  readonly correlationId: number;
+  readonly sent: Sent;
+  /** The version that the broker got. */
+  readonly version: number;
+  readonly answer?: Tree | undefined;
+}
+
 export class LimitedConnection {
   readonly #limitations: readonly Limitation[];
   readonly #brokers: number;
-  /** The requests whose responses may change, with the version that the broker got. */
-  readonly #waiting: { readonly correlationId: number; readonly sent: Sent; readonly version: number }[] = [];
+  /** The requests whose responses may change. */
+  readonly #waiting: Waiting[] = [];
   #held: Buffer = Buffer.alloc(0);
 
   constructor(limitations: readonly Limitation[], brokers: number) {
@@ -47,8 +55,16 @@ export class LimitedConnection {
   /** Takes the payload of a response and returns that for the client. */
   toClient(payload: Buffer): Uint8Array {
     if (payload.length < 4 || this.#waiting[0]?.correlationId !== payload.readInt32BE(0)) return payload;
-    const { correlationId, sent, version } = this.#waiting.shift()!;
+    const waiting = this.#waiting.shift()!;
+    return this.#changing(waiting.sent.api).reduce(
+      (bytes, { frame }) => frame?.(bytes, waiting.sent) ?? bytes,
+      this.#response(payload, waiting),
+    );
+  }
+
+  #response(payload: Buffer, { correlationId, sent, version, answer }: Waiting): Uint8Array {
     const { api } = sent;
+    if (answer) return encodeResponse(api, sent.version, answer, { correlationId });
     if (this.#unserved(api, sent.version) === 'truncates') return payload.subarray(0, -1);
     if (writtenVersion(sent, payload) !== sent.version) return payload;
     const body = unlessInvalid(() => decodeResponse(api, version, new Uint8Array(payload)).body);
@@ -77,7 +93,12 @@ export class LimitedConnection {
     if (!sent) return payload;
     const changed = changing.reduce<Sent>((one, { request }) => request?.(one, this.#brokers) ?? one, sent);
     const { correlationId, clientId } = sent.header as { correlationId: number; clientId: string | null };
-    if (sent.body.acks !== 0) this.#waiting.push({ correlationId, sent, version: changed.version });
+    if (sent.body.acks !== 0) {
+      const answer = changing.map((each) => each.answer?.(sent)).find(Boolean);
+      this.#waiting.push({ correlationId, sent, version: changed.version, answer });
+      // A request without an effect keeps the place of the response.
+      if (answer) return encodeRequest('ApiVersions', 0, {}, { correlationId, clientId });
+    }
     if (changed.version === version && sameValue(changed.body, sent.body)) return payload;
     return encodeRequest(api, changed.version, changed.body, { correlationId, clientId });
   }

@@ -6,6 +6,7 @@ import { openSimulated } from '../../../adapters/reference/reference-adapter.ts'
 import type { Axis, CaseDefinition } from '../../../conformance/case.ts';
 import { commonRange, specifiedRange, type VersionRange } from '../../../conformance/driver/ranges.ts';
 import type { Claims } from '../../../conformance/runner/claims.ts';
+import type { RunOptions } from '../../../conformance/runner/execution/run-options.ts';
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import type { CaseResult } from '../../../conformance/runner/result.ts';
@@ -64,20 +65,22 @@ export async function runnableCases(cases: readonly CaseDefinition[]): Promise<C
 interface Extras {
   readonly mutant?: Mutant | undefined;
   readonly observer?: Limitation;
+  /** Without it, a case that throws is a `kit-fault`. */
+  readonly openReference?: RunOptions['openReference'];
 }
 
 /** A single case ends at its first failure. */
 export async function runLimited(
   { names, brokers }: LimitedBroker,
   selected: CaseDefinition | readonly CaseDefinition[],
-  { mutant, observer }: Extras = {},
+  { mutant, observer, openReference }: Extras = {},
 ): Promise<readonly CaseResult[]> {
   const claims = claimsOf(names);
   const limitations = [...limitationsOf(names), ...(observer ? [observer] : [])];
   const inner = await (mutant ? openMutant(mutant, 'builtin:mutant', 1) : openSimulated(claims));
   const subject = withLimitations(inner, limitations, brokers);
   const cases = [selected].flat();
-  const probe = limitations.some(({ unserved }) => unserved) ? new VersionProbe() : undefined;
+  const probe = limitations.some(({ unserved, frame }) => unserved ?? frame) ? new VersionProbe() : undefined;
   const options = {
     select: [],
     allowCrash: false,
@@ -85,6 +88,7 @@ export async function runLimited(
     seed: 1,
     timeoutScale: 1,
     failFast: 'id' in selected,
+    ...(openReference && { openReference }),
   };
   try {
     return (await new Run({ ...options, subject, claims, cases, probe, listener: silent }).go()).results;

@@ -1,10 +1,12 @@
 /** Checks the flags of `npm run mutants -- --generated`, `--fields` and `--bugs`, and runs the one that was asked for. */
+
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { BadSelection, selectCases } from '../../../conformance/runner/plan.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
 import { refuse, wholeNumber } from '../../flags.ts';
 import { runBugs } from './bug-command.ts';
 import { runFields } from './field-mutants.ts';
+import { runReports } from './field-reports.ts';
 import { runGenerated } from './generated-mutants.ts';
 import { bySubjectFile, withAllMeans } from './scores.ts';
 
@@ -13,6 +15,7 @@ interface Flags {
   readonly 'subject-file': boolean;
   readonly changed: boolean;
   readonly own: boolean;
+  readonly reports: boolean;
   readonly continue: boolean;
   readonly write: boolean;
   readonly bugs?: string;
@@ -23,16 +26,19 @@ interface Flags {
   readonly select?: readonly string[];
 }
 
-const ofAll = ['only', 'select', 'jobs', 'continue', 'write'];
+const ofSearches = ['jobs', 'continue', 'write'];
 
-function flagsOfKind({ generated, bugs }: Flags): string[] {
-  if (bugs !== undefined) return ['bugs', 'own'];
-  return generated ? ['generated', 'subject-file', 'sample', 'seed'] : ['fields', 'changed', 'own'];
+function flagsOfKind({ generated, bugs, reports }: Flags): string[] {
+  if (bugs !== undefined) return ['bugs', 'own', ...ofSearches];
+  if (generated) return ['generated', 'subject-file', 'sample', 'seed', ...ofSearches];
+  return reports ? ['reports', 'fields', 'sample', 'seed'] : ['fields', 'changed', 'own', ...ofSearches];
 }
 
 export async function runScore(help: string, flags: Flags): Promise<number> {
   const known = flagsOfKind(flags);
-  const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofAll].includes(name));
+  const other = Object.entries(flags).find(
+    ([name, value]) => value && ![...known, 'only', 'select'].includes(name),
+  );
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
     refuse(help, '--write records a whole sample on all cases: leave out --only and --select.');
@@ -45,6 +51,7 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
     isContinued: flags.continue,
     isWritten: flags.write,
   };
+  if (flags.reports) return await runReports({ ...request, size, seed });
   if (flags.bugs === 'known' || flags.bugs === 'held-out')
     return await runBugs({ ...request, list: flags.bugs, isOwnOnly: flags.own, hasAllCases: !flags.select });
   if (flags.bugs !== undefined) refuse(help, `--bugs takes known or held-out, not '${flags.bugs}'.`);

@@ -1,0 +1,101 @@
+/** `npm run mutants -- --fields --reports`: runs cases and one emulated client with a drawn fault, and judges the report. */
+
+import { limitationsOf } from '../../../adapters/reference/limited-adapter.ts';
+import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { playClients } from '../../../conformance/played-clients/client-table.ts';
+import { playedClients } from '../../../conformance/played-clients/clients.ts';
+import { isLoss } from '../../../conformance/reports/failures.ts';
+import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
+import type { CaseResult } from '../../../conformance/runner/result.ts';
+import { withLimitations } from '../../../conformance/self/limited/limited-subject.ts';
+import { claimsOf, runLimited } from '../limited/limited-run.ts';
+import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';
+import { progress } from './journal.ts';
+
+const mostEntries = 3;
+/** The first cases always run, and the others while none has failed. */
+const [firstCases, mostCases, mostWholeCases] = [20, 60, 3];
+/** With these a consumer skips records, or reads none. */
+const hidesRecords = /^wrong:(ListOffsets\S*\.offset:higher|Fetch\.responses(\.partitions(\.records)?)?:)/;
+
+export async function entriesOf(
+  { name, cases, wholeCases = [] }: FaultDraw,
+  played: string,
+): Promise<Finding[]> {
+  const claims = claimsOf([name]);
+  const subject = withLimitations(await openSimulated(claims), limitationsOf([name]));
+  const playsCell = ({ client }: { client: string }): boolean => client === played;
+  const { clients } = await playClients(subject, { claims, timeoutScale: 1, limitMs: 30_000, playsCell });
+  await subject.stop();
+  const results: CaseResult[] = [];
+  const parts = [
+    cases.slice(0, firstCases),
+    cases.slice(firstCases, mostCases),
+    wholeCases.slice(0, mostWholeCases),
+  ];
+  for (const part of parts.filter(({ length }) => length > 0)) {
+    results.push(
+      ...(await runLimited({ names: [name], brokers: 1 }, part, { openReference: openSimulated })),
+    );
+    if (findingsOf({ cases: results }).length > 0) break;
+  }
+  return findingsOf({ cases: results, summary: { clients } });
+}
+
+/** Whether the entry shows the API of the fault, and its field, error or header. */
+function names({ exchange, found, title }: Finding, fault: string): boolean {
+  const [kind, what = '', error = ''] = fault.split(':');
+  const [api, ...path] = what.split('.');
+  const text = `${title} ${found} ${exchange?.field?.replace(/^[^:]*\./, '') ?? ''}`;
+  const wanted = { header: 'response header', rejects: error }[kind!] ?? path.at(-1)!;
+  return exchange?.api === api && wordsOf(wanted).test(text);
+}
+
+/** What is wrong with the report; nothing if it is good. */
+export function flawsOf(entries: readonly Finding[], fault: string): string[] {
+  const [first] = entries;
+  if (!first) return ['no entry'];
+  return [
+    ...(names(first, fault) ? [] : [`the first entry is ${first.name}: ${first.found}`]),
+    ...(entries.length > mostEntries
+      ? [`${entries.length} entries: ${entries.map(({ name }) => name)}`]
+      : []),
+  ];
+}
+
+export const falseLossIn = (entries: readonly Finding[], fault: string): Finding | undefined =>
+  hidesRecords.test(fault) ? undefined : entries.find(isLoss);
+
+export interface ReportRequest {
+  readonly only: string;
+  readonly cases: readonly CaseDefinition[];
+  readonly size: number;
+  readonly seed: number;
+}
+
+/** Returns the exit code: 1 if fewer than 90 % of the reports are good, or one has a false loss. */
+export async function runReports({ only, cases, size, seed: firstSeed }: ReportRequest): Promise<number> {
+  progress('Running the cases without a fault.');
+  const seen = await seenCases(cases);
+  let [good, withLoss] = [0, 0];
+  for (let seed = firstSeed; seed < firstSeed + size; seed++) {
+    const draw = drawFault(seed, seen, only);
+    if (!draw) {
+      progress('The selected cases meet no such fault. Names look like wrong:Fetch.sessionId:zero.');
+      return 64;
+    }
+    const entries = await entriesOf(draw, playedClients[seed % playedClients.length]!.name);
+    const flaws = flawsOf(entries, draw.name);
+    const loss = falseLossIn(entries, draw.name);
+    if (flaws.length === 0) good++;
+    if (loss) withLoss++;
+    const problems = [...flaws, ...(loss ? [`false loss: ${loss.name} in ${loss.cases[0]?.id}`] : [])];
+    const line = `--seed ${seed} --sample 1: ${draw.name}, ${entries.length} entries`;
+    process.stdout.write(`${[line, ...problems].join('\n  ')}\n`);
+  }
+  process.stdout.write(
+    `${good} of ${size} reports begin with the fault and have at most ${mostEntries} entries; ${withLoss} have a false loss.\n`,
+  );
+  return good >= 0.9 * size && withLoss === 0 ? 0 : 1;
+}
