@@ -45,7 +45,7 @@ const modelled = new Set([
 const cases = libraryCases.filter(({ operations }) => operations.every((name) => modelled.has(name)));
 const trialsAt = (seed: number, isDrawn: boolean): LibraryTrial[] =>
   cases.filter((each) => (each.isDrawn ?? false) === isDrawn).map(({ id }) => ({ caseId: id, seed }));
-const [fixed, drawn] = [trialsAt(1, false), trialsAt(1, true)];
+const fixed = trialsAt(1, false);
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 /** Replaces its thread after a trial that hangs or ends it. */
@@ -112,15 +112,17 @@ async function tryGroup(
 
 async function scoreMutants(size: number, seed: number): Promise<void> {
   const { sample } = await drawSample(size * drawnForEach, seed, (file) => mechanisms.test(file));
-  const trials = new Trials({ mutations: sample, replacements: [] });
+  const recording = new Trials({ mutations: sample, replacements: [] });
   const unchanged = new Map<LibraryTrial, LibraryResult>();
   for (const trial of [...fixed, ...seeds.flatMap((each) => trialsAt(each, true))]) {
-    unchanged.set(trial, await trials.run(trial));
+    unchanged.set(trial, await recording.run(trial));
     if (unchanged.get(trial)!.failure)
       throw new Error(`${trial.caseId} fails at seed ${trial.seed} without a mutant`);
   }
   const reached = new Set([...unchanged.values()].flatMap((result) => result.reached));
   const mutants = sample.filter(({ id }) => reached.has(id)).slice(0, size);
+  await recording.stop();
+  const trials = new Trials({ mutations: mutants, replacements: [] });
   const outcomes: Outcomes = new Map();
   const count = (outcome: string): number => [...outcomes.values()].filter((each) => each === outcome).length;
   const summary = (): string =>
@@ -129,16 +131,10 @@ async function scoreMutants(size: number, seed: number): Promise<void> {
     const isOpen = (id: string): boolean =>
       !outcomes.has(id) || (trial.seed === 1 && outcomes.get(id) === 'missed');
     const open = mutants.map(({ id }) => id).filter((id) => baseline.reached.includes(id) && isOpen(id));
-    // Those that are known to change a response would split every group.
-    for (const id of open.filter((each) => outcomes.has(each)))
-      await tryGroup(trials, trial, baseline.responses, [id], outcomes);
-    await tryGroup(
-      trials,
-      trial,
-      baseline.responses,
-      open.filter((each) => !outcomes.has(each)),
-      outcomes,
-    );
+    // Groups pay only where few mutants change a response.
+    const alone = open.filter((id) => fixed.includes(trial) || outcomes.has(id));
+    for (const group of [...alone.map((id) => [id]), open.filter((id) => !alone.includes(id))])
+      await tryGroup(trials, trial, baseline.responses, group, outcomes);
     say(`After ${trial.caseId}, seed ${trial.seed}: ${summary()}`);
   }
   await trials.stop();
@@ -155,7 +151,7 @@ async function scoreBugs(list: 'known' | 'held-out', from: number): Promise<void
   for (const bug of bugs) {
     const trials = new Trials({ mutations: [], replacements: changesOf(bug) });
     const finders: string[] = [];
-    for (const trial of [...fixed, ...drawn]) {
+    for (const trial of libraryCases.map(({ id }) => ({ caseId: id, seed: 1 }))) {
       const { failure } = await trials.run(trial);
       if (failure) finders.push(`${trial.caseId} (${failure})`);
     }
