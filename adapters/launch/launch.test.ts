@@ -211,6 +211,11 @@ test.each(failingWith('echo a >>/dev/stdout && echo b >/dev/stderr; exit 3'))(
   async (starter) => await expect(openWith(starter)).rejects.toThrow(/output:\n {2}[ab]\n {2}[ab]$/),
 );
 
+test('a start command has no pipe as its input', async () => {
+  const commands = { start: '[ -c /dev/stdin ] && exit 3', stop: ':', cwd: folder };
+  await expect(openWith({ commands })).rejects.toThrow('ended with code 3');
+});
+
 test('a character that is split between two chunks stays whole', async () => {
   const script = String.raw`printf '\303'; head -n 2 /dev/stdin >/dev/null; printf '\244\n'`;
   const lines = [];

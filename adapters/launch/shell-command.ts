@@ -25,8 +25,9 @@ export interface ShellOptions {
 /** Returns how the command failed, or `undefined`. */
 export async function runInShell(command: string, options: ShellOptions): Promise<string | undefined> {
   const { cwd, env, timeoutMs, onOutput, isSuccess = (code) => code === 0 } = options;
-  const { child, stdin, stdout, stderr, closed } = spawnPiped(['sh', '-c', command], { cwd, env });
-  stdin.destroy();
+  // A broker may take the end of a pipe as the order to stop.
+  const argv = ['sh', '-c', `exec </dev/null; ${command}`];
+  const { child, stdout, stderr, closed } = spawnPiped(argv, { cwd, env });
   if (child.pid !== undefined) child.once('exit', cleanUpAtExit({ pid: -child.pid, signal: 'SIGKILL' }));
   for (const output of [stdout, stderr]) output.setEncoding('utf8').on('data', onOutput).unref();
   let timer: NodeJS.Timeout | undefined;
@@ -41,7 +42,11 @@ export async function runInShell(command: string, options: ShellOptions): Promis
     );
     child.on('exit', (code, signal) =>
       resolve(
-        isSuccess(code) ? undefined : signal ? `ended by ${signal}` : exitText(code, child.spawnargs, cwd),
+        isSuccess(code)
+          ? undefined
+          : signal
+            ? `ended by ${signal}`
+            : exitText(code, ['sh', '-c', command], cwd),
       ),
     );
   });
