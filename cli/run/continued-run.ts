@@ -168,7 +168,9 @@ function withLeftOut(
     ...new Set([earlier.summary, summary].flatMap((each) => each.leftOut?.unfinished ?? [])),
   ];
   const ids = { cases: cases!, partly: partly!, unfinished: unfinished.filter((id) => lacking.includes(id)) };
-  return lacking.length === 0 ? rest : { ...rest, leftOut: { ...leftOut, ...ids } };
+  const open = new Set<string>(selected.flatMap(({ id, checks }) => (lacking.includes(id) ? checks : [])));
+  const requirements = leftOut.requirements.filter((id) => open.has(id));
+  return lacking.length === 0 ? rest : { ...rest, leftOut: { ...leftOut, ...ids, requirements } };
 }
 
 function afterFailures(now: readonly CaseResult[], failures: readonly CaseResult[]): CaseResult[] {

@@ -1,6 +1,5 @@
 /** The requirements and cases that a user means by a requirement's id or by the name of an API. */
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { namesApi } from '../../conformance/reports/baseline/whole-rows.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
@@ -12,7 +11,11 @@ export const apiNamed = (word: string): ApiRow | undefined =>
 export function requirementsNamed(word: string): RequirementId[] {
   const api = apiNamed(word);
   if (api === undefined) return requirementIds.filter((id) => id === word.toUpperCase());
-  return requirementIds.filter((id) => !requirements[id].status && namesApi(id, api.name));
+  const name = new RegExp(`\\b${api.name}\\b`);
+  return requirementIds.filter((id) => {
+    const { title, text, profile, status } = requirements[id];
+    return profile !== 'client' && !status && name.test(`${title} ${text}`);
+  });
 }
 
 const demandsOf = ({ needs = [], apis: used = {}, config, controllers, isDrawn }: CaseDefinition): number =>

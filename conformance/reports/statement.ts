@@ -13,10 +13,12 @@ import { caseName } from '../runner/judging/case-result.ts';
 import { isViolation } from '../runner/judging/checks.ts';
 import { faultTitle } from '../runner/judging/known-faults.ts';
 import { byRequirement } from '../runner/judging/summary.ts';
-import { withUnservedVersions } from '../runner/judging/unserved-versions.ts';
+import { servedVersions, withUnservedVersions } from '../runner/judging/unserved-versions.ts';
 import { isKnownFailure } from '../runner/judging/verdicts.ts';
 import { mechanismOfRequirement, mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, CheckResult, ClientCell, Explanation, Report } from '../runner/result.ts';
+import { causeText } from './baseline/diagnoses.ts';
+import { isEarlyEnd } from './baseline/named-checks.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
 import { losesRecords } from './check-comparison.ts';
 import { listed } from './finding-text.ts';
@@ -30,9 +32,9 @@ export const standings = [
 ] as const;
 export type Standing = (typeof standings)[number];
 
-/** A requirement, or a crash. */
+/** A requirement, a crash, or a response that ends cases. */
 export interface Item {
-  /** Absent for a crash. */
+  /** Of a requirement. */
   readonly id?: string;
   readonly feature: string;
   readonly title: string;
@@ -102,10 +104,13 @@ function explanationOf(result: CaseResult, id?: string): Explanation | undefined
   return own ?? (isKnownFailure(result) ? (explanations[0] ?? { reason: baselineRow }) : undefined);
 }
 
+/** A version that is not served is a violation of its own. */
+const isUnchecked = (check: CheckResult): boolean => isEarlyEnd(check) && check.req !== servedVersions;
+
 function requirementItems({ header, summary, cases }: Report): Item[] {
   const wholeRows = header.baseline?.wholeRows ?? [];
   const violating = byRequirement(withUnservedVersions(cases), ({ checks }) =>
-    checks.filter(isViolation).map(({ req }) => req),
+    checks.filter((check) => isViolation(check) && !isUnchecked(check)).map(({ req }) => req),
   );
   return summary.requirements.flatMap(({ id, level, state }): Item[] => {
     const requirement = requirements[id as RequirementId];
@@ -115,7 +120,7 @@ function requirementItems({ header, summary, cases }: Report): Item[] {
     const item = { id, feature: featureOf(id), title: requirement.title, explanations: [] };
     if (state === 'covered-pass') return [{ ...item, standing: 'conforms' }];
     const whole = wholeRowOf(wholeRows, id);
-    if (!isChecked)
+    if (!isChecked || violating(id).length === 0)
       return whole?.onPurpose
         ? [{ ...item, standing: 'differs on purpose', explanations: [whole], remark: 'not tested' }]
         : [{ ...item, standing: 'not tested' }];
@@ -146,6 +151,23 @@ const crashItems = ({ cases }: Report): Item[] =>
       explanations: explanation ? [explanation] : [],
     };
   });
+
+/** The responses that have ended cases before their checks, each once. */
+function endingItems({ cases }: Report): Item[] {
+  const endings = withUnservedVersions(cases).flatMap((result) =>
+    result.checks
+      .filter((check) => check.verdict === 'fail' && isUnchecked(check))
+      .map(({ req, diag, exchange, message }) => ({
+        title: causeText(diag, exchange, message),
+        explanation: explanationOf(result, req),
+      })),
+  );
+  return [...grouped(endings, ({ title }) => title)].map(([title, own]) => {
+    const all = own.map(({ explanation }) => explanation);
+    const explanations = all.filter((each) => each !== undefined);
+    return { feature: 'Ends cases early', title, standing: standingOf(all), explanations };
+  });
+}
 
 function standingOfCell(
   cell: ClientCell,
@@ -213,7 +235,7 @@ export function statementOf(report: Report): Statement {
   const items = requirementItems(report).sort(
     (a, b) => titles.indexOf(a.feature) - titles.indexOf(b.feature),
   );
-  const crashes = crashItems(report);
+  const [crashes, endings] = [crashItems(report), endingItems(report)];
   const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
     ([client, cells]) => {
       const byStanding = grouped(cells, (cell) => standingOfCell(cell, items, report));
@@ -224,7 +246,7 @@ export function statementOf(report: Report): Statement {
   );
   const sections = Object.entries(sectionTitles).map(([standing, title]) => ({
     title,
-    groups: groupsOf([...crashes, ...items], standing as Standing, rows),
+    groups: groupsOf([...crashes, ...endings, ...items], standing as Standing, rows),
   }));
   return {
     summary: summaryOf(report, items, crashes.length),

@@ -62,7 +62,7 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
   return [{ ...whole, apis: [result.exchange?.api], cause: causeOfVerdict(result) }, ...found];
 }
 
-const causeText = (code: string | undefined, exchange: Exchange | undefined, otherwise = ''): string =>
+export const causeText = (code: string | undefined, exchange: Exchange | undefined, otherwise = ''): string =>
   causeTitle(code === 'no-topic' ? 'refused' : code, exchange) ?? otherwise.replace(topicPrefix, '…');
 
 /** Why a case has neither passed nor failed a check. */

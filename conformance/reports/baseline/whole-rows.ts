@@ -7,15 +7,13 @@ import { type RequirementId, requirements } from '../../../spec/requirements/ind
 import type { Explanation } from '../../runner/result.ts';
 import { type FoundFailure, isOfVerdict } from './diagnoses.ts';
 
-/** Whether the title or the text of a requirement of brokers names the API. */
-export function namesApi(id: string, api: string): boolean {
-  const { title, text, profile } = requirements[id as RequirementId] ?? {};
-  return profile !== 'client' && new RegExp(`\\b${api}\\b`).test(`${title} ${text}`);
-}
+/** The text of a requirement may name many APIs, but its title says what it is about. */
+const isAboutApi = (id: string, api: string): boolean =>
+  new RegExp(`\\b${api}\\b`).test(requirements[id as RequirementId]?.title ?? '');
 
-/** The row of the requirement, or else that of an API which it names. */
+/** The row of the requirement, or else that of an API which its title names. */
 export const wholeRowOf = (rows: readonly Explanation[], id: string): Explanation | undefined =>
-  rows.find(({ requirement }) => requirement === id) ?? rows.find(({ api }) => api && namesApi(id, api));
+  rows.find(({ requirement }) => requirement === id) ?? rows.find(({ api }) => api && isAboutApi(id, api));
 
 export function coveringWholeRow(
   rows: readonly Explanation[] | undefined,
