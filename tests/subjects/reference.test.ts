@@ -50,6 +50,8 @@ describe.each([
     expect(await expectPasses([])).toBeGreaterThan(2_000);
   });
 
+  // `npm start` runs them in this mode only.
+  if (address !== 'builtin:reference') return;
   test('the short forms pass', limits, async () => {
     const select = withShortForms.map(({ id }) => id);
     expect(await expectPasses(select, { briefly: true, hasShortForms: true })).toBeGreaterThan(0);
