@@ -29,7 +29,7 @@ test('three equal nodes get a verdict from at least 60 cluster cases', limits, a
   expect(results.filter(({ verdict }) => verdict === 'pass').length, command).toBeGreaterThanOrEqual(60);
 });
 
-test('the histories that npm test shortens pass in full', limits, async () => {
+test('the histories that npm start shortens pass in full', limits, async () => {
   const cases = named(/^properties\//).filter(({ optionalAxes }) => optionalAxes?.form);
   const results = await resultsOf(await openEqualNodes(seed), cases);
   expect(new Set(results.map((each) => (each.verdict === 'pass' ? 'pass' : lineOf(each)))), command).toEqual(
