@@ -157,8 +157,8 @@ export class Controller {
     const requirement = before === 'FENCED' ? 'REG-004' : 'REG-032';
     check(requirement, `the error code of a heartbeat of broker ${brokerId}`, errorCode, 0, 'error');
     const isStopping = before === 'CONTROLLED_SHUTDOWN' || (wantShutDown && before === 'UNFENCED');
-    const state = isStopping
-      ? among(stateOf(answer.state, brokerId) as BrokerState, ['CONTROLLED_SHUTDOWN', 'FENCED'])!
+    const state: BrokerState = isStopping
+      ? among<BrokerState>(stateOf(answer.state, brokerId) as BrokerState, ['CONTROLLED_SHUTDOWN', 'FENCED'])!
       : wanted;
     this.#expectBroker(isStopping ? 'REG-006' : requirement, answer.state, brokerId, { state });
     if (!isStopping)
