@@ -78,7 +78,8 @@ test('gives the same verdict for the same case', async () => {
 
 test('gives the verdict of a case whose expectation has changed', async () => {
   const judged = await again(asks(12, 'closed'));
-  expect(judged).toMatchObject({ verdict: 'fail', checks: [{ req: 'META-001' }, {}] });
+  expect(judged.verdict).toBe('fail');
+  expect(judged.checks.filter(({ req }) => req === 'META-001')).toHaveLength(2);
 });
 
 test('cases take time and random numbers only from their context, so that a record decides everything', () => {
