@@ -238,7 +238,7 @@ export function statementOf(report: Report): Statement {
   const [crashes, endings] = [crashItems(report), endingItems(report)];
   const clients = [...grouped(report.summary.clients ?? [], ({ client }) => client)].map(
     ([client, cells]) => {
-      const byStanding = grouped(cells, (cell) => standingOfCell(cell, items, report));
+      const byStanding = grouped(cells, (cell): string => standingOfCell(cell, items, report));
       const featuresOf = (standing: string): string =>
         listed((byStanding.get(standing) ?? []).map(({ feature }) => feature));
       return { client, columns: [...standings, 'not offered'].map(featuresOf) };
