@@ -14,6 +14,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
 const errorCodes = { NONE: 0, MESSAGE_TOO_LARGE: 10 } as const;
+const appendTime = { compares: 'time', api: 'Produce', field: 'logAppendTimeMs' } as const;
 
 export default defineCase({
   id: 'config/takes-effect',
@@ -57,9 +58,9 @@ export default defineCase({
     await produce('with max.message.bytes below the batch', 'MESSAGE_TOO_LARGE');
     await changeTo(['max.message.bytes', DELETE, null], String(before));
     const own = await produce('with the default again', 'NONE');
-    expect('CFG-014', own, 'append time with CreateTime', 'time').equals(-1n);
+    expect('CFG-014', own, 'append time with CreateTime', appendTime).equals(-1n);
     await changeTo(['message.timestamp.type', SET, 'LogAppendTime'], 'LogAppendTime');
     const stamped = await produce('with LogAppendTime', 'NONE', true);
-    expect('CFG-014', stamped, 'append time with LogAppendTime', 'time').atLeast(0n);
+    expect('CFG-014', stamped, 'append time with LogAppendTime', appendTime).atLeast(0n);
   },
 });

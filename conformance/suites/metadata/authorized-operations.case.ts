@@ -7,6 +7,8 @@ const notAsked = -2_147_483_648;
 /** Bits 3 to 14, which stand for the existing operations. */
 const known = 0x7ff8;
 const [allOfTopic, allOfCluster] = [3_576, 8_096];
+const inTopic = { api: 'Metadata', field: 'topicAuthorizedOperations' };
+const inCluster = { api: 'Metadata', field: 'clusterAuthorizedOperations' };
 
 /** Without one DescribeAcls answers SECURITY_DISABLED. */
 async function hasAuthorizer(client: Client): Promise<boolean> {
@@ -28,24 +30,31 @@ export default defineCase({
     await client.createTopic(name);
     const cluster = version <= 10;
     const plain = await client.call('Metadata', version, byName(version, [name]));
-    expect('META-011.1', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not requested').equals(
-      notAsked,
-    );
+    expect(
+      'META-011.1',
+      topicNamed(plain, name)?.topicAuthorizedOperations,
+      'topic, not requested',
+      inTopic,
+    ).equals(notAsked);
     if (cluster)
-      expect('META-011.1', plain.clusterAuthorizedOperations, 'cluster, not requested').equals(notAsked);
+      expect('META-011.1', plain.clusterAuthorizedOperations, 'cluster, not requested', inCluster).equals(
+        notAsked,
+      );
 
     const asked = { ...byName(version, [name]), includeTopicAuthorizedOperations: true };
     const body = cluster ? { ...asked, includeClusterAuthorizedOperations: true } : asked;
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
-    expect('META-011.2', ofTopic, 'topic, asked').holds(bits, 'only bits 3 to 14 are set');
+    expect('META-011.2', ofTopic, 'topic, asked', inTopic).holds(bits, 'only bits 3 to 14 are set');
     const ofCluster = answer.clusterAuthorizedOperations;
-    if (cluster) expect('META-011.2', ofCluster, 'cluster, asked').holds(bits, 'only bits 3 to 14 are set');
+    if (cluster)
+      expect('META-011.2', ofCluster, 'cluster, asked', inCluster).holds(bits, 'only bits 3 to 14 are set');
 
     const isAll = ofTopic === allOfTopic && (!cluster || ofCluster === allOfCluster);
     if (!isAll && (await hasAuthorizer(client))) untestable('the subject has an authorizer');
-    expect('META-016', ofTopic, 'topic, without an authorizer').equals(allOfTopic);
-    if (cluster) expect('META-016', ofCluster, 'cluster, without an authorizer').equals(allOfCluster);
+    expect('META-016', ofTopic, 'topic, without an authorizer', inTopic).equals(allOfTopic);
+    if (cluster)
+      expect('META-016', ofCluster, 'cluster, without an authorizer', inCluster).equals(allOfCluster);
   },
 });

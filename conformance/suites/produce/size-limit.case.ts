@@ -23,8 +23,15 @@ export default defineCase({
     expect('PRD-017', refused.errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
       'MESSAGE_TOO_LARGE',
     );
-    expect('PRD-029', refused.baseOffset, 'base offset for one byte more').equals(-1n);
-    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more', 'time').equals(-1n);
+    expect('PRD-029', refused.baseOffset, 'base offset for one byte more', {
+      api: 'Produce',
+      field: 'baseOffset',
+    }).equals(-1n);
+    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more', {
+      compares: 'time',
+      api: 'Produce',
+      field: 'logAppendTimeMs',
+    }).equals(-1n);
     await client.expectAlive();
   },
 });
