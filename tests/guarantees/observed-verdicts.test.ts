@@ -10,6 +10,7 @@ import { promised } from '../../conformance/driver/waits.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { attemptsOf, hasFailed } from '../../conformance/runner/judging/attempts.ts';
 import { symptomOf } from '../../conformance/runner/judging/excuses.ts';
+import { partitionsOf } from '../../conformance/testkit/cluster/internal-topics.ts';
 import { asReal, withOneError, withOneFailedOperation, withStall } from '../support/disturbed-subject.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {
@@ -90,6 +91,21 @@ describe('a case gets the same verdict alone and after 20 failed cases', () => {
     };
     expect(await afterFailures(await openSlow(), [once])).toEqual(['b/late-once pass']);
   });
+});
+
+test('a case that reassigns the internal topics leaves them with all replicas, for a subject that reuses its cluster', async () => {
+  const moving = (await briefSuite()).find(({ id }) => id === 'groups/moved-coordinator');
+  const counts = [];
+  const run = async (context) => {
+    await moving.run(context);
+    for (const topic of ['__consumer_offsets', '__transaction_state'])
+      counts.push(
+        ...(await partitionsOf(context.client, topic)).map(({ replicaNodes }) => replicaNodes.length),
+      );
+  };
+  const outcome = await simRun(await openEqualNodes(seed), [{ ...moving, run }], {}, { claims: isrClaims });
+  expect(verdictsOf(outcome), again).toEqual(['groups/moved-coordinator pass']);
+  expect(counts, again).toEqual([3, 3, 3, 3, 3, 3]);
 });
 
 /** A stop of this kind removes the partitions of the cases. */

@@ -98,8 +98,7 @@ export default defineCase({
     await commits.collect();
 
     const served = async () => await commits.tryFetch();
-    const fetched =
-      (await ofOffsets.trySuccessor()) === undefined ? undefined : await brokers.afterFailover(served);
+    const fetched = await ofOffsets.tryAtSuccessor(served);
     expect(
       'GUA-029',
       fetched && errorCodeOf('OffsetFetch', fetched),

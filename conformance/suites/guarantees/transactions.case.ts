@@ -86,10 +86,7 @@ async function expectServed({ client, expect }: CaseContext, coordinator: Coordi
   const body = { transactionalId: coordinator.key, transactionTimeoutMs: 60_000 };
   const init = async () =>
     await coordinator.tryAsk(['InitProducerId', client.version('InitProducerId', 4), body]);
-  const answer =
-    (await coordinator.trySuccessor()) === undefined
-      ? undefined
-      : await coordinator.brokers.afterFailover(init);
+  const answer = await coordinator.tryAtSuccessor(init);
   expect('GUA-060', answer?.errorCode, 'error code of InitProducerId after the loss of the coordinator')
     .isError('NONE')
     .orStop();

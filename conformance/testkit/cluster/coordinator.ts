@@ -120,16 +120,32 @@ export class Coordinator {
   async trySuccessor(): Promise<number | undefined> {
     const node = await this.brokers.afterFailover(async () => await this.find());
     if (node !== undefined) return node;
+    const cause = await this.#lackOfReplicas();
+    if (cause === undefined) return undefined;
+    return endAfterTimeout(
+      promised('GUA-029', 'a new group coordinator'),
+      `in FindCoordinator: ${cause}, so groups do not survive the loss of this broker`,
+    );
+  }
+
+  /** Waits for a successor, and then until it serves this read. */
+  async tryAtSuccessor<Value>(read: () => Promise<Value | undefined>): Promise<Value | undefined> {
+    if ((await this.trySuccessor()) === undefined) return undefined;
+    const value = await this.brokers.afterFailover(read);
+    // One replica of two can lead, but not write.
+    if (value === undefined) await this.#lackOfReplicas();
+    return value;
+  }
+
+  /** Describes a topic of the state with too few replicas. Ends the case if the cluster has therefore promised no failover. */
+  async #lackOfReplicas(): Promise<string | undefined> {
     const { topic, setting } = kinds[this.#kind];
     const view = await viewOf(this.brokers, topic);
     if (!view?.partitions.some(({ replicas }) => replicas.length < 3)) return undefined;
     const cause = `${topic} has fewer than three replicas`;
     if (this.#kind !== 'group' || (await this.#isSetToFewReplicas()))
       untestable('declined', `${cause}; set ${setting} to 3`);
-    return endAfterTimeout(
-      promised('GUA-029', 'a new group coordinator'),
-      `in FindCoordinator: ${cause}, so groups do not survive the loss of this broker`,
-    );
+    return cause;
   }
 
   /** Whether DescribeConfigs shows that the operator has chosen fewer than three replicas. */
