@@ -75,7 +75,10 @@ const faults = [
   [
     'the high watermark goes back',
     restarted,
-    field('Fetch', 'highWatermark', (row) => row.highWatermark - 1n),
+    {
+      ...field('Fetch', 'highWatermark', (row) => row.highWatermark - 1n),
+      also: [listed(-1n, (offset) => offset - 1n)],
+    },
   ],
   ['an offset is acknowledged again', restarted, field('Produce', 'baseOffset', () => 0n)],
   ['a retry is stored again', 'idempotence/restart[how=clean]', withoutSequences],
@@ -97,7 +100,7 @@ const strikingOnce = (fault) => ({
   scheme: 'reference-process',
   open: async (address, options) => {
     const sound = await referenceProcessAdapter.open(address, options);
-    const faulty = withFaults(sound, [fault]);
+    const faulty = withFaults(sound, [fault, ...(fault.also ?? [])]);
     let [clusters, requests, stopped] = [0, 0, undefined];
     const call = async (operation, args) => {
       if (operation === 'cluster.start') clusters++;

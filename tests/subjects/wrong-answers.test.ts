@@ -67,30 +67,33 @@ const resultOf = async (changes, definition) =>
   (await simRun(await answering(changes), [definition])).results[0];
 const metadata = async ({ client }, topics = []) =>
   await client.request('Metadata', 4, { topics, allowAutoTopicCreation: false });
-const noBrokers = { Metadata: (body) => ({ ...body, brokers: [] }) };
+const directories = async ({ client }) =>
+  (await client.request('DescribeLogDirs', 1, { topics: null })).results;
+// No check of responses notices this, as one would an empty list of brokers.
+const noDirectories = { DescribeLogDirs: (body) => ({ ...body, results: [] }) };
 
 describe('a case that throws', () => {
-  const readsBroker = async (context) =>
-    context.expect('META-001', (await metadata(context)).brokers[0].nodeId).equals(1);
+  const readsDirectory = async (context) =>
+    context.expect('META-001', (await directories(context))[0].errorCode).equals(0);
 
   test('is a bug of the kit if it also throws on right answers', async () => {
-    const mistyped = caseOf(async (context) => (await metadata(context)).brokerz[0]);
+    const mistyped = caseOf(async (context) => (await directories(context)).resultz[0]);
     expect((await resultOf({}, mistyped)).verdict).toBe('kit-fault');
-    expect((await resultOf(noBrokers, mistyped)).verdict).toBe('kit-fault');
+    expect((await resultOf(noDirectories, mistyped)).verdict).toBe('kit-fault');
   });
 
   test('is inconclusive, and names the last response, if only the subject makes it throw', async () => {
-    const { verdict, reason } = await resultOf(noBrokers, caseOf(readsBroker));
+    const { verdict, reason } = await resultOf(noDirectories, caseOf(readsDirectory));
     expect(verdict).toBe('inconclusive');
-    expect(reason).toContain(`${unusableAnswers}, the last of them to Metadata v4`);
+    expect(reason).toContain(`${unusableAnswers}, the last of them to DescribeLogDirs v1`);
   });
 
   test('fails if a check had failed before', async () => {
     const counts = caseOf(async (context) => {
-      context.expect('META-001', (await metadata(context)).brokers.length).equals(1);
-      await readsBroker(context);
+      context.expect('META-001', (await directories(context)).length).equals(1);
+      await readsDirectory(context);
     });
-    expect((await resultOf(noBrokers, counts)).verdict).toBe('fail');
+    expect((await resultOf(noDirectories, counts)).verdict).toBe('fail');
   });
 
   test('fails if the response lacks an entry that the request named', async () => {
@@ -105,9 +108,9 @@ describe('a case that throws', () => {
 
 test('a case that checks nothing because a list is empty is no bug of the kit', async () => {
   const loops = caseOf(async (context) => {
-    for (const { nodeId } of (await metadata(context)).brokers) context.expect('META-001', nodeId).equals(1);
+    for (const { errorCode } of await directories(context)) context.expect('META-001', errorCode).equals(0);
   });
-  expect((await resultOf(noBrokers, loops)).verdict).toBe('inconclusive');
+  expect((await resultOf(noDirectories, loops)).verdict).toBe('inconclusive');
 });
 
 test('groups/heartbeats fails if every member is told that it is the leader', async () => {
