@@ -163,6 +163,8 @@ export class BrokerRun {
   readonly #ended: Promise<void>;
   #exit: string | undefined;
   #hasStopped = false;
+  /** The JVM may still report the end of its broker, but must not get another one. */
+  #wasSignalled = false;
 
   /** `giveBack` takes the JVM when the broker has ended in it; absent where the JVM ends with its broker. */
   constructor(jvm: Jvm, giveBack: (() => Promise<void>) | undefined) {
@@ -172,7 +174,8 @@ export class BrokerRun {
     const { exited } = jvm.process;
     this.#ended = giveBack
       ? Promise.race([exited, endInJvm(jvm.process)]).then(async (exit) => {
-          if (jvm.process.exit === undefined) await giveBack();
+          if (this.#wasSignalled) await exited;
+          else if (jvm.process.exit === undefined) await giveBack();
           this.#exit = exit;
         })
       : exited.then(() => undefined);
@@ -201,12 +204,16 @@ export class BrokerRun {
     const { process } = this.#jvm;
     if (this.exit !== undefined) return { bySignal: wasKilled(this.exit) };
     if (how === 'kill' || !this.#isHosted) {
+      this.#wasSignalled = true;
       const stopped = await process.stop(how, graceMs);
       await this.#ended;
       this.#hasStopped = !stopped.bySignal;
       return stopped;
     }
-    const timer = setTimeout(() => void process.stop('kill', 0), graceMs);
+    const timer = setTimeout(() => {
+      this.#wasSignalled = true;
+      void process.stop('kill', 0);
+    }, graceMs);
     process.child.stdin!.write('stop\n');
     await this.#ended;
     clearTimeout(timer);
