@@ -131,7 +131,7 @@ async function brokerRows(clients: Clients): Promise<Measured[]> {
     ...settings,
     'rsm.config.dir': join(clients.folder, name),
   });
-  const plugIn = storagePlugInSettings('4.3.1', say);
+  const plugIn = await storagePlugInSettings('4.3.1', say);
   Object.assign(process.env, slowableEnvironment(clients));
   try {
     brokers.push(await startApache({ ...tierOf('apache'), ...plugIn }));

@@ -95,7 +95,7 @@ export interface SubjectParts {
   /** Its clusters can have the listeners and accounts of common/secured-cluster.ts. */
   readonly isSecurable?: boolean;
   /** The settings that load a plug-in for a remote tier in a directory, if its clusters can have one. */
-  readonly plugInSettings?: () => Config;
+  readonly plugInSettings?: () => Promise<Config>;
   readonly makeCluster: (home: string, brokers: number, controllers?: number) => RunningCluster;
   /** For the files of this subject alone. */
   readonly directory: string;
@@ -166,7 +166,7 @@ export function openSubject(parts: SubjectParts): Subject {
         await cluster.start({
           ...(nodes >= 3 ? replicatedInternalTopics : {}),
           ...(secured && (await security.settings(home, !isKraft))),
-          ...(asksForTier(config) && plugInSettings?.()),
+          ...(asksForTier(config) && (await plugInSettings?.())),
           ...directoryTierSettings(config, nodes, home),
           ...config,
         });

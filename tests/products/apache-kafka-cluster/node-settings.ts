@@ -62,19 +62,19 @@ function identity(): Config {
   };
 }
 
-const remoteTier = (): Config => ({
-  ...storagePlugInSettings(env.RELEASE!, console.error),
+const remoteTier = async (): Promise<Config> => ({
+  ...(await storagePlugInSettings(env.RELEASE!, console.error)),
   ...metadataTopicSettings(config, brokers),
   'rsm.config.dir': dirname(env.KTCK_REMOTE_DIR!),
 });
 
-export const nodeSettings = (): Config => ({
+export const nodeSettings = async (): Promise<Config> => ({
   ...trimmed,
   'broker.session.timeout.ms': '6000',
   ...(isZkBroker && brokers > 1 && { 'zookeeper.session.timeout.ms': '6000' }),
   ...(brokers >= 3 && replicatedInternalTopics),
   ...('SHORT_WAITS' in env && shortWaits),
-  ...(asksForTier(config) && remoteTier()),
+  ...(asksForTier(config) && (await remoteTier())),
   'log.dirs': env.KTCK_DATA_DIR!,
   ...config,
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT',

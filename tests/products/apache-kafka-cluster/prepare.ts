@@ -39,7 +39,9 @@ async function format(settings: Config): Promise<void> {
 mkdirSync(home, { recursive: true });
 await prepareClassArchive(toolchain, release, join(home, 'archive'), console.error);
 const isZooKeeper = KTCK_ROLES === 'zookeeper';
-const settings = isZooKeeper ? zooKeeperSettings(KTCK_DATA_DIR!, Number(KTCK_PORT_CLIENT)) : nodeSettings();
+const settings = isZooKeeper
+  ? zooKeeperSettings(KTCK_DATA_DIR!, Number(KTCK_PORT_CLIENT))
+  : await nodeSettings();
 if (KTCK_IS_NEW === 'true' && 'process.roles' in settings) await format(settings);
 const properties = join(home, 'server.properties');
 writeProperties(properties, settings);
