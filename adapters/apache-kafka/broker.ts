@@ -12,6 +12,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { appliesTo } from '../../conformance/driver/releases.ts';
 import { directoryNames } from '../common/files.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { freePorts } from '../common/processes.ts';
@@ -127,7 +128,8 @@ export class ApacheBroker {
         'version=1',
         `node.id=${this.id}`,
         `cluster.id=${clusterId}`,
-        `directory.id=${freshId()}`,
+        // Older releases require the same file in every directory.
+        ...(appliesTo(this.release, '3.7', undefined) ? [`directory.id=${freshId()}`] : []),
       ];
       writeFileSync(join(directory, 'meta.properties'), `${lines.join('\n')}\n`);
     }
@@ -205,6 +207,9 @@ export class ApacheBroker {
       ...config,
       ...withListeners(own, this.#securedPorts),
     };
+    // Older releases refuse it on a node that is only a controller. The others know its address from controller.quorum.voters.
+    if (all['process.roles'] === 'controller' && !appliesTo(this.release, '3.9', undefined))
+      delete all['advertised.listeners'];
     // In a migration the nodes of both modes get the same settings.
     if ('process.roles' in own && all['authorizer.class.name'] === authorizerClasses.zk)
       all['authorizer.class.name'] = authorizerClasses.kraft;
