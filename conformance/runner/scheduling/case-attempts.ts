@@ -71,6 +71,8 @@ export class CaseAttempts {
   readonly #attempts = new Map<string, number>();
   /** Those that no case has used yet. */
   readonly #existingTopics: string[];
+  /** By the name of a case, the last one that it got. */
+  readonly #givenTopics = new Map<string, string>();
 
   constructor(parts: RunParts) {
     this.#parts = parts;
@@ -105,7 +107,7 @@ export class CaseAttempts {
     // At the end of a run there is no time to collect evidence for attempts that have seen nothing.
     if (!data.hasFindings && executed.trace.observations.every(({ passed }) => passed))
       underWay.throwIfEnded();
-    const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(ending);
+    const existingTopic = given.existingTopic ? undefined : this.#topicInPlaceOf(name, ending);
     if (existingTopic) return await this.run(host, { definition, axis }, place, { existingTopic });
     record.overdue.noteAttempt(name, definition, executed.waits ?? []);
     const judgement = await judgeExecution(
@@ -200,11 +202,13 @@ export class CaseAttempts {
     host.leftovers += executed.leftovers.length;
   }
 
-  /** One of the user's topics, if the case ended because the subject did not create one. */
-  #topicInPlaceOf(ending: Ending | undefined): Session['existingTopic'] {
+  /** One of the user's topics, if the case ended because the subject did not create one. If none is left, a repetition gets its own again. */
+  #topicInPlaceOf(caseName: string, ending: Ending | undefined): Session['existingTopic'] {
     if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined)
       return undefined;
-    const name = this.#existingTopics.shift();
-    return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
+    const name = this.#existingTopics.shift() ?? this.#givenTopics.get(caseName);
+    if (name === undefined) return undefined;
+    this.#givenTopics.set(caseName, name);
+    return { name, inPlaceOf: ending.refusedTopic };
   }
 }
