@@ -13,6 +13,7 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
  */
 import { guardStandardStreams } from './io/standard-streams.ts';
 import { completeOptions, withCasesFlags } from './options.ts';
+import { resolveSourcesQuickly } from './resolve-sources.ts';
 import { guidesFolder, toolVersion } from './tool.ts';
 
 type Loader = () => Promise<Command>;
@@ -118,6 +119,7 @@ const isEntry = (): boolean =>
 
 if (isEntry()) {
   module.enableCompileCache?.(); // For the commands; Node.js 20 has none.
+  resolveSourcesQuickly();
   guardStandardStreams(onlyPrints(process.argv));
   process.on('uncaughtException', exitAfterUncaught);
   requireSupportedNode(process.versions.node);
