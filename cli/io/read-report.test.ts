@@ -67,10 +67,11 @@ test('diff tells the differences by its exit code, as text and as JSON', () => {
       exitCode: 0,
       notes: [],
       fixed: [],
-      progress: { failed: 1, hold: [] },
+      progress: { failed: 2, hold: [] },
       failures: [],
       onlyOld: [],
       onlyNew: [],
+      unconfirmed: [],
     },
   ]);
   const passed = readReport(good);
