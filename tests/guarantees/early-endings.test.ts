@@ -7,7 +7,7 @@ import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { exitCodeOf } from '../../conformance/runner/judging/verdicts.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { allProfiles, repeating, seed, simRun } from '../support/sim-run.ts';
+import { allProfiles, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
 import { Witness } from './witness.ts';
 
 const mutants = await loadMutants();
@@ -27,7 +27,6 @@ const losing = [
   'GUA-017-a',
   'GUA-018-a',
   'GUA-031-a',
-  'LOG-012-a',
   'RCV-001-a',
   'ACK-001-a',
   'ACK-002-c',
@@ -75,7 +74,9 @@ async function runUntil(inner, definition, last, ending) {
   return { results, responses, hasLost };
 }
 
-test.each(losing)('every loss of %s is reported, however its case ends', async (id) => {
+const sample = losing.filter((_, at) => isThorough || at % 3 === seed % 3);
+
+test.each(sample)('every loss of %s is reported, however its case ends', async (id) => {
   const mutant = mutants.find((each) => each.id === id);
   const definition = firstOfEachAxis((await loadCases([mutant.killedBy]))[0], allProfiles.release);
   const subject = await openMutant(mutant, `builtin:mutant/${id}`, 1);

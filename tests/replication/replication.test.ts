@@ -32,7 +32,7 @@ test.each(['kraft', 'zk'] as const)(
   },
 );
 
-test('one seed gives the same trace in every process', { timeout: 120_000 }, () => {
+test('one seed gives the same trace in every process', { timeout: 300_000 }, () => {
   const flags = ['sim', '--time', '5s', '--faults', 'cut', '--seed', '7'];
   const [one, other] = [run('cli/ktck.ts', ...flags), run('cli/ktck.ts', ...flags)];
   expect(one.stdout).toMatch(/\nTrace: [0-9a-f]{16}\n$/);

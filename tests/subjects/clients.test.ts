@@ -11,6 +11,7 @@ import { clientFeatures } from '../../conformance/driver/client-adapter.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
+import { isThorough, lotOf } from '../support/sim-run.ts';
 
 const root = join(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'ktck-clients-'));
@@ -177,7 +178,9 @@ test.each([
         : { event: 'ended', message: 'no' }`),
   ],
 ])('a client that %s meets no requirement', { timeout: 900_000 }, async (name, adapter) => {
-  const { report, exitCode } = await run(adapter(), [], {
+  const sample = clientCases.filter((each) => isThorough || (!each.axes && lotOf(each, name, 5) === 0));
+  const names = sample.map(({ id }) => id.replace('clients/', ''));
+  const { report, exitCode } = await run(adapter(), names, {
     jobs: 16,
     timeoutScale: name === 'does nothing' ? 0.2 : 1,
   });

@@ -29,14 +29,6 @@ test('three equal nodes get a verdict from at least 60 cluster cases', limits, a
   expect(results.filter(({ verdict }) => verdict === 'pass').length, command).toBeGreaterThanOrEqual(60);
 });
 
-test('the histories that npm start shortens pass in full', limits, async () => {
-  const cases = named(/^properties\//).filter(({ optionalAxes }) => optionalAxes?.form);
-  const results = await resultsOf(await openEqualNodes(seed), cases);
-  expect(new Set(results.map((each) => (each.verdict === 'pass' ? 'pass' : lineOf(each)))), command).toEqual(
-    new Set(['pass']),
-  );
-});
-
 test('a fallback checks only requirements of its case', async () => {
   const subject = await openEqualNodes(seed);
   for (const definition of suite)

@@ -1,6 +1,6 @@
 /**
- * Runs every case, with all its versions and the other values of its axes, on the simulated reference in both modes. The short forms
- * that `npm start` uses run with the first value of each axis.
+ * Runs every case, with all its versions and the other values of its axes, on the simulated reference in both modes. Each case of
+ * `situations/` runs only its first situation, or all with `KTCK_ALL_CASES=1`. The short forms of `npm start` run with the first values.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { seed } from '../support/sim-run.ts';
+import { isThorough, seed } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -46,8 +46,9 @@ describe.each([
     return report.cases.filter(({ verdict }) => verdict === 'pass').length;
   }
 
-  test('every case passes with every value of its axes', limits, async () => {
-    expect(await expectPasses([])).toBeGreaterThan(2_000);
+  test('every case passes with all its versions', limits, async () => {
+    const briefly = (id) => !isThorough && id.startsWith('situations/');
+    expect(await expectPasses([], { briefly })).toBeGreaterThan(2_000);
   });
 
   // `npm start` runs them in this mode only.

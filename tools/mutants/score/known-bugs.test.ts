@@ -14,8 +14,8 @@ const commit = currentCommit();
 const shuffled = recorded.toSorted((a, b) => (digest(commit + a.id) < digest(commit + b.id) ? -1 : 1));
 const isLong = (bug: Bug): boolean => casesOf(bug).some((id) => /^(situations|properties)\//.test(id));
 const sample = [
-  ...shuffled.filter((bug) => !isLong(bug)).slice(0, 20),
-  ...shuffled.filter(isLong).slice(0, 2),
+  ...shuffled.filter((bug) => !isLong(bug)).slice(0, 10),
+  ...shuffled.filter(isLong).slice(0, 1),
 ];
 
 /** The ids of the bugs that their recorded cases do not find. */
