@@ -127,6 +127,8 @@ export interface CaseContext<Id = RequirementId> {
   recentExchanges(): RecentExchanges;
   /** `conclude` is called if the case reaches its time limit, to make the checks that the case has put off. */
   atTimeLimit(conclude: () => void): void;
+  /** The time limit of the case begins anew, for a case whose number of steps is not its own choice. */
+  renewTimeLimit(): void;
   /** Ends the case as `untestable` with a reason. In a case of `--cases`, the report shows `error 3` as `UNKNOWN_TOPIC_OR_PARTITION (3)`. */
   untestable(reason: string): never;
 }

@@ -38,7 +38,8 @@ interface FuzzFlags extends SubjectFlags, DebugFlags, SelectionFlags, ClaimFlags
 
 const examples = `
 A round is ktck run --select 'properties/*' with one seed: random requests, whose responses are compared with a model. If ktck has started
-the subject, brokers are also killed and paused while requests are in flight. The first round always completes. The first case that fails
+the subject, brokers are also killed and paused while requests are in flight. The first round always completes, and each sequence
+runs to its end. The first case that fails
 ends the command, unless --baseline lists its failures. The steps of each failure are shrunk, and saved in the folder scenarios of the
 report for ktck run --cases FILE.
 
@@ -100,6 +101,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
     ...(baseline === undefined ? {} : { known: { path: baseline, baseline: readBaseline(baseline) } }),
     selection: selectionOf({ ...flags, select }),
     timeoutScale: flags.timeoutScale ?? 1,
+    hasWholeForms: true,
     // A known failure must not end the round.
     failFast: baseline === undefined,
     keepData: flags.keepData,

@@ -40,6 +40,8 @@ export interface RunRequest extends ReportRequest, DebugFlags, Pick<PlayOptions,
   readonly briefly?: boolean | ((caseId: string) => boolean);
   /** Long cases run in their short forms. */
   readonly hasShortForms?: boolean;
+  /** No drawn sequence is cut short for lack of time. */
+  readonly hasWholeForms?: boolean;
   /** Only a few quick cases: these of a broker, or as many of a library. */
   readonly few?: readonly string[];
   /** Also play the known clients on a broker, within this time. */

@@ -26,6 +26,7 @@ import {
   selectCases,
   shortFormOf,
   wantsAxis,
+  wholeFormOf,
 } from '../../conformance/runner/plan.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { mostRequirementsFirst, passesOf, valuesOf } from '../../conformance/runner/scheduling/passes.ts';
@@ -134,10 +135,11 @@ async function runOnBroker(
   const suite = await (request.few ? loadCases(request.few) : loadSuite());
   const { cases: selected, facts } = chosenCases(suite, request);
   const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
-    (request.hasShortForms ? all.map(shortFormOf) : all).map((each) =>
-      (typeof request.briefly === 'function' ? request.briefly(each.id) : request.briefly)
-        ? firstOfEachAxis(each, release)
-        : each,
+    (request.hasShortForms ? all.map(shortFormOf) : request.hasWholeForms ? all.map(wholeFormOf) : all).map(
+      (each) =>
+        (typeof request.briefly === 'function' ? request.briefly(each.id) : request.briefly)
+          ? firstOfEachAxis(each, release)
+          : each,
     );
   const cases = shortened(selected, claims.release);
   const report = new RunReport(request);

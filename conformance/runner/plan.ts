@@ -337,6 +337,12 @@ export function shortFormOf(definition: CaseDefinition): CaseDefinition {
   return form ? { ...definition, axes: { ...definition.axes, form } } : definition;
 }
 
+/** A drawn case that plays its sequence to the end, however long that takes. */
+export function wholeFormOf(definition: CaseDefinition): CaseDefinition {
+  const length = definition.optionalAxes?.length;
+  return length ? { ...definition, axes: { ...definition.axes, length } } : definition;
+}
+
 /** The case with only the first value of each axis, for short runs over many cases. */
 export function firstOfEachAxis(definition: CaseDefinition, release: string): CaseDefinition {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]): [string, Axis] => {

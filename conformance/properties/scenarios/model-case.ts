@@ -13,7 +13,7 @@ import { playSteps } from './play-steps.ts';
 import { counts, judged, playOnce, playPastFailures, shrink, type Venue } from './plays.ts';
 
 const mostAttempts = 150;
-/** On a real clock no step begins later than this after the case began, because the case must end within its limit. */
+/** On a real clock no step begins later than this after the case began, because the case must end within its limit. `length=whole` lifts this. */
 const lastStepMs = 100_000;
 /** On a real clock: the verdict is known by then. */
 const shrinkingMs = 15_000;
@@ -39,6 +39,7 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   ...factsOf(model, false),
   id: `properties/${model.name}`,
   axes: { history: Array.from({ length: histories }, (_, at) => at + 1) },
+  optionalAxes: { length: ['whole'] },
   run: async (context) => await playDrawn(context, model, false),
 });
 
@@ -46,7 +47,7 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
-  ...(model.faults?.inShortForm !== undefined && { optionalAxes: { form: ['short'] } }),
+  optionalAxes: { length: ['whole'], ...(model.faults?.inShortForm !== undefined && { form: ['short'] }) },
   run: async (context) => await playDrawn(context, model, true),
 });
 
@@ -68,7 +69,8 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
   run: async (context) => await playOnce(venueOf(context, model), steps),
 });
 
-function venueOf(context: CaseContext, model: Model): Venue {
+/** A whole sequence has the time limit of a case for each step. */
+function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
   let flushes: boolean | undefined;
   const playable = async (steps: readonly Step[]): Promise<readonly Step[]> => {
     if (!model.faults?.needsFlush || !steps.some(isKill)) return steps;
@@ -81,7 +83,13 @@ function venueOf(context: CaseContext, model: Model): Venue {
     context,
     model,
     hasRealClock: context.client.clock === 'real',
-    play: async (how) => await playSteps(context, { ...how, model, steps: await playable(how.steps) }),
+    async play(how) {
+      const beforeStep = async (index: number): Promise<void> => {
+        if (isWhole) context.renewTimeLimit();
+        await how.beforeStep?.(index);
+      };
+      return await playSteps(context, { ...how, model, beforeStep, steps: await playable(how.steps) });
+    },
   };
 }
 
@@ -98,13 +106,18 @@ async function playDrawn(context: CaseContext, model: Model, withFaults: boolean
   const beganMs = (await client.now()).monotonicMs;
   const isLaterThan = (ms: number) => async (): Promise<boolean> =>
     client.clock === 'real' && (await client.now()).monotonicMs > beganMs + ms;
-  await judged(venueOf(context, model), async (plays) => {
-    await playPastFailures(plays, steps, isLaterThan(model.limits?.lastStepMs ?? lastStepMs));
+  const isWhole = context.axis.length === 'whole';
+  await judged(venueOf(context, model, isWhole), async (plays) => {
+    await playPastFailures(
+      plays,
+      steps,
+      isLaterThan(isWhole ? Infinity : (model.limits?.lastStepMs ?? lastStepMs)),
+    );
     const counted = [...plays.failures.values()].filter((failure) => counts(plays, failure));
     const budget = Math.ceil((model.limits?.attempts ?? mostAttempts) / counted.length);
     const now = counted.length > 0 && client.clock === 'real' ? await client.now() : undefined;
     const playedMs = now ? now.monotonicMs - beganMs : 0;
-    const isTimeUp = isLaterThan(Math.min(lastStepMs, playedMs + shrinkingMs));
+    const isTimeUp = isLaterThan(Math.min(isWhole ? Infinity : lastStepMs, playedMs + shrinkingMs));
     for (const first of counted) await shrink(plays, first, budget, isTimeUp);
   });
 }

@@ -37,11 +37,15 @@ export async function outcomeOf(
   const { limitMs, cutOff } = run.execution;
   let timer: NodeJS.Timeout | undefined;
   const elapsedMs = stopwatch(run.session.subject.clock);
+  let renewedAtMs = 0;
+  run.renewTimeLimit = () => {
+    renewedAtMs = elapsedMs() - run.caseSubject.restartMs;
+  };
   const late = new Promise<'late' | 'cut off'>((resolve) => {
     void cutOff?.due.then(() => resolve('cut off'));
     const check = (): void => {
       const throttledMs = Math.min(run.client.restrictions.throttledMs, 2 * limitMs);
-      const leftMs = limitMs + run.caseSubject.restartMs + throttledMs - elapsedMs();
+      const leftMs = renewedAtMs + limitMs + run.caseSubject.restartMs + throttledMs - elapsedMs();
       if (leftMs <= 0) resolve('late');
       else timer = setTimeout(check, leftMs);
     };

@@ -65,6 +65,8 @@ export class CaseRun {
   readonly scenarios: { readonly model: string }[] = [];
   /** Makes the checks that the case has put off. */
   conclude = (): void => undefined;
+  /** Set by whoever watches the time limit. */
+  renewTimeLimit = (): void => undefined;
   readonly #observations: Observation[] = [];
   readonly #counters: Record<string, number> = {};
   readonly #leftOut = new Set<string>();
@@ -138,6 +140,7 @@ export class CaseRun {
       atTimeLimit: (action) => {
         this.conclude = action;
       },
+      renewTimeLimit: () => this.renewTimeLimit(),
       untestable: (reason) => untestable('declined', isOwn ? withErrorNames(reason) : reason),
     };
   }
