@@ -434,4 +434,39 @@ export const guaranteeMutants: readonly Mutant[] = [
     to: 'REMEMBERED_BATCHES = 3;',
     killedBy: 'guarantees/killed-leader',
   },
+  {
+    // The settings of a topic that is only validated are stored.
+    id: 'GUA-090-a',
+    requirement: 'GUA-090',
+    file: 'reference/cluster/controller/alter-configs.ts',
+    from: 'records: validateOnly ? [] : records',
+    to: 'records',
+    killedBy: 'properties/administration-with-faults',
+  },
+  {
+    // A new default is described, but existing topics do not apply it.
+    id: 'GUA-091-a',
+    requirement: 'GUA-091',
+    file: 'reference/node/broker/current-config.ts',
+    from: 'replicas.reconfigure();',
+    to: '',
+    killedBy: 'properties/administration-on-one-broker-with-faults',
+  },
+  {
+    id: 'GUA-092-a',
+    requirement: 'GUA-092',
+    file: groupShard,
+    from: '([topic]) => topics.has(topic)',
+    to: '() => false',
+    killedBy: 'properties/administration-on-one-broker',
+  },
+  {
+    // A reassignment that adds a replica never ends.
+    id: 'GUA-093-a',
+    requirement: 'GUA-093',
+    file: 'reference/cluster/election/change-partition.ts',
+    from: 'inSync.length === 0 || !awaited.every((id) => inSync.includes(id))',
+    to: 'true',
+    killedBy: 'properties/administration',
+  },
 ];

@@ -67,7 +67,7 @@ export const frequentWork = {
 export const tableFacts = {
   checks: [...workloadChecks, ...faultChecks],
   apis: partitionApis,
-  since: '2.7',
+  since: '2.4',
   nodes: 3,
   isDrawn: true,
   destructive: true,

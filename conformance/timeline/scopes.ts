@@ -7,6 +7,7 @@
 import { writtenVersion } from '../driver/connection.ts';
 import { apisWithCredentials } from '../driver/credentials.ts';
 import { rowsOf } from '../driver/destinations.ts';
+import { noNode } from '../driver/foreign-changes.ts';
 import type { TranscriptFrame } from '../driver/transcript.ts';
 import { decodeRequest, decodeResponse } from '../wire/request.ts';
 import type { Tree, Value } from '../wire/tree.ts';
@@ -69,7 +70,8 @@ export class Scopes {
     if (!sent) return;
     this.#requests.set(frame, sent);
     const { api, request } = sent;
-    this.hasPlayedNode ||= apisOfNodes.has(api) || (api === 'Fetch' && followerOf(request) >= 0);
+    const isOfNode = apisOfNodes.has(api) && (request.brokerId ?? request.voterId) !== noNode;
+    this.hasPlayedNode ||= isOfNode || (api === 'Fetch' && followerOf(request) >= 0);
     this.topics.sending(sent);
     if (api === 'Produce' || api === 'DeleteRecords') this.#sendToPartitions(sent);
     else if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#sendCommits(sent);

@@ -10,7 +10,7 @@ const common = {
   profile: 'protocol',
   harm: 'data',
   trigger: 'node-loss',
-  applies: { modes: ['zk', 'kraft'], since: '2.7' },
+  applies: { modes: ['zk', 'kraft'], since: '2.4' },
   seenBy: ['wire', 'lifecycle'],
 } as const;
 

@@ -17,7 +17,7 @@ const transactions =
   'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionsForTxnTopicPartition';
 const raft = redpandaDocs('get-started/pages/architecture.adoc');
 const disklessLeaders = inkless('metadata/InklessTopicMetadataTransformer.java');
-const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
+const both = { modes: ['zk', 'kraft'], since: '2.4' } as const;
 const withoutFault = ['wire'] as const;
 const withFault = ['wire', 'lifecycle'] as const;
 
@@ -590,5 +590,58 @@ export const gua = area('GUA', {
     applies: both,
     seenBy: withFault,
     source: ['KIP-595', raft],
+  }),
+  'GUA-090': must({
+    title: 'A request that is refused or only validated leaves nothing behind',
+    text: `An administrative request that is refused with an error that is not retriable, or that has validate_only, MUST NOT change a
+      topic, a setting, a committed offset, a quota, a credential or an ACL, nor a topic that is created later under the same name.`,
+    why: 'An operator corrects a refused request and sends it again. A retention time of the first attempt would delete records.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['CFG-003', 'CFG-010', 'TOP-018', 'TOP-033'],
+    applies: both,
+    seenBy: withoutFault,
+    source: ['KIP-4', 'KIP-339', 'KAFKA-14612'],
+  }),
+  'GUA-091': must({
+    title: 'An administrative request changes what it names and nothing else',
+    text: `After any sequence of administrative requests and restarts, every broker MUST eventually describe the partitions, settings,
+      committed offsets, quotas, credentials and ACLs that the accepted requests have left. Each topic MUST apply the settings that are
+      described for it, and MUST keep the acknowledged records that no request has deleted.`,
+    why: 'A topic that falls back to a default loses records, while DescribeConfigs may still show its own setting.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['GUA-002', 'GUA-010', 'CFG-007', 'CFG-009', 'CFG-014', 'CFG-015', 'CFG-022'],
+    applies: both,
+    seenBy: withoutFault,
+    source: ['KIP-226', 'KIP-339', 'KAFKA-9254'],
+  }),
+  'GUA-092': must({
+    title: 'Nothing of a deleted topic reaches the next topic of its name',
+    text: `A topic that is created under the name of a deleted one MUST NOT have its records, producer sequences, or open or aborted
+      transactions. If no broker was lost during the deletion, OffsetFetch MUST eventually return none of its committed offsets.`,
+    why: 'The first batch of a producer would be dropped as a retry, and consumers would skip records or wait for a transaction forever.',
+    profile: 'protocol',
+    harm: 'data',
+    trigger: 'fault',
+    followsFrom: ['TOP-023', 'GOF-009'],
+    applies: both,
+    seenBy: withoutFault,
+    source: ['KIP-516'],
+  }),
+  'GUA-093': must({
+    title: 'Every move ends and every replica catches up',
+    text: `Once all faults have ended, each accepted reassignment and move to another log directory MUST eventually end, each partition MUST
+      acknowledge records, and all of its replicas MUST get in sync, whichever requests and leader epochs came before.`,
+    why: 'A replica that never catches up stops writes with acks=−1, or leaves the partition with fewer copies than it seems to have.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'fault',
+    followsFrom: ['GUA-003', 'GUA-009', 'GUA-064', 'RAS-003', 'DIR-014'],
+    applies: both,
+    seenBy: withoutFault,
+    source: ['KIP-455', 'KIP-113', 'KAFKA-10706'],
   }),
 });

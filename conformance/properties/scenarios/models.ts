@@ -1,6 +1,7 @@
 /** The models for brokers, and the schema of a scenario for any model. */
 
 import { libraryModels } from '../library/library-models.ts';
+import { administration, administrationOnOneBroker } from '../models/administration/administration.ts';
 import { classicGroups } from '../models/classic-groups.ts';
 import { committedOffsets } from '../models/committed-offsets.ts';
 import { compactedTransactions } from '../models/compacted-transactions.ts';
@@ -39,6 +40,8 @@ export const models: readonly Model[] = [
   mixed,
   mixedOnOneBroker,
   majorities,
+  administration,
+  administrationOnOneBroker,
 ];
 
 const allModels: readonly AnyModel[] = [...models, ...libraryModels];

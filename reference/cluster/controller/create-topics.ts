@@ -64,7 +64,7 @@ export function decideCreateTopics(
       ? topicFault(44, 'Unable to perform excessively large batch operation.')
       : batchFault(records);
   if (fault !== undefined) return { results: results.map(({ name }) => refused(name, fault)), records: [] };
-  return { results, records: validateOnly ? [] : records }; // TOP-018
+  return { results, records: validateOnly ? [] : records }; // TOP-018, GUA-090
 }
 
 function splitDuplicates(requested: readonly NewTopic[]): { once: NewTopic[]; twice: Set<string> } {

@@ -102,7 +102,7 @@ function completed(draft: Draft, { isBefore4 = false }: ElectionRules): Draft {
   const inSync = isr.filter(stay);
   const needsAll = isBefore4 || removingReplicas.length > addingReplicas.length;
   const awaited = needsAll ? target : addingReplicas.filter(stay); // RAS-011
-  if (inSync.length === 0 || !awaited.every((id) => inSync.includes(id))) return draft; // RAS-003
+  if (inSync.length === 0 || !awaited.every((id) => inSync.includes(id))) return draft; // RAS-003, GUA-093
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 

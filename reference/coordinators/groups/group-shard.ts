@@ -263,7 +263,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
   /** Offsets of a topic that is gone mean nothing to a later topic of the same name. */
   forgetTopics(topics: ReadonlySet<string>, now: Now): void {
     for (const group of this.groups.values()) {
-      const gone = group.offsets.partitions().filter(([topic]) => topics.has(topic)); // GOF-009
+      const gone = group.offsets.partitions().filter(([topic]) => topics.has(topic)); // GOF-009, GUA-092
       if (this.#isLoaded) this.deleteOffsets(group, gone, false, now, () => undefined);
       // A replay leaves them out also where no tombstone could be written.
       for (const [topic, partition] of gone) group.offsets.delete(topic, partition);

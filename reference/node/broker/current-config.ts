@@ -115,7 +115,7 @@ export class CurrentConfig {
         replicas.publish(delta, image, now);
         if (delta.changedBrokerConfigs.size === 0) return;
         replicas.logs.reconfigure(this.#config);
-        replicas.reconfigure(); // CFG-022
+        replicas.reconfigure(); // CFG-022, GUA-091
       },
     };
   }

@@ -1,0 +1,175 @@
+/**
+ * A walk of what operators do: administrative requests in any order, with writes and faults between them.
+ *
+ * Shape   `administration` has three brokers, `administration-on-one-broker` any number. Changes of brokers and of the whole cluster
+ *         count as faults, because they need a cluster of their own.
+ */
+import { promised } from '../../../driver/waits.ts';
+import { frequentWork } from '../../../situations/table.ts';
+import {
+  acceptedConfigs,
+  createTopic,
+  durability,
+  untilInSync,
+} from '../../../testkit/cluster/durable-topics.ts';
+import { partitionApis } from '../../../testkit/cluster/partition-requests.ts';
+import { dayMs } from '../../../testkit/records/retention.ts';
+import type { Model, Stage } from '../../scenarios/model.ts';
+import { effects, probe } from './effects.ts';
+import { clusterFaultSteps, repair, restartSteps } from './faults.ts';
+import { checkLaws, describe, laws } from './laws.ts';
+import { directorySteps, replicaSteps } from './move-steps.ts';
+import { nextRecord, tryWrite } from './records.ts';
+import { Resource, type Values } from './resource.ts';
+import { clusterSettingSteps, configure, topicSettingSteps } from './setting-steps.ts';
+import { dynamicSettings, type Scope } from './setting-values.ts';
+import { create, topicSteps } from './topic-steps.ts';
+import { type Topic, timeoutMs, Walk } from './walk.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+const unlimited = { 'retention.ms': '-1', 'retention.bytes': '-1' };
+/** For a setting of a new topic to show its effect. */
+const firstEffectMs = 3_000;
+
+const dynamicOf = (scope: Scope, values: Values = new Map()): Values =>
+  new Map([...values].filter(([name]) => dynamicSettings[scope].has(name)));
+
+async function accepted({ brokers, stage, replicationFactor }: Walk, configs: Settings): Promise<Settings> {
+  return await acceptedConfigs(brokers, {
+    name: stage.topicName('settings'),
+    partitions: 1,
+    replicationFactor,
+    configs,
+  });
+}
+
+async function addBystander(walk: Walk, label: string, partitions: number, own: Settings): Promise<Topic> {
+  const { brokers, replicationFactor } = walk;
+  const slot = walk.newSlot(label);
+  const configs = { ...walk.neededSettings, ...own };
+  await createTopic(brokers, { name: slot.name, partitions, replicationFactor, configs });
+  const view = await untilInSync(brokers, slot.name);
+  walk.hasReplicas = view.partitions.every(({ replicas }) => replicas.length >= 3);
+  walk.bystanders.push(slot);
+  return walk.noteCreation(slot, partitions, new Map(Object.entries(configs)));
+}
+
+/** Asks for the values that topics, and with a cluster of its own brokers and groups, have before any change. */
+async function learnDefaults(walk: Walk): Promise<void> {
+  const { brokers, stage, defaults, ofGroup, replicationFactor } = walk;
+  const described = async (node: number, ...resources: Resource[]): Promise<Values[]> =>
+    await brokers.waitFor(promised('CFG-016', 'a response to DescribeConfigs'), () =>
+      describe(walk, node, resources),
+    );
+  const { name } = walk.newSlot('defaults');
+  await createTopic(brokers, { name, partitions: 1, replicationFactor });
+  await untilInSync(brokers, name);
+  const [ofTopic] = await described(brokers.running[0]!, new Resource('topic', name, ''));
+  walk.topicDefaults = dynamicOf('topic', ofTopic);
+  if (!stage.hasFaults) return;
+  for (const [node, resource] of walk.ofBrokers)
+    resource.initial = dynamicOf('broker', (await described(node, resource))[0]);
+  const [ofAll = []] = await described(brokers.running[0]!, defaults);
+  defaults.initial = walk.ofBrokers.get(brokers.running[0]!)!.initial;
+  defaults.apply(new Map(ofAll));
+  for (const key of defaults.own.keys()) defaults.needed.add(key);
+  // Older releases fail the whole request for a resource type that they do not know.
+  if (brokers.client.versions('ConsumerGroupHeartbeat'))
+    ofGroup.initial = dynamicOf('group', (await describe(walk, brokers.running[0]!, [ofGroup]))?.[0]);
+}
+
+async function begin(stage: Stage, replicationFactor: number, needed: Settings): Promise<Walk> {
+  const walk = new Walk(stage, replicationFactor);
+  await learnDefaults(walk);
+  const keepsRecords =
+    walk.topicDefaults.get('retention.ms') === '604800000' &&
+    walk.topicDefaults.get('retention.bytes') === '-1';
+  walk.neededSettings = await accepted(walk, { ...needed, ...(!keepsRecords && unlimited) });
+  await addBystander(walk, 'plain', 4, {});
+  const examples = Object.fromEntries(effects.map(({ setting, example }) => [setting, example]));
+  const strict = await addBystander(walk, 'strict', 1, await accepted(walk, examples));
+  for (const effect of effects) {
+    const isShown = async () => (await probe(strict.logs[0]!.partition, strict.prefix, effect)) || undefined;
+    if (strict.settings.own.has(effect.setting) && (await walk.brokers.within(firstEffectMs, isShown)))
+      walk.effects = [...walk.effects, effect];
+    else stage.leaveOut(`the effect of ${effect.setting}, which a new topic does not show`);
+  }
+  // The default retention would delete its record.
+  const retention = await accepted(walk, unlimited);
+  if ('retention.ms' in retention) {
+    const old = await addBystander(walk, 'old', 1, retention);
+    const record = await nextRecord(old, old.logs[0]!);
+    await tryWrite(old.logs[0]!, { ...record, timestamp: record.timestamp! - 10n * dayMs });
+    old.isSealed = true;
+  }
+  await walk.clients.open();
+  for (const at of walk.slots.keys()) await create(walk, at, new Map());
+  await checkLaws(walk);
+  return walk;
+}
+
+/** Ends the fault, and gives the brokers the settings that they had, because a cluster may be used again. */
+async function restore(walk: Walk): Promise<void> {
+  await repair(walk);
+  if (!walk.brokers.client.versions('IncrementalAlterConfigs')) return;
+  for (const resource of [walk.defaults, ...walk.ofBrokers.values()]) {
+    const changed = [...resource.own.keys()].filter((name) => !resource.needed.has(name));
+    const deletions = new Map(changed.map((name) => [name, null]));
+    await configure(walk, resource, deletions, { api: 'IncrementalAlterConfigs', manner: 'once' });
+  }
+}
+
+const common = {
+  apis: { ...partitionApis, Metadata: 4 },
+  since: '2.4',
+  hasFreeAnswers: true,
+  limits: { attempts: 24, newStarts: 1, lastStepMs: 100_000 },
+  async end(walk: Walk): Promise<void> {
+    await repair(walk);
+    // What a request has left under a name shows in the next topic.
+    for (const [at, { topic }] of walk.slots.entries()) if (!topic) await create(walk, at, new Map());
+    walk.hasRecovered = false;
+    await checkLaws(walk);
+    if (!walk.stage.hasFaults) return;
+    await restore(walk);
+    await checkLaws(walk);
+  },
+  restore,
+  async discard(walk: Walk): Promise<void> {
+    if (walk.brokers.client.versions('DeleteTopics'))
+      await walk.send('DeleteTopics', { topicNames: walk.names, timeoutMs }, { upTo: 5 });
+  },
+} satisfies Partial<Model<Walk>>;
+
+const checks = [...Object.values(laws), 'CFG-038'] as const;
+
+export const administration: Model<Walk> = {
+  ...common,
+  name: 'administration',
+  why: 'Whatever an operator does, each request changes what it names and nothing else, and all replicas catch up.',
+  checks,
+  nodes: 3,
+  steps: { ...topicSteps, ...topicSettingSteps, ...replicaSteps },
+  faults: {
+    checks: [],
+    steps: { ...clusterSettingSteps, ...clusterFaultSteps },
+    optionalConfig: frequentWork,
+  },
+  begin: async (stage) => await begin(stage, 3, durability),
+};
+
+export const administrationOnOneBroker: Model<Walk> = {
+  ...common,
+  name: 'administration-on-one-broker',
+  why: 'Whatever an operator does, each request changes what it names and nothing else, also after a restart.',
+  checks,
+  steps: { ...topicSteps, ...topicSettingSteps, ...directorySteps },
+  faults: {
+    checks: [],
+    steps: { ...clusterSettingSteps, ...restartSteps },
+    needsFlush: true,
+    optionalConfig: { ...frequentWork, 'log.dirs': 'data,data-2' },
+  },
+  begin: async (stage) => await begin(stage, stage.client.replicationFactor, stage.durable),
+};

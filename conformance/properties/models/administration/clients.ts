@@ -1,0 +1,98 @@
+/**
+ * The producers and the group that use the topics of a walk.
+ *
+ * Shape   a client that the subject does not serve is left out, and the result says so.
+ */
+import { NONE } from '../../../../spec/protocol/generated/error-codes.ts';
+import { CaseEnded } from '../../../driver/endings.ts';
+import { committedOffset } from '../../../situations/workload/group.ts';
+import type { Brokers } from '../../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../../testkit/cluster/coordinator.ts';
+import type { Partition } from '../../../testkit/cluster/partition-requests.ts';
+import { offsetsOf } from '../../../testkit/groups/commits.ts';
+import { openFailoverProducer, writeToEach } from '../../../testkit/producers/failover-producer.ts';
+import type { ProducerId } from '../../../testkit/producers/idempotent-producer.ts';
+import { tryProducerId } from '../../../testkit/producers/producer-ids.ts';
+import type { Stage } from '../../scenarios/model.ts';
+
+/** How long a new cluster may take to serve a client. */
+const firstUseMs = 5_000;
+
+export class WalkClients {
+  /** It writes the first batch of every partition, always with sequence 0. */
+  producer: ProducerId | undefined;
+  group: Coordinator | undefined;
+  /** The committed offset of partition 0 by topic, where it is known. */
+  readonly offsets = new Map<string, bigint>();
+  hasFailedTransaction = false;
+  readonly #stage: Stage;
+  readonly #brokers: Brokers;
+  #hasTransactions = false;
+  #count = 0;
+
+  constructor(stage: Stage, brokers: Brokers) {
+    this.#stage = stage;
+    this.#brokers = brokers;
+  }
+
+  async open(): Promise<void> {
+    const brokers = this.#brokers;
+    const { client, topicName, leaveOut } = this.#stage;
+    const offers = (...apis: string[]): boolean => apis.every((api) => client.versions(api));
+    const coordinates = async (kind: 'group' | 'transaction'): Promise<boolean> =>
+      offers('FindCoordinator') &&
+      (await brokers.within(firstUseMs, () => brokers.findCoordinator(kind, topicName()))) !== undefined;
+    if (offers('InitProducerId'))
+      this.producer = await brokers.within(firstUseMs, () => tryProducerId(brokers, brokers.running[0]!));
+    if (offers('OffsetCommit', 'OffsetFetch') && (await coordinates('group'))) this.replaceGroup();
+    this.#hasTransactions =
+      this.producer !== undefined &&
+      offers('AddPartitionsToTxn', 'EndTxn') &&
+      (await coordinates('transaction'));
+    if (!this.producer) leaveOut('idempotent producers, which the subject does not serve');
+    if (!this.group) leaveOut('groups, which the subject does not serve');
+    if (!this.#hasTransactions) leaveOut('transactions, which the subject does not serve');
+  }
+
+  /** After a request with an unknown result. */
+  replaceGroup(): void {
+    this.group = new Coordinator(this.#brokers, 'group', this.#stage.topicName(`group${++this.#count}`));
+    this.offsets.clear();
+  }
+
+  async commit({ topic }: Partition): Promise<void> {
+    const { group } = this;
+    if (group === undefined) return;
+    const offset = BigInt(++this.#count);
+    const body = { groupId: group.key, generationIdOrMemberEpoch: -1, topics: offsetsOf(topic, 0, offset) };
+    const response = await group.tryAsk([
+      'OffsetCommit',
+      this.#brokers.client.version('OffsetCommit', 8),
+      body,
+    ]);
+    if (response?.topics[0]?.partitions[0]?.errorCode === NONE) this.offsets.set(topic, offset);
+    else this.replaceGroup();
+  }
+
+  async committedIn(partition: Partition): Promise<bigint | undefined> {
+    return await committedOffset(this.group!, partition);
+  }
+
+  /** Returns whether it has come that far. Transactions that end have one producer id, and each open one has its own. */
+  async transact(partition: Partition, value: string, end: 'commit' | 'abort' | 'open'): Promise<boolean> {
+    if (!this.#hasTransactions) return false;
+    const id = this.#stage.topicName(end === 'open' ? `open${++this.#count}` : 'transactional');
+    try {
+      const producer = await openFailoverProducer(new Coordinator(this.#brokers, 'transaction', id));
+      await writeToEach(producer, [partition], value);
+      if (end !== 'open') await producer.finish(end === 'commit');
+      return true;
+    } catch (error) {
+      if (!(error instanceof CaseEnded) || error.ending.kind !== 'inconclusive') throw error;
+      this.#hasTransactions = false;
+      this.hasFailedTransaction = true;
+      this.#stage.leaveOut(`further transactions, because ${error.message}`);
+      return false;
+    }
+  }
+}

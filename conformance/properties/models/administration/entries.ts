@@ -1,0 +1,121 @@
+/**
+ * The requests about quotas, credentials and ACLs, which each set one number, and those that every cluster refuses.
+ *
+ * Shape   a null removes the entry. They name a client, user or node that does not exist.
+ */
+import { configDefinitions } from '../../../../spec/protocol/configs.ts';
+import { noNode } from '../../../driver/foreign-changes.ts';
+import { allow, filterFor } from '../../../testkit/security/acls.ts';
+import { byName, component, set } from '../../../testkit/security/quotas.ts';
+import { deletion, upsertion } from '../../../testkit/security/scram-credentials.ts';
+import type { Api, RequestOf } from '../../../wire/messages.ts';
+import { isValid, type Manner, type Outcome, timeoutMs, type Walk } from './walk.ts';
+
+export interface Entry {
+  /** Those that change it, and the one that describes it. */
+  readonly apis: readonly Api[];
+  readonly values: readonly number[];
+  send(walk: Walk, value: number | null, manner: Manner): Promise<Outcome>;
+  /** `undefined` without a response. */
+  read(walk: Walk, node: number): Promise<number | null | undefined>;
+}
+
+const nameIn = ({ stage }: Walk): string => stage.topicName('nobody');
+
+function quota(key: string, type: 'client-id' | 'ip'): Entry {
+  const entityName = (walk: Walk): string => (type === 'ip' ? '127.0.0.9' : nameIn(walk));
+  return {
+    apis: ['AlterClientQuotas', 'DescribeClientQuotas'],
+    values: [1_000_000, 2_000_000],
+    async send(walk, value, manner) {
+      const values = { [key]: value, ...(manner === 'refused' && { no_such_quota: 1 }) };
+      const body = {
+        entries: [set({ [type]: entityName(walk) }, values)],
+        validateOnly: manner === 'validated',
+      };
+      return await walk.send('AlterClientQuotas', body, { manner });
+    },
+    async read(walk, node) {
+      const body = { components: [component(type, byName, entityName(walk))], strict: true };
+      const response = await walk.brokers.ask(node, 'DescribeClientQuotas', 0, body);
+      return response && (response.entries?.[0]?.values.find((each) => each.key === key)?.value ?? null);
+    },
+  };
+}
+
+const quotasOf = (scope: 'quotaUser' | 'quotaIp', type: 'client-id' | 'ip'): [string, Entry][] =>
+  [...configDefinitions('4.3.1').scopes[scope]!.keys()].map((key) => [`the quota ${key}`, quota(key, type)]);
+
+const credential: Entry = {
+  apis: ['AlterUserScramCredentials', 'DescribeUserScramCredentials'],
+  values: [4_096, 4_097],
+  async send(walk, value, manner) {
+    const [user, mechanism] = [nameIn(walk), 'SCRAM-SHA-256'] as const;
+    // A user may be named only once in a request.
+    const deletions = value === null || !isValid(manner) ? [deletion(user, mechanism)] : [];
+    const upsertions =
+      value !== null || !isValid(manner) ? [upsertion(user, mechanism, 'secret', value ?? 4_096)] : [];
+    return await walk.send(
+      'AlterUserScramCredentials',
+      { upsertions, deletions },
+      { manner: asFlaw(manner) },
+    );
+  },
+  async read(walk, node) {
+    const response = await walk.brokers.ask(node, 'DescribeUserScramCredentials', 0, {
+      users: [{ name: nameIn(walk) }],
+    });
+    return response && (response.results[0]?.credentialInfos[0]?.iterations ?? null);
+  },
+};
+
+const aclIn = (walk: Walk) => allow({ principal: `User:${nameIn(walk)}` }, 'Read', 'Topic', nameIn(walk));
+
+const acl: Entry = {
+  apis: ['CreateAcls', 'DeleteAcls', 'DescribeAcls'],
+  values: [1],
+  async send(walk, value, manner) {
+    if (value === null && isValid(manner))
+      return await walk.send('DeleteAcls', { filters: [filterFor(aclIn(walk))] });
+    // The operation 1, "any", is only for filters.
+    const creations = [{ ...aclIn(walk), ...(!isValid(manner) && { operation: 1 }) }];
+    return await walk.send('CreateAcls', { creations }, { manner: asFlaw(manner) });
+  },
+  async read(walk, node) {
+    const { brokers } = walk;
+    const response = await brokers.ask(
+      node,
+      'DescribeAcls',
+      brokers.client.version('DescribeAcls'),
+      filterFor(aclIn(walk)),
+    );
+    return response && (response.resources[0]?.acls.length || null);
+  },
+};
+
+export const asFlaw = (manner: Manner): Manner => (isValid(manner) ? manner : 'refused');
+
+/** By what a message calls them. */
+export const entries: Readonly<Record<string, Entry>> = {
+  ...Object.fromEntries([...quotasOf('quotaUser', 'client-id'), ...quotasOf('quotaIp', 'ip')]),
+  'the iterations of a SCRAM credential': credential,
+  'the number of ACLs of a user': acl,
+};
+
+const otherCluster = {
+  clusterId: 'another-cluster',
+  voterId: noNode,
+  voterDirectoryId: 'AAAAAAAAAAAAAAAAAAAAAg',
+};
+const noToken = new Uint8Array(32);
+
+/** A valid request of these APIs would change what the cluster is, or needs a login. */
+export const refusedRequests: { readonly [Name in Api]?: RequestOf<Name> } = {
+  UpdateFeatures: { timeoutMs, featureUpdates: [{ feature: 'no.such.feature', maxVersionLevel: 1 }] },
+  UnregisterBroker: { brokerId: noNode },
+  AddRaftVoter: { ...otherCluster, timeoutMs, listeners: [] },
+  RemoveRaftVoter: otherCluster,
+  CreateDelegationToken: { renewers: [], maxLifetimeMs: 1n },
+  RenewDelegationToken: { hmac: noToken, renewPeriodMs: 1n },
+  ExpireDelegationToken: { hmac: noToken, expiryTimePeriodMs: -1n },
+};

@@ -1,0 +1,122 @@
+/**
+ * The faults between the steps of a walk.
+ *
+ * Shape   one at a time, and only after all replicas have caught up with the last one. A lost broker stays away until `repair` or the next fault.
+ */
+import { isListed, viewOf } from '../../../testkit/cluster/durable-topics.ts';
+import { between, oneOf } from '../../scenarios/fields.ts';
+import { type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { serves } from '../../scenarios/served-steps.ts';
+import { checkLaws } from './laws.ts';
+import { elect, reassign } from './move-steps.ts';
+import { nextRecord, tryWrite } from './records.ts';
+import type { Topic, Walk } from './walk.ts';
+
+/** A cluster may elect whom it likes, so an election is given up after this time. */
+const electionMs = 5_000;
+
+export async function repair(walk: Walk): Promise<void> {
+  const { repair: action } = walk;
+  walk.repair = undefined;
+  await action?.();
+}
+
+async function beginFault(walk: Walk, undo: () => Promise<void>): Promise<void> {
+  await repair(walk);
+  // The deletion of committed offsets must have ended too.
+  if (!walk.hasRecovered || walk.slots.some(({ topic, deletions }) => deletions > 0 && !topic?.isUsed)) {
+    await checkLaws(walk);
+    for (const { name, topic } of walk.slots) if (!topic) walk.clients.offsets.delete(name);
+  }
+  walk.repair = undo;
+  walk.hasHadFault = true;
+  walk.hasRecovered = false;
+}
+
+async function lose(walk: Walk, wanted: 'kill' | 'clean' | 'pause', broker: number): Promise<number> {
+  const { brokers, stage } = walk;
+  const node = stage.cluster.nodes[broker % stage.cluster.nodes.length]!;
+  const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && stage.offers('pause') ? 'pause' : 'kill';
+  await beginFault(walk, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
+  await brokers[how](node);
+  return node;
+}
+
+export const restartSteps: StepKinds<Walk> = {
+  restart: stepKind(2, { how: oneOf('clean', 'kill'), broker: between(0, 2) }, async (walk: Walk, step) => {
+    await lose(walk, step.how, step.broker);
+    await repair(walk);
+    await checkLaws(walk);
+  }),
+};
+
+/**
+ * Two replicas lead in turn, if possible without a link between them. Each partition has records in other leader epochs, which only the
+ * leader gets.
+ */
+async function alternateLeaders(walk: Walk, epochs: number, pattern: number): Promise<void> {
+  const { brokers, stage } = walk;
+  const { cluster } = stage;
+  const topic = walk.bystanders[0]!.topic as Topic;
+  if (!walk.hasReplicas || !serves(stage, 'AlterPartitionReassignments') || !serves(stage, 'ElectLeaders'))
+    return;
+  const isCut = stage.offers('links') && !cluster.linksCarryMetadata;
+  let pair: number[] = [];
+  const onBothLinks = async (action: 'cut' | 'mend'): Promise<void> => {
+    for (const [from, to] of isCut && pair.length === 2 ? [pair, pair.toReversed()] : [])
+      await cluster[action](from!, to!);
+  };
+  await beginFault(walk, async () => await onBothLinks('mend'));
+  // The controller must reach both.
+  const { controllerId, partitions } = await brokers.waitFor(brokers.topicChange('Metadata'), () =>
+    viewOf(brokers, topic.settings.name),
+  );
+  const { replicas } = partitions[0]!;
+  const third = replicas.find((node) => node === controllerId) ?? replicas[0]!;
+  pair = replicas.filter((node) => node !== third).slice(0, 2);
+  await onBothLinks('cut');
+  for (let epoch = 0; epoch < epochs; epoch++) {
+    const leader = pair[epoch % 2]!;
+    await reassign(walk, topic, [leader, pair[1 - (epoch % 2)]!, third]);
+    const leads = await brokers.within(electionMs, async () => {
+      await elect(walk, topic);
+      const view = await viewOf(brokers, topic.settings.name, leader);
+      return view?.partitions.every((each) => each.leader === leader) || undefined;
+    });
+    if (!leads) break;
+    for (const log of topic.logs.filter((_, at) => ((at + pattern) >> epoch) % 2 === 1))
+      await brokers.within(
+        electionMs,
+        async () => (await tryWrite(log, await nextRecord(topic, log), { acks: 1 })) === 0 || undefined,
+      );
+  }
+  await repair(walk);
+  await checkLaws(walk);
+}
+
+export const clusterFaultSteps: StepKinds<Walk> = {
+  ...restartSteps,
+  lose: stepKind(
+    2,
+    { how: oneOf('clean', 'kill', 'pause'), broker: between(0, 2) },
+    async (walk: Walk, step) => {
+      const { brokers } = walk;
+      const node = await lose(walk, step.how, step.broker);
+      await brokers.within(brokers.failoverMs, async () => {
+        const view = await viewOf(brokers, walk.bystanders[0]!.name);
+        return (view && !isListed(view, node)) || undefined;
+      });
+    },
+  ),
+  repair: stepKind(1, { waits: oneOf(true, false) }, async (walk: Walk, { waits }) => {
+    await repair(walk);
+    if (waits) await checkLaws(walk);
+  }),
+  'alternate-leaders': stepKind(
+    1,
+    { epochs: between(3, 4), pattern: between(0, 15) },
+    async (walk: Walk, step) => {
+      await alternateLeaders(walk, step.epochs, step.pattern);
+    },
+  ),
+};

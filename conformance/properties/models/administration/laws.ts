@@ -1,0 +1,278 @@
+/**
+ * Compares the cluster with the state of the walk.
+ *
+ * Shape   each comparison returns its first difference, and is repeated until there is none, because brokers apply changes with a delay.
+ *         While a broker is away, only what the others describe is compared.
+ */
+import { errorName } from '../../../../spec/protocol/errors.ts';
+import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../../spec/requirements/index.ts';
+import type { Compared, Meaning } from '../../../driver/meaning.ts';
+import { isRetriable } from '../../../driver/retriable-errors.ts';
+import { viewOf } from '../../../testkit/cluster/durable-topics.ts';
+import { probe } from './effects.ts';
+import { entries } from './entries.ts';
+import { nextRecord, readAll, tryWrite } from './records.ts';
+import type { Resource, Values } from './resource.ts';
+import { topicSettingOf } from './setting-values.ts';
+import type { Log, Slot, Topic, Walk } from './walk.ts';
+
+export const laws = {
+  refused: 'GUA-090',
+  nothingElse: 'GUA-091',
+  successor: 'GUA-092',
+  converges: 'GUA-093',
+} as const;
+
+type Difference = readonly [
+  RequirementId,
+  what: string,
+  actual: unknown,
+  expected: unknown,
+  (Meaning | Compared)?,
+];
+
+const noResponse = 'no response';
+const stall = { consequence: 'stall' } as const;
+
+/** Begins all that is due after the last steps, and checks every law. */
+export async function checkLaws(walk: Walk): Promise<void> {
+  const { brokers, stage } = walk;
+  for (const node of brokers.running) await untilNone(walk, async () => await describedAt(walk, node));
+  if (walk.repair === undefined) await checkUse(walk);
+  const hold = (law: RequirementId): void => stage.check(law, 'the cluster', 'as expected', 'as expected');
+  hold(laws.nothingElse);
+  if (walk.refused.size > 0) hold(laws.refused);
+  if (walk.topics.some(({ isSuccessor, isUsed }) => isSuccessor && isUsed)) hold(laws.successor);
+  if (walk.hasMoved && walk.repair === undefined) hold(laws.converges);
+}
+
+async function checkUse(walk: Walk): Promise<void> {
+  await untilNone(walk, async () => await unfinishedMove(walk));
+  await untilNone(walk, async () => await wrongOffset(walk));
+  // A replica that cannot copy new records looks in sync until there is one.
+  for (const topic of walk.topics.filter(({ isSealed }) => !isSealed))
+    for (const log of topic.logs)
+      if (!walk.hasRecovered || log.acknowledged.length === 0) await write(walk, topic, log);
+  for (const topic of walk.topics.filter(({ isUsed }) => !isUsed)) await beginToUse(walk, topic);
+  if (!walk.hasRecovered) await untilNone(walk, async () => await unfinishedMove(walk));
+  walk.hasRecovered = true;
+  await untilNone(walk, async () => await wrongRecords(walk));
+  await untilNone(walk, async () => await wrongEffect(walk));
+}
+
+async function untilNone({ stage }: Walk, compare: () => Promise<Difference | undefined>): Promise<void> {
+  const difference = await stage.eventually(compare, (found) => found === undefined);
+  if (difference) stage.check(...difference);
+}
+
+/** The law that a wrong value breaks. */
+const lawOf = ({ refused }: Walk, what: string, actual: unknown): RequirementId =>
+  refused.has(`${what}=${actual}`) ? laws.refused : laws.nothingElse;
+
+/** A refused default shows in the topics, so these texts do not name a resource. */
+export const settingText = (name: string): string => topicSettingOf.get(name) ?? name;
+export const partitionsText = ({ label }: Slot): string => `the number of partitions of ${label}`;
+export const offsetText = ({ label }: Slot): string => `the committed offset of ${label}`;
+
+/** The settings of each resource, as this broker describes them. */
+export async function describe(
+  { brokers }: Walk,
+  node: number,
+  resources: readonly Resource[],
+): Promise<Values[] | undefined> {
+  if (!brokers.client.versions('DescribeConfigs')) return resources.map(() => new Map());
+  const response = await brokers.ask(node, 'DescribeConfigs', brokers.client.version('DescribeConfigs', 4), {
+    resources: resources.map(({ type, name }) => ({
+      resourceType: type,
+      resourceName: name,
+      configurationKeys: null,
+    })),
+  });
+  return (
+    response &&
+    resources.map(({ type, name }) => {
+      const result = response.results.find(
+        (each) => each.resourceType === type && each.resourceName === name,
+      );
+      return new Map(result?.configs.map((entry) => [entry.name, entry.value]));
+    })
+  );
+}
+
+/** After a fault Apache Kafka may bring back the settings of a deleted topic (AMB-CFG-6). `config/deleted-topic` is about that. */
+function valueIn(walk: Walk, resource: Resource, name: string): string | null | undefined {
+  const ofDeleted = walk.slots.find(({ topic }) => topic?.settings === resource)?.ofDeleted ?? [];
+  const mayReturn = walk.hasHadFault && [...ofDeleted].some((entry) => entry.startsWith(`${name}=`));
+  return mayReturn && !resource.own.has(name) ? undefined : resource.valueOf(name);
+}
+
+async function describedAt(walk: Walk, node: number): Promise<Difference | undefined> {
+  const at = `at broker ${node}`;
+  for (const slot of [...walk.bystanders, ...walk.slots]) {
+    const actual = (await viewOf(walk.brokers, slot.name, node))?.partitions.length ?? noResponse;
+    const [what, expected] = [partitionsText(slot), slot.topic?.logs.length ?? 0];
+    if (actual !== expected) return [lawOf(walk, what, actual), `${what} ${at}`, actual, expected];
+  }
+  const resources = [
+    ...walk.topics.map(({ settings }) => settings),
+    walk.ofBrokers.get(node)!,
+    walk.ofGroup,
+  ].filter(({ initial }) => initial.size > 0);
+  const described = resources.length > 0 ? await describe(walk, node, resources) : [];
+  if (described === undefined)
+    return [laws.nothingElse, `the settings ${at}`, noResponse, 'a response', stall];
+  for (const [index, resource] of resources.entries())
+    for (const name of resource.initial.keys()) {
+      const [what, actual, expected] = [
+        `${name} of ${resource.label}`,
+        described[index]!.get(name),
+        valueIn(walk, resource, name),
+      ];
+      if (expected === undefined || actual === expected) continue;
+      const isInherited = walk.slots.some(
+        ({ topic, ofDeleted }) => topic?.settings === resource && ofDeleted.has(`${name}=${actual}`),
+      );
+      const law =
+        actual === resource.initial.get(name) ? laws.nothingElse : lawOf(walk, settingText(name), actual);
+      return [isInherited && law !== laws.refused ? 'CFG-038' : law, `${what} ${at}`, actual, expected];
+    }
+  for (const [what, expected] of walk.entries) {
+    const actual = expected === undefined ? undefined : await entries[what]!.read(walk, node);
+    if (actual !== expected)
+      return [lawOf(walk, what, actual), `${what} ${at}`, actual ?? noResponse, expected];
+  }
+  return undefined;
+}
+
+async function unfinishedMove(walk: Walk): Promise<Difference | undefined> {
+  const { brokers } = walk;
+  for (const node of brokers.running) {
+    for (const { settings, logs } of walk.topics) {
+      const view = await viewOf(brokers, settings.name, node);
+      for (const { partition, target } of logs) {
+        const { leader = -1, replicas = [], isr = [] } = view?.partitions[partition.index] ?? {};
+        const where = `partition ${partition.index} of ${settings.label} at broker ${node}`;
+        if (leader < 0) return [laws.converges, `whether ${where} has a leader`, false, true, stall];
+        if (target && replicas.toSorted().join() !== target.toSorted().join())
+          return [laws.converges, `the replicas of ${where}`, replicas, target, stall];
+        const behind = replicas.filter((id) => !isr.includes(id) && !brokers.hasIncompleteIsr);
+        if (behind.length > 0)
+          return [laws.converges, `the replicas of ${where} that are not in sync`, behind, [], stall];
+      }
+    }
+    const listed = walk.hasMoved ? await movesListedAt(walk, node) : [];
+    if (listed.length > 0) return [laws.converges, `the moves that broker ${node} lists`, listed, [], stall];
+  }
+  for (const { logs } of walk.topics) for (const log of logs) log.target = undefined;
+  return undefined;
+}
+
+/** Reassignments, and copies in another log directory. A broker that cannot answer lists none. */
+async function movesListedAt({ brokers, topics }: Walk, node: number): Promise<string[]> {
+  const { client } = brokers;
+  const reassigned = client.versions('ListPartitionReassignments')
+    ? await brokers.ask(node, 'ListPartitionReassignments', 0, { timeoutMs: 5_000, topics: null })
+    : undefined;
+  const asked = topics.map(({ settings, logs }) => ({ topic: settings.name, partitions: [...logs.keys()] }));
+  const directories = client.versions('DescribeLogDirs')
+    ? await brokers.ask(node, 'DescribeLogDirs', client.version('DescribeLogDirs'), { topics: asked })
+    : undefined;
+  const copied = (directories?.results ?? [])
+    .flatMap((directory) => directory.topics)
+    .filter(({ partitions }) => partitions.some(({ isFutureKey }) => isFutureKey));
+  const names = [...(reassigned?.topics ?? []), ...copied].map(({ name }) => name);
+  return topics.filter(({ settings }) => names.includes(settings.name)).map(({ settings }) => settings.label);
+}
+
+async function wrongOffset(walk: Walk): Promise<Difference | undefined> {
+  const { clients } = walk;
+  for (const slot of [...walk.bystanders, ...walk.slots]) {
+    const [what, expected] = [offsetText(slot), clients.offsets.get(slot.name)];
+    if (slot.topic === undefined || expected === undefined) continue;
+    const actual = await clients.committedIn(slot.topic.logs[0]!.partition);
+    if (actual === undefined) return [laws.nothingElse, what, noResponse, expected, stall];
+    const isInherited = slot.topic.isSuccessor && !slot.topic.isUsed;
+    if (actual !== expected)
+      return [isInherited ? laws.successor : lawOf(walk, what, actual), what, actual, expected];
+  }
+  return undefined;
+}
+
+/** The first batch of a partition has the producer id and sequence of the first batch in the deleted topic of its name. */
+async function write({ brokers, clients, stage }: Walk, topic: Topic, log: Log): Promise<void> {
+  const identity = log.acknowledged.length === 0 && log.start === 0n ? clients.producer : undefined;
+  const first = identity && (await nextRecord(topic, log));
+  const errorCode = await brokers.eventually(
+    async () =>
+      await tryWrite(
+        log,
+        first ?? (await nextRecord(topic, log)),
+        identity && { ...identity, baseSequence: 0 },
+      ),
+    (found) => !isRetriable(found),
+  );
+  const isInherited = identity && topic.isSuccessor && errorCode !== undefined && !isRetriable(errorCode);
+  // A repeated attempt may find its own batch.
+  const actual = errorCode === DUPLICATE_SEQUENCE_NUMBER ? NONE : errorCode;
+  if (errorCode === DUPLICATE_SEQUENCE_NUMBER && first)
+    log.acknowledged.push({ offset: -1n, value: String(first.value) });
+  if (actual === NONE) return;
+  const what = `the error of a Produce to partition ${log.partition.index} of ${topic.settings.label}`;
+  const error = actual === undefined ? noResponse : (errorName(actual) ?? actual);
+  stage.check(isInherited ? laws.successor : laws.converges, what, error, 'NONE', stall);
+}
+
+/** The transaction has the producer id of those that were aborted in the deleted topics. */
+async function beginToUse({ clients }: Walk, topic: Topic): Promise<void> {
+  const [log] = topic.logs as [Log];
+  await clients.commit(log.partition);
+  const value = `${topic.prefix}committed`;
+  if (topic.isSuccessor && (await clients.transact(log.partition, value, 'commit')))
+    log.acknowledged.push({ offset: -1n, value });
+  else topic.mayHaveOpenTransaction ||= topic.isSuccessor && clients.hasFailedTransaction;
+  topic.isUsed = true;
+}
+
+async function wrongRecords(walk: Walk): Promise<Difference | undefined> {
+  for (const { logs, prefix, settings, isSuccessor, mayHaveOpenTransaction } of walk.topics)
+    for (const log of logs) {
+      const where = `partition ${log.partition.index} of ${settings.label}`;
+      const read = await readAll(log, mayHaveOpenTransaction ? 0 : 1);
+      if (read === undefined || isRetriable(read.errorCode))
+        return [laws.converges, `the records of ${where}`, noResponse, 'a response', stall];
+      const values = read.records.map(({ value }) => value ?? '');
+      const foreign = values.filter((value) => !value.startsWith(prefix));
+      if (foreign.length > 0 && isSuccessor)
+        return [
+          laws.successor,
+          `the records of ${where} that were sent to the deleted topic`,
+          foreign,
+          [],
+          'records',
+        ];
+      const missing = log.acknowledged
+        .filter(({ offset, value }) => (offset >= log.start || log.start === 0n) && !values.includes(value))
+        .map(({ value }) => value);
+      const what = `the acknowledged records that a consumer does not get from ${where}`;
+      const law =
+        isSuccessor && !log.wasRead
+          ? laws.successor
+          : lawOf(walk, `the records of ${settings.label}`, 'deleted');
+      if (missing.length > 0) return [law, what, missing, [], 'lost-records'];
+      log.wasRead = true;
+    }
+  return undefined;
+}
+
+async function wrongEffect(walk: Walk): Promise<Difference | undefined> {
+  for (const { logs, prefix, settings } of walk.topics.filter(({ isSealed }) => !isSealed))
+    for (const effect of walk.effects) {
+      const value = valueIn(walk, settings, effect.setting);
+      if (value === undefined || value === null) continue;
+      const [actual, expected] = [await probe(logs[0]!.partition, prefix, effect), effect.isDue(value)];
+      const what = `whether ${settings.label}, with ${effect.setting}=${value}, ${effect.what}`;
+      if (actual !== expected) return [laws.nothingElse, what, actual ?? noResponse, expected];
+    }
+  return undefined;
+}

@@ -1,0 +1,83 @@
+/** Moves replicas between brokers and log directories, and leaders between replicas. */
+import { noNode } from '../../../driver/foreign-changes.ts';
+import { between, listOf, oneOf } from '../../scenarios/fields.ts';
+import type { StepKinds } from '../../scenarios/model.ts';
+import { asFlaw } from './entries.ts';
+import { operation } from './operation.ts';
+import { topicField } from './topic-steps.ts';
+import { isValid, type Manner, type Topic, timeoutMs, type Walk } from './walk.ts';
+
+/** All partitions of the topic; null cancels. */
+export async function reassign(
+  walk: Walk,
+  { settings, logs }: Topic,
+  replicas: readonly number[] | null,
+  manner: Manner = 'once',
+): Promise<void> {
+  const partitions = logs.map(({ partition }) => ({
+    partitionIndex: partition.index,
+    replicas: replicas && [...replicas],
+  }));
+  const body = { timeoutMs, topics: [{ name: settings.name, partitions }] };
+  const outcome = await walk.send('AlterPartitionReassignments', body, { manner: asFlaw(manner), upTo: 0 });
+  walk.hasMoved = true;
+  // Each partition has its own result, so after an error some may have been changed.
+  for (const log of outcome === 'refused' && !isValid(manner) ? [] : logs)
+    log.target = outcome === 'accepted' && replicas ? replicas : undefined;
+}
+
+export async function elect(walk: Walk, { settings, logs }: Topic): Promise<void> {
+  const topicPartitions = [{ topic: settings.name, partitions: [...logs.keys()] }];
+  await walk.send('ElectLeaders', { topicPartitions, timeoutMs });
+}
+
+export const directorySteps: StepKinds<Walk> = {
+  'move-to-directory': operation(
+    'AlterReplicaLogDirs',
+    3,
+    { topic: topicField, broker: between(0, 2), directory: between(0, 1) },
+    async (walk, step) => {
+      const { brokers } = walk;
+      const { topic } = walk.slots[step.topic]!;
+      const node = brokers.running[step.broker % brokers.running.length]!;
+      if (!topic?.isUsed || !brokers.client.versions('DescribeLogDirs')) return;
+      const described = await brokers.ask(
+        node,
+        'DescribeLogDirs',
+        brokers.client.version('DescribeLogDirs'),
+        { topics: [] },
+      );
+      const paths = described?.results.map(({ logDir }) => logDir).sort() ?? [];
+      const path = isValid(step.manner) ? paths[step.directory % paths.length] : '/no-such-directory';
+      if (path === undefined) return;
+      const topics = [{ name: topic.settings.name, partitions: [...topic.logs.keys()] }];
+      await walk.send('AlterReplicaLogDirs', { dirs: [{ path, topics }] }, { node });
+      walk.hasMoved = true;
+    },
+  ),
+};
+
+export const replicaSteps: StepKinds<Walk> = {
+  // Each target replaces the one before. On three brokers only the second can add a replica.
+  reassign: operation(
+    'AlterPartitionReassignments',
+    5,
+    { topic: topicField, first: between(0, 2), sizes: listOf(oneOf(2, 2, 2, 3, null), 1, 3) },
+    async (walk, { topic: at, first, sizes, manner }) => {
+      const { topic } = walk.slots[at]!;
+      const { nodes } = walk.stage.cluster;
+      if (topic === undefined || !walk.hasReplicas) return;
+      for (const [turn, size] of sizes.entries()) {
+        const chosen = [0, 1, 2]
+          .slice(0, size ?? 0)
+          .map((next) => nodes[(first + turn + next) % nodes.length]!);
+        const valid = size === null ? null : chosen;
+        await reassign(walk, topic, isValid(manner) ? valid : [...chosen, noNode], manner);
+      }
+    },
+  ),
+  elect: operation('ElectLeaders', 3, { topic: topicField }, async (walk, { topic: at }) => {
+    const { topic } = walk.slots[at]!;
+    if (topic) await elect(walk, topic);
+  }),
+};

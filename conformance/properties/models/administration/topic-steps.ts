@@ -1,0 +1,190 @@
+/** Creates, grows and deletes topics, and writes and deletes their records and committed offsets. */
+import type { Tree } from '../../../wire/tree.ts';
+import { between, oneOf } from '../../scenarios/fields.ts';
+import { type StepKinds, stepKind } from '../../scenarios/model.ts';
+import { serves } from '../../scenarios/served-steps.ts';
+import { asFlaw } from './entries.ts';
+import { offsetText, partitionsText, settingText } from './laws.ts';
+import { operation } from './operation.ts';
+import { nextRecord, tryWrite } from './records.ts';
+import type { Values } from './resource.ts';
+import { flaws, topicChanges, valuesOf } from './setting-steps.ts';
+import { isValid, type Manner, outcomeOf, timeoutMs, type Walk } from './walk.ts';
+
+export const topicField = between(0, 1);
+const mostPartitions = 3;
+
+const creationFlaws = {
+  'too-many-replicas': { replicationFactor: 30_000 },
+  'no-partitions': { numPartitions: 0 },
+  'invalid-setting': {},
+} as const;
+
+interface Creation {
+  readonly partitions?: number;
+  readonly manner?: Manner;
+  readonly flaw?: keyof typeof creationFlaws;
+}
+
+export async function create(walk: Walk, at: number, settings: Values, how: Creation = {}): Promise<void> {
+  const { partitions = 1, manner = 'once', flaw = 'no-partitions' } = how;
+  const slot = walk.slots[at]!;
+  const all = new Map([
+    ...Object.entries(walk.neededSettings),
+    ...[...settings].filter(([, value]) => value !== null),
+  ]);
+  const isFlawed = manner === 'refused';
+  const configs = [...new Map([...all, ...(isFlawed && flaw === 'invalid-setting' ? [flaws.topic] : [])])];
+  const topic = {
+    name: slot.name,
+    numPartitions: partitions,
+    replicationFactor: walk.replicationFactor,
+    configs: configs.map(([name, value]) => ({ name, value })),
+    ...(isFlawed && creationFlaws[flaw]),
+  };
+  const body = { topics: [topic], timeoutMs, validateOnly: manner === 'validated' };
+  const outcome = await walk.send('CreateTopics', body, { manner });
+  if (outcome === 'unknown' || (outcome === 'accepted' && slot.topic)) return walk.abandon(at);
+  if (outcome === 'accepted') return void walk.noteCreation(slot, partitions, all);
+  walk.refused.add(`${partitionsText(slot)}=${partitions}`);
+  for (const [name, value] of settings) walk.refused.add(`${settingText(name)}=${value}`);
+}
+
+const leftovers = oneOf('nothing', 'open', 'abort');
+
+async function remove(walk: Walk, at: number, leaves: 'nothing' | 'open' | 'abort'): Promise<void> {
+  const { clients } = walk;
+  const slot = walk.slots[at]!;
+  const isHealthy = walk.repair === undefined && walk.hasRecovered;
+  if (slot.topic?.isUsed && isHealthy && leaves !== 'nothing') {
+    slot.topic.mayHaveOpenTransaction = true;
+    await clients.transact(slot.topic.logs[0]!.partition, `${slot.topic.prefix}${leaves}`, leaves);
+  }
+  const outcome = await walk.send('DeleteTopics', { topicNames: [slot.name], timeoutMs }, { upTo: 5 });
+  if (outcome === 'unknown') return walk.abandon(at);
+  if (outcome === 'refused' || slot.topic === undefined) return;
+  slot.topic = undefined;
+  slot.deletions++;
+  for (const entry of slot.everSet) slot.ofDeleted.add(entry);
+  // Apache Kafka keeps the offsets if their coordinator is away or loading.
+  if (isHealthy && clients.offsets.has(slot.name)) clients.offsets.set(slot.name, -1n);
+  else clients.offsets.delete(slot.name);
+}
+
+const creation = {
+  topic: topicField,
+  partitions: between(1, 2),
+  settings: topicChanges,
+  flaw: oneOf(...(Object.keys(creationFlaws) as (keyof typeof creationFlaws)[])),
+};
+
+const newSettings = (walk: Walk, drawn: Parameters<typeof valuesOf>[1]): Values =>
+  valuesOf(
+    {
+      scope: 'topic',
+      initial: walk.topicDefaults,
+      own: new Map(Object.entries(walk.neededSettings)),
+      needed: new Set(Object.keys(walk.neededSettings)),
+    },
+    drawn,
+  );
+
+export const topicSteps: StepKinds<Walk> = {
+  create: operation('CreateTopics', 3, creation, async (walk, step) => {
+    await create(walk, step.topic, newSettings(walk, step.settings), step);
+  }),
+  delete: operation('DeleteTopics', 2, { topic: topicField, leaves: leftovers }, async (walk, step) => {
+    if (isValid(step.manner)) await remove(walk, step.topic, step.leaves);
+  }),
+  // The name is first taken by a request that has no effect.
+  recreate: stepKind(
+    4,
+    { ...creation, leaves: leftovers, first: oneOf<Manner>('refused', 'refused', 'validated', 'once') },
+    async (walk: Walk, step) => {
+      if (walk.slots[step.topic]!.topic && serves(walk.stage, 'DeleteTopics'))
+        await remove(walk, step.topic, step.leaves);
+      await create(walk, step.topic, newSettings(walk, step.settings), { ...step, manner: step.first });
+      if (!walk.slots[step.topic]!.topic)
+        await create(walk, step.topic, new Map(), { partitions: step.partitions });
+    },
+  ),
+  grow: operation('CreatePartitions', 2, { topic: topicField }, async (walk, { topic: at, manner }) => {
+    const slot = walk.slots[at]!;
+    if (slot.topic === undefined) return;
+    const count = Math.min(slot.topic.logs.length + 1, mostPartitions);
+    const assignments = manner === 'refused' ? [{ brokerIds: [] }] : null;
+    const body = {
+      topics: [{ name: slot.name, count, assignments }],
+      timeoutMs,
+      validateOnly: manner === 'validated',
+    };
+    const outcome = await walk.send('CreatePartitions', body, { manner });
+    if (outcome === 'accepted') walk.notePartitions(slot.topic, count);
+    else if (outcome === 'refused') walk.refused.add(`${partitionsText(slot)}=${count}`);
+    else walk.abandon(at);
+  }),
+  write: stepKind(
+    6,
+    { topic: topicField, acks: oneOf(-1, -1, 1) },
+    async (walk: Walk, { topic: at, acks }) => {
+      const { topic } = walk.slots[at]!;
+      for (const log of topic?.logs.filter(({ acknowledged }) => acknowledged.length > 0) ?? [])
+        await tryWrite(log, await nextRecord(topic!, log), { acks });
+    },
+  ),
+  'delete-records': operation(
+    'DeleteRecords',
+    2,
+    { topic: topicField },
+    async (walk, { topic: at, manner }) => {
+      const { name, label, topic } = walk.slots[at]!;
+      const log = topic?.logs[0];
+      const leader = (await log?.partition.led())?.leader;
+      const last = log?.acknowledged.findLast(({ offset }) => offset > log.start)?.offset;
+      if (log === undefined || leader === undefined || last === undefined) return;
+      const partitions = [{ partitionIndex: 0, offset: isValid(manner) ? last : last + 1_000_000n }];
+      const body = { topics: [{ name, partitions }], timeoutMs: 1_000 };
+      const outcome = await walk.send('DeleteRecords', body, { manner: asFlaw(manner), node: leader });
+      if (outcome === 'refused') walk.refused.add(`the records of ${label}=deleted`);
+      else if (isValid(manner)) log.start = last;
+      else walk.abandon(at);
+    },
+  ),
+  commit: stepKind(2, { topic: topicField }, async (walk: Walk, { topic: at }) => {
+    const { topic } = walk.slots[at]!;
+    if (topic?.isUsed && walk.repair === undefined) await walk.clients.commit(topic.logs[0]!.partition);
+  }),
+  'delete-offset': operation(
+    'OffsetDelete',
+    1,
+    { topic: topicField },
+    async (walk, { topic: at, manner }) => {
+      const slot = walk.slots[at]!;
+      const topics = [{ name: slot.name, partitions: [{ partitionIndex: isValid(manner) ? 0 : 99 }] }];
+      const isDeleted = await deleteOffsets(walk, 'OffsetDelete', (groupId) => ({ groupId, topics }));
+      if (isDeleted && isValid(manner) && slot.topic?.isUsed) walk.clients.offsets.set(slot.name, -1n);
+      else walk.refused.add(`${offsetText(slot)}=-1`);
+    },
+  ),
+  'delete-group': operation('DeleteGroups', 1, {}, async (walk, { manner }) => {
+    const { offsets } = walk.clients;
+    const names = (groupId: string) => ({ groupsNames: [isValid(manner) ? groupId : `${groupId}-unknown`] });
+    if ((await deleteOffsets(walk, 'DeleteGroups', names)) && isValid(manner))
+      for (const name of offsets.keys()) offsets.set(name, -1n);
+  }),
+};
+
+/** Returns whether the request was accepted. */
+async function deleteOffsets(
+  { clients, brokers, repair }: Walk,
+  api: 'OffsetDelete' | 'DeleteGroups',
+  bodyOf: (groupId: string) => object,
+): Promise<boolean> {
+  const { group } = clients;
+  const node = repair === undefined ? await group?.find() : undefined;
+  if (node === undefined) return false;
+  const response = await brokers.ask(node, api, brokers.client.version(api), bodyOf(group!.key));
+  const outcome = outcomeOf(response as Tree | undefined);
+  if (outcome === 'unknown') clients.replaceGroup();
+  return outcome === 'accepted';
+}
