@@ -359,7 +359,7 @@ export const fet = area('FET', {
     profile: 'isr',
     harm: 'other',
     trigger: 'fault',
-    applies: { modes: ['zk', 'kraft'], since: '3.4' },
+    applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire'],
     source: ['KAFKA-14334'],
   }),

@@ -392,10 +392,9 @@ export const txn = area('TXN', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
-    applies: { modes: ['zk', 'kraft'], since: '3.8' },
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [`${APIS}#handleTxnOffsetCommitRequest`, 'KAFKA-16371'],
-    observed: ['2.8.2: after OFFSET_METADATA_TOO_LARGE the former offset stays unstable'],
   }),
   'TXN-030': must({
     title: 'TxnOffsetCommit needs a transaction that contains the group',

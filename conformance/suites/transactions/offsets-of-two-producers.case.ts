@@ -17,7 +17,7 @@ export default defineCase({
   apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis, FindCoordinator: 1 },
 
   async run(context) {
-    const { client, enforces, expect, topicName } = context;
+    const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const { id: groupId } = await findGroup(context);
@@ -75,14 +75,15 @@ export default defineCase({
     const untilStable = async (partition: number): Promise<unknown[]> =>
       await client.eventually(offsets, (found) => found[partition] !== unstable);
 
-    // Apache Kafka 2.8 keeps a refused offset pending, and may then drop the others of its transaction.
-    const invalid = enforces('TXN-029') ? [entry(2, 12n, 'x'.repeat(32_000))] : [];
-    const codes = await send(first, entry(0, 10n), ...invalid, entry(3, 13n), entry(9, 19n));
+    const codes = await send(
+      first,
+      entry(0, 10n),
+      entry(2, 12n, 'x'.repeat(32_000)),
+      entry(3, 13n),
+      entry(9, 19n),
+    );
     expect('TXN-029.1', codes, 'error codes with long metadata and a missing partition', 'error').equals([
-      0,
-      ...invalid.map(() => 12),
-      0,
-      3,
+      0, 12, 0, 3,
     ]);
     expect(
       'TXN-012.1',
@@ -91,7 +92,10 @@ export default defineCase({
       'error',
     ).equals([0]);
     const [, , refused] = await offsets();
-    expect('TXN-029.2', refused, 'stable offset of the partition that was refused').equals(1n);
+    // A broker that keeps it pending may drop the other offsets of the transaction too.
+    expect('TXN-029.2', refused, 'stable offset of the partition that was refused', { key: 'refused-offset' })
+      .equals(1n)
+      .orStop();
     expect('TXN-012.3', await offsets(), 'stable offsets while both are open', 'offset').equals([
       unstable,
       unstable,
