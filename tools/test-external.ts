@@ -167,7 +167,7 @@ async function main(): Promise<void> {
     ...subjects.map((subject) => [subject.name, async () => await runSuite(subject)] as const),
     ...scripts.map((path) => [path, async () => await runScript(path)] as const),
   ]);
-  const wanted = chosen(steps, asked.only);
+  const wanted = chosen(steps, asked.only === 'known-bugs' ? 'real-bugs' : asked.only); // Its former name.
   if (wanted.length === 0) refuse(help, `No step has a name that contains '${asked.only}'.`);
   const endings: (readonly [string, Ending])[] = [];
   for (const [name, run] of wanted) {

@@ -41,7 +41,8 @@ function requirementsIn(file) {
     new URL(`../../conformance/properties/models/${file}`, import.meta.url),
     'utf8',
   );
-  const imported = [...source.matchAll(/from '\.\/(.+)'/g)].flatMap(([, other]) => requirementsIn(other));
+  const beside = file.includes('/') ? [] : [...source.matchAll(/from '\.\/(.+)'/g)];
+  const imported = beside.flatMap(([, other]) => requirementsIn(other));
   return [...imported, ...[...source.matchAll(/'([A-Z]+-\d{3})'/g)].map(([, id]) => id)];
 }
 
@@ -62,7 +63,8 @@ test('the mixed models declare every requirement that a rare step may check', ()
 test.each(models.filter((model) => !isMixed(model)))(
   '$name declares every requirement that a rare step may check',
   ({ name, checks, faults }) => {
-    expect(new Set(requirementsIn(`${name}.ts`))).toEqual(new Set([...checks, ...(faults?.checks ?? [])]));
+    const file = name.startsWith('administration') ? 'administration/laws.ts' : `${name}.ts`;
+    expect(new Set(requirementsIn(file))).toEqual(new Set([...checks, ...(faults?.checks ?? [])]));
   },
 );
 

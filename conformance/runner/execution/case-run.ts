@@ -132,7 +132,11 @@ export class CaseRun {
         return false;
       },
       topicName: this.names.next,
-      random: chanceOf(seed, `${definition.id}${JSON.stringify(axis)}`),
+      // A sequence is the same whether or not it is played to its end.
+      random: chanceOf(
+        seed,
+        `${definition.id}${JSON.stringify(axis.length === 'whole' ? { ...axis, length: undefined } : axis)}`,
+      ),
       offers: (capability) => session.subject.capabilities.has(capability),
       enforces: (id) => claims === undefined || isEnforced(requirements[id], claims),
       keepScenario: (scenario) => void this.scenarios.push(scenario),
