@@ -43,12 +43,18 @@ export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   run: async (context) => await playDrawn(context, model, false),
 });
 
+/** A model whose faults outlast its topics is neither shrunk nor started again on the same cluster. */
+const playedOnce = (model: Model): Model =>
+  model.attemptsOnNewClusters
+    ? { ...model, limits: { lastStepMs, ...model.limits, attempts: 0, newStarts: 0 } }
+    : model;
+
 /** One scenario, because each needs a cluster of its own. */
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
   optionalAxes: { length: ['whole'], ...(model.faults?.inShortForm !== undefined && { form: ['short'] }) },
-  run: async (context) => await playDrawn(context, model, true),
+  run: async (context) => await playDrawn(context, playedOnce(model), true),
 });
 
 /** Scenarios with faults that every run has, whatever its seed. */

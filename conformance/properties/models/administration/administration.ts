@@ -125,6 +125,7 @@ const common = {
   since: '2.4',
   hasFreeAnswers: true,
   limits: { attempts: 24, newStarts: 1, lastStepMs: 100_000 },
+  attemptsOnNewClusters: 16,
   async end(walk: Walk): Promise<void> {
     await repair(walk);
     // What a request has left under a name shows in the next topic.
