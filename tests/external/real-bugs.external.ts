@@ -2,7 +2,7 @@
  * Runs the case of each bug in `real-bugs.ts` on the affected and on the fixed release. A bug is found if its requirement fails on
  * the first and passes on the second.
  *
- * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 each bug with a case is found, 1 one is
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 each bug without a `gap` is found, 1 one is
  *         not, 69 a tool is missing.
  */
 import { writeFileSync } from 'node:fs';
@@ -111,7 +111,7 @@ try {
   if (values.write) writeFileSync(join(import.meta.dirname, '../..', page), pageOf(misses));
   for (const [{ ticket }, why] of misses) screen.write(`KAFKA-${ticket} is missed: ${why}\n`);
   screen.write(`${chosen.length - misses.size} of ${chosen.length} fixed bugs of Apache Kafka are found\n`);
-  process.exitCode = [...misses.keys()].some(({ foundBy }) => foundBy) ? 1 : 0;
+  process.exitCode = [...misses.keys()].some(({ gap }) => gap === undefined) ? 1 : 0;
 } catch (error) {
   screen.write(`${error instanceof Error ? error.message : error}\n`);
   process.exitCode = error instanceof SubjectUnavailable ? exitCodes.unavailable : 1;

@@ -13,7 +13,7 @@ export interface RealBug {
   readonly foundBy?: readonly [pattern: string, requirement: RequirementId];
   /** Of a drawn case; by default 1. */
   readonly seed?: number;
-  /** Why no case is named. */
+  /** Why it is known to be missed. */
   readonly gap?: string;
 }
 
@@ -57,6 +57,7 @@ export const realBugs: readonly RealBug[] = [
     ...of24,
     symptom: 'A replica that has led without a write never catches up',
     foundBy: ['properties/administration-with-faults', 'GUA-093'],
+    gap: 'on 2.4.0 the walk ends earlier, at KAFKA-9254',
   },
   {
     ticket: 14334,
@@ -75,12 +76,14 @@ export const realBugs: readonly RealBug[] = [
     ...of33,
     symptom: 'A topic can have the name of the metadata log',
     foundBy: ['controller/metadata-topic', 'TOP-046'],
+    gap: 'the case gets no verdict on 3.6.0',
   },
   {
     ticket: 14612,
     ...of33,
     symptom: 'A topic gets the settings of a refused creation',
     foundBy: ['properties/administration-on-one-broker', 'GUA-090'],
+    gap: 'the walk with this seed does not show it',
   },
   {
     ticket: 14616,
