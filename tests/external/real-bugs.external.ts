@@ -13,6 +13,7 @@ import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { grouped } from '../../conformance/runner/grouped.ts';
 import { parsePattern } from '../../conformance/runner/plan.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import { type RealBug, realBugs } from './real-bugs.ts';
@@ -72,7 +73,7 @@ async function missesOf(bugs: readonly RealBug[]): Promise<Map<RealBug, string>>
   const runs = bugs.flatMap((bug) =>
     bug.foundBy ? [bug.affected, bug.fixed].map((release) => ({ bug, release })) : [],
   );
-  for (const same of Map.groupBy(runs, ({ bug, release }) => `${release} ${bug.seed ?? 1}`).values()) {
+  for (const same of grouped(runs, ({ bug, release }) => `${release} ${bug.seed ?? 1}`).values()) {
     const [{ release, bug: first }] = same as [(typeof runs)[number]];
     const states = await statesOn(
       release,
