@@ -105,7 +105,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     'tcp:127.0.0.1:9092',
     `file:apache-kafka@${affected}`,
     `apache-kafka@${affected}?mode=mixed`,
-    'apache-kafka@2.7.0',
+    'apache-kafka@2.3.0',
     `apache-kafka@${fault.until}.0`,
   ])('counts on %s', (address) => {
     const { cases, summary } = reportOf(address);

@@ -32,7 +32,7 @@ export function renderBadge({ header, summary, footer, cases }: Report): string 
     color: colourOf(
       violated > known || summary.exitCode === 1,
       isPartial || summary.exitCode !== 0,
-      known > 0,
+      cases.some(({ knownFault }) => knownFault !== undefined),
     ),
   });
 }
