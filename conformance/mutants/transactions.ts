@@ -145,6 +145,14 @@ export const transactionMutants: readonly Mutant[] = [
     killedBy: 'transactions/raised-epochs',
   },
   {
+    id: 'TXN-050-a',
+    requirement: 'TXN-050',
+    file: coordinator,
+    from: '{ errorCode, ...nextIdentity(next) }',
+    to: '{ errorCode, ...nextIdentity(next), ...(next.isRaised && { producerEpoch: next.lastProducerEpoch }) }',
+    killedBy: 'transactions/returned-epoch',
+  },
+  {
     id: 'TXN-016-a',
     requirement: 'TXN-016',
     file: state,

@@ -247,7 +247,7 @@ function outcomeOf(error: unknown, isOffered: boolean, transcript: CheckedTransc
   }
   const { field, after = transcript.recent(), ...facts } = broken.facts;
   const [frames = []] = facts.lacks ? [] : after;
-  const wrong = isOffered && causeOfFailure(transcript.responses.found, facts.consequence, frames);
+  const wrong = isOffered && causeOfFailure(transcript.responses.found, broken.facts, frames);
   if (wrong) return brokenBy(wrong, broken);
   const { requirement, clause } =
     broken.requirement && isOffered ? splitClause<string>(broken.requirement) : {};

@@ -58,6 +58,7 @@ export class Consumer {
     const start = await this.listOffset(-2n);
     if (start !== 0n)
       throw new Broken(`ListOffsets answers ${start} for the start of a new log`, 'LOF-002.1', {
+        field: 'offset',
         consequence: start > 0n ? 'lost' : 'offset',
       });
   }

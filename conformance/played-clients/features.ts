@@ -172,6 +172,7 @@ async function produce(player: Player, name: string, isIdempotent: boolean, retr
     if (offset === BigInt(at)) continue;
     if (retries && offset === BigInt(2 * at)) throw await afterRetry(player, name, offset, at);
     throw new Broken(`Produce answers base offset ${offset} for the record at offset ${at}`, 'PRD-007.1', {
+      field: 'baseOffset',
       consequence: 'offset',
     });
   }
@@ -221,6 +222,7 @@ async function joinGroup(player: Player, topic: Topic): Promise<Member> {
   const first = await member.committed();
   if (first >= 0n)
     throw new Broken(`OffsetFetch answers ${first} before the first commit`, 'GOF-002.1', {
+      field: 'committedOffset',
       consequence: 'offset',
     });
   return member;
@@ -254,6 +256,7 @@ async function consumeInGroup(player: Player, name: string): Promise<void> {
   const committed = await member.committed();
   if (committed !== position)
     throw new Broken(`OffsetFetch answers ${committed} after a commit of ${position}`, 'GOF-004.1', {
+      field: 'committedOffset',
       consequence: 'offset',
     });
   await member.leave();

@@ -95,7 +95,9 @@ export class Member {
     this.#requireProtocol('SyncGroup', synced, protocolName);
     const assigned = rowsOf(readConsumerMessage('Assignment', synced.assignment).assignedPartitions);
     if (!assigned.some(({ topic, partitions }) => topic === name && (partitions as number[]).includes(0)))
-      throw new Broken('SyncGroup does not return the partition that the leader has assigned', 'GRP-015');
+      throw new Broken('SyncGroup does not return the partition that the leader has assigned', 'GRP-015', {
+        field: 'assignment',
+      });
   }
 
   /** A real client also sends heartbeats while it reads, so a slow broker would not have ended its session. */

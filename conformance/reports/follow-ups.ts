@@ -1,13 +1,13 @@
 /**
- * Lists a failure under the failure that explains it: the first one of its case, a refusal that came before it, or the
- * violation of a more basic requirement.
+ * Lists a failure under the failure that explains it: the first one of its case, a refusal that came before it, the
+ * violation of a more basic requirement, or a worse failure with the same wrong value in the same field.
  *
  * Shape   a requirement explains another only if it was violated in the run, and neither ranks lower nor has a milder
  *         consequence for records.
  */
 import { isHarmless } from '../driver/consequences.ts';
 import { grouped } from '../runner/grouped.ts';
-import { type Failure, isWrongData, severityOf } from './failures.ts';
+import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';
 
 /** Cases also provoke errors on purpose, so a refusal explains other failures only if this many cases or cells have met it. */
 const commonRefusal = 2;
@@ -31,6 +31,13 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
       : errorsOf(failure).flatMap(
           (error) => (meeting.get(error)!.size >= commonRefusal && refusals.get(error)?.[0]) || [],
         );
+  const byValue = grouped(firsts, wrongValueOf);
+  const worstWithValue = (failure: Failure): Failure[] => {
+    const value = wrongValueOf(failure);
+    const same = (value !== undefined && byValue.get(value)) || [];
+    if (!same.some(({ isWrongResponse }) => isWrongResponse)) return [];
+    return same.toSorted((a, b) => severityOf(a) - severityOf(b)).slice(0, 1);
+  };
   const causesOf = (failure: Failure): Failure[] => [
     ...(byResult.get(failure.result) ?? []).filter(
       ({ requirement }) => requirement !== undefined && requirement === failure.followUpOf,
@@ -39,12 +46,21 @@ export function groupedByCause(failures: readonly Failure[]): Map<string, Failur
     ...(failure.followsFrom ?? []).flatMap(
       (id) => byKey.get(id)?.find((each) => explains(each, failure)) ?? [],
     ),
+    ...worstWithValue(failure),
   ];
   const rootOf = (failure: Failure, seen: readonly string[]): string => {
     const cause = causesOf(failure).find(({ key }) => !seen.includes(key));
     return cause ? rootOf(cause, [...seen, cause.key]) : failure.key;
   };
   return grouped(failures, (failure) => rootOf(failure, failure.followUpOf ? [] : [failure.key]));
+}
+
+/** One error code has many causes, and a loss always has its own entry. */
+function wrongValueOf(failure: Failure): string | undefined {
+  const { api, field, error } = failure.exchange ?? {};
+  return field === undefined || error !== undefined || isLoss(failure)
+    ? undefined
+    : `${api} ${field.replace(/\[\d+\]/g, '')}`;
 }
 
 const errorsOf = ({ afterErrors, exchange }: Failure): string[] => [

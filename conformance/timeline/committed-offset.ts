@@ -25,7 +25,7 @@ export class CommittedOffset {
   readonly partition: number;
   /** The last response to OffsetFetch. */
   fetched: { readonly sentMs: number; readonly contradiction: Contradiction | undefined } | undefined;
-  /** OffsetFetch has returned one of the commits. */
+  /** OffsetFetch has returned the offset that was in effect. Another commit may equal a wrong offset by chance. */
   wasReturned = false;
   #commits: Commit[] = [];
   #isComplete = true;
@@ -74,7 +74,7 @@ export class CommittedOffset {
   /** Notes a response. A former coordinator may return an old offset, so only the final read makes a loss of that. */
   returned({ sentMs }: Request, offset: number, event: TimelineEvent): Contradiction | undefined {
     this.fetched = { sentMs, contradiction: this.#contradictionOf(sentMs, offset, event) };
-    this.wasReturned ||= this.#commits.some((each) => each.offset === offset);
+    this.wasReturned ||= offset === this.offset;
     return this.fetched.contradiction;
   }
 

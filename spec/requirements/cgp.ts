@@ -47,6 +47,7 @@ export const cgp = area('CGP', {
     trigger: 'ordinary',
     applies,
     seenBy: ['wire'],
+    followsFrom: ['CGP-001'],
     source: [`${MANAGER}#updateTargetAssignment`],
   }),
   'CGP-004': must({
@@ -162,6 +163,7 @@ export const cgp = area('CGP', {
     trigger: 'ordinary',
     applies,
     seenBy: ['wire'],
+    followsFrom: ['CGP-001', 'CGP-003'],
     source: [`${MANAGER}#onNewMetadataImage`],
   }),
   'CGP-013': must({

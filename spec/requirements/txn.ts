@@ -661,4 +661,16 @@ export const txn = area('TXN', {
     seenBy: ['wire'],
     source: [`${METADATA}#prepareAbortOrCommit`, 'KIP-890'],
   }),
+  'TXN-050': must({
+    title: 'A producer continues with the id and epoch that EndTxn returns',
+    text: `After EndTxn from version 5 on has succeeded, the next transaction MUST be accepted with the producer id and epoch of the
+      response, or with the former ones if the response has producer id −1.`,
+    why: 'Clients take both values from the response. If they are refused, a producer fails after its first transaction.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'ordinary',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#endTxnEpochBumped`, 'KIP-890'],
+  }),
 });

@@ -47,6 +47,26 @@ test('a wrong base offset is no loss, and its follow-ups stay in the result', as
   expect(results.flatMap(({ checks }) => checks).some(({ followUpOf }) => followUpOf)).toBe(true);
 });
 
+test.each([
+  ['wrong:EndTxn.producerEpoch:higher', 'transactions/returned-epoch'],
+  ['wrong:EndTxn.producerId:minus-one', 'transactions/returned-epoch'],
+  ['wrong:Metadata.clusterId:empty', 'metadata/describe-cluster'],
+  ['wrong:Metadata.brokers.port:minus-one', 'idempotence/no-producer-id'],
+  [`${fetched}.abortedTransactions:empty`, 'markers/aborted-list'],
+  ['wrong:OffsetFetch.topics.partitions.committedOffset:higher', 'consumer-groups/empty-group'],
+])('the report on %s names that field, and no loss', async (name, id) => {
+  const entries = await entriesOf({ name, cases: await loadCases([id]) }, 'librdkafka 2.16');
+  expect(flawsOf(entries, name)).toEqual([]);
+  expect(falseLossIn(entries, name)).toBeUndefined();
+});
+
+test('failures with the same wrong value in one field are one entry', async () => {
+  const ids = ['fetch/ends-agree', 'transactions/abandoned'];
+  const { entries, failed } = await run([`${fetched}.lastStableOffset:zero:empty`], ids);
+  expect(failed.sort()).toEqual(ids);
+  expect(entries).toHaveLength(1);
+});
+
 test('without topic ids, cases use the versions that name topics', async () => {
   const names = ['wrong:Metadata.topics.topicId:empty', 'wrong:CreateTopics.topics.topicId:empty'];
   const ids = ['fetch/outside-the-log', 'fetch/progress', 'metadata/by-topic-id'];

@@ -8,6 +8,7 @@ export interface BatchHeader {
   readonly span: number;
   readonly recordCount: number;
   readonly isTransactional: boolean;
+  readonly isControl: boolean;
   readonly producerId: bigint;
   readonly producerEpoch: number;
   /** The same in a retry. Absent without a producer id. */
@@ -15,7 +16,7 @@ export interface BatchHeader {
 }
 
 const at = { length: 8, magic: 16, flags: 22, delta: 23, producer: 43, epoch: 51, sequence: 53, count: 57 };
-const transactionalFlag = 0x10;
+const [transactionalFlag, controlFlag] = [0x10, 0x20];
 
 /** The complete batches of format 2 at the beginning, and whether nothing follows them. */
 export function batchHeaders(records: Value | undefined): { headers: BatchHeader[]; isWhole: boolean } {
@@ -33,6 +34,7 @@ export function batchHeaders(records: Value | undefined): { headers: BatchHeader
       span: view.getInt32(start + at.delta) + 1,
       recordCount: view.getInt32(start + at.count),
       isTransactional: (view.getUint8(start + at.flags) & transactionalFlag) !== 0,
+      isControl: (view.getUint8(start + at.flags) & controlFlag) !== 0,
       producerId,
       producerEpoch: epoch,
       identity: producerId === -1n ? undefined : `${producerId} ${epoch} ${sequence}`,

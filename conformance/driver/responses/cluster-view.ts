@@ -104,6 +104,7 @@ export class ClusterView {
       this.#noteId(exchange, topic);
       if (isSteady) this.#checkTopic(exchange, topic, ids);
     }
+    if (response.clusterId === '') wrong('META-014', 'clusterId', 'an id', { ...detail, needsFailure: true });
     const { controllerId = -1 } = response;
     if (controllerId !== -1 && !ids.includes(controllerId))
       wrong('META-013', 'controllerId', `-1 or one of ${show(ids)}`, { reach: 'value', needsFailure: true });
@@ -166,7 +167,9 @@ export class ClusterView {
 
   #compareCoordinator(exchange: Exchange, row: Tree): void {
     const wrong = reporterOf(this.#report, exchange, row, { ...ofFailure, reach: 'value' });
-    const listed = this.#brokers.find(({ nodeId }) => nodeId === row.nodeId);
+    const listed = this.#brokers.find(
+      ({ nodeId, host, port }) => nodeId === row.nodeId && host && Number(port) > 0,
+    );
     for (const field of ['host', 'port'].filter((name) => listed && listed[name] !== row[name]))
       wrong('TOP-026.1', field, `${show(listed![field])}, as in Metadata`);
   }

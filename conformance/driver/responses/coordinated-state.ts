@@ -35,7 +35,7 @@ const issued: Readonly<Record<string, readonly Issued[]>> = {
   ],
   ConsumerGroupHeartbeat: [['memberEpoch', 'CGP-001.1', /^(FENCED|STALE)_MEMBER_EPOCH$/]],
   InitProducerId: ofProducer('TXN-002'),
-  EndTxn: ofProducer('TXN-015.1'),
+  EndTxn: ofProducer('TXN-050'),
 };
 /** The other names of these fields in requests. */
 const synonyms: Readonly<Record<string, string>> = {

@@ -31,6 +31,8 @@ export function checkMember(exchange: Exchange, report: Report): void {
       if (topic.topicId === zeroTopicId)
         reporterOf(report, exchange, topic, stall)('CGP-001.2', 'topicId', 'the id of a topic');
   }
+  if (api === 'EndTxn' && response.producerId === -1n && Number(response.producerEpoch) >= 0)
+    wrong('TXN-050', 'producerId', 'the producer id of this epoch', { needsFailure: true });
   if (api !== 'InitProducerId') return;
   const isIdempotent = body.transactionalId === null;
   const rule = isIdempotent ? 'TOP-024.1' : 'TXN-002';

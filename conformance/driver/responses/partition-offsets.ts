@@ -1,6 +1,7 @@
 /** Checks the offsets in the responses to Produce, Fetch and ListOffsets, for the topics that the case has created. */
 import { errorName } from '../../../spec/protocol/errors.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { controlTypeOf, readBatches } from '../../wire/batch.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
 import { rowsOf } from '../destinations.ts';
 import type { TranscriptFrame } from '../transcript.ts';
 import { batchHeaders } from './batch-headers.ts';
@@ -153,9 +154,16 @@ export class PartitionOffsets {
       end.claim({ field: 'lastStableOffset', value: stable, ...bounds, wrong: { ...about, ...ofStable } });
   }
 
-  #checkAborted(exchange: Exchange, { end, partition }: Asked, { abortedTransactions }: Tree): void {
-    for (const aborted of rowsOf(abortedTransactions)) {
-      const effect = { consequence: 'records', reach: 'data', needsFailure: true } as const;
+  #checkAborted(exchange: Exchange, { end, partition }: Asked, row: Tree): void {
+    const effect = { consequence: 'records', reach: 'data', needsFailure: true } as const;
+    const listed = rowsOf(row.abortedTransactions);
+    if (exchange.body.isolationLevel === 1 && listed.length === 0 && hasAbortedRecords(row.records)) {
+      const wrong = reporterOf(this.#report, exchange, row, effect);
+      wrong('MARK-007', 'abortedTransactions', 'the transaction that a marker in its records aborts', {
+        partition,
+      });
+    }
+    for (const aborted of listed) {
       const wrong = reporterOf(this.#report, exchange, aborted, effect);
       const offsets = end.transactional.get(aborted.producerId);
       if (!offsets) wrong('MARK-007', 'producerId', 'that of a transaction in this partition', { partition });
@@ -237,6 +245,18 @@ export class PartitionOffsets {
         yield [`${name}-${row.partitionIndex ?? row.index ?? row.partition}`, row];
     }
   }
+}
+
+/** Whether an abort marker follows a batch of its producer. */
+function hasAbortedRecords(records: Value | undefined): boolean {
+  if (!batchHeaders(records).headers.some(({ isControl }) => isControl)) return false;
+  const open = new Set<bigint>();
+  for (const { control, transactional, producerId, records: own } of readBatches(records as Uint8Array)
+    .batches) {
+    if (!control && transactional) open.add(producerId);
+    if (control && open.delete(producerId) && own[0] && controlTypeOf(own[0]) === 'ABORT') return true;
+  }
+  return false;
 }
 
 export const isOfClient = ({ replicaId = -1, replicaState }: Tree): boolean =>

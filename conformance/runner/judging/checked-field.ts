@@ -69,7 +69,9 @@ export const isOffset = (difference: Difference | undefined): boolean =>
 export const nameOf = ({ path }: TraceNode): string => path.slice(path.lastIndexOf('.') + 1);
 
 const wordsOf = (node: TraceNode): string =>
-  nameOf(node).replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  nameOf(node)
+    .replace(/(?<=Time)Ms$/, '')
+    .replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 function fieldsWith(response: TranscriptFrame | undefined, { kind, actual }: Difference): TraceNode[] {
   return fieldsOf(response).filter(({ path, value }) => {

@@ -11,7 +11,7 @@ import type { CaseFacts } from '../../case.ts';
 import { consequenceOfObservation, isAboutData, isHarmless } from '../../driver/consequences.ts';
 import type { Cause, Ending } from '../../driver/endings.ts';
 import type { Observation } from '../../driver/expectations.ts';
-import type { Consequence } from '../../driver/meaning.ts';
+import type { Consequence, Meaning } from '../../driver/meaning.ts';
 import type { Reach, Refusal, WrongResponse } from '../../driver/responses/wrong-response.ts';
 import type { RecentExchanges, TranscriptFrame } from '../../driver/transcript.ts';
 import { show } from '../../driver/values.ts';
@@ -81,14 +81,15 @@ export function causesIn(attempt: Attempt): Causes {
 
 const mostCauses = 20;
 
-/** For an emulated client that has failed at this exchange. */
+/** For an emulated client that has failed at this exchange, perhaps because of one of its fields. */
 export function causeOfFailure(
   found: readonly WrongResponse[],
-  consequence: Consequence = 'stall',
+  { consequence = 'stall', field }: Pick<Meaning, 'consequence' | 'field'>,
   frames: readonly TranscriptFrame[] = [],
 ): Observation | undefined {
   // A client that lacks a version has no exchange, and fails whatever the responses were.
-  const cause = frames.length > 0 && found.find(({ reach }) => reaches(reach, consequence));
+  const cause =
+    frames.length > 0 && found.find((each) => reaches(each.reach, consequence) || each.field === field);
   return cause ? observationOf(cause) : undefined;
 }
 
@@ -135,6 +136,8 @@ function explainsCheck(wrong: WrongResponse, later: Observation): boolean {
   if (reaches(reach, consequence)) return true;
   const frames = checkedFrames(later);
   const checked = checkedField(later, frames);
+  // The case has taken the wrong value for the expected one.
+  if (checked && nameOf(checked) === field && later.difference?.expected === show(actual)) return true;
   if (checked) return frames.at(-1)?.api === exchange.api && nameOf(checked) === field;
   const isRecent = later.after?.some((each) => each.at(-1)?.api === exchange.api) ?? false;
   return (

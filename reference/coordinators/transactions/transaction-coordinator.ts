@@ -211,8 +211,12 @@ export class TransactionCoordinator implements Actor {
 
   /** Stores the next state, and tells the producer with which id and epoch it goes on. */
   #introduce(entry: TransactionEntry, next: Transaction, now: Now, reply: (answer: Identity) => void): void {
-    entry.shard.change(entry, next, now, (errorCode) =>
-      reply(errorCode === errorCodes.NONE ? { errorCode, ...nextIdentity(next) } : refusedWith(errorCode)),
+    entry.shard.change(
+      entry,
+      next,
+      now,
+      (errorCode) =>
+        reply(errorCode === errorCodes.NONE ? { errorCode, ...nextIdentity(next) } : refusedWith(errorCode)), // TXN-050
     );
   }
 
