@@ -37,8 +37,10 @@ export default defineCase({
       // Without a subscription the member would lose its partition, if the request had an effect.
       send: async () => (await a.beat({ subscribedTopicNames: [], ...changes })).errorCode,
     });
+    // A coordinator may begin a new group epoch for other reasons, such as a topic of another case.
+    const members = async (): Promise<unknown> => (await describeConsumers(client, a.groupId)).members;
     const fenced = 'FENCED_MEMBER_EPOCH';
-    await expectNoEffect(context, async () => await describeConsumers(client, a.groupId), [
+    await expectNoEffect(context, members, [
       refusal('CGP-025', 'the previous epoch with a partition of another member', fenced, {
         memberEpoch: previous,
         topicPartitions: all,
@@ -55,12 +57,10 @@ export default defineCase({
       }),
     ]);
     const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });
-    expect(
-      'CGP-025.1',
-      [errorCode, memberEpoch],
-      'error code and epoch for the previous epoch with its own partition',
-      ['error'],
-    ).equals([0, current]);
+    expect('CGP-025.1', errorCode, 'error code for the previous epoch with its own partition').isError(
+      'NONE',
+    );
+    expect('CGP-025.1', memberEpoch, 'epoch for the previous epoch with its own partition').atLeast(current);
 
     const own = a.has();
     a.owned = [];
