@@ -4,7 +4,7 @@ import { between, oneOf } from '../../scenarios/fields.ts';
 import { type StepKinds, stepKind } from '../../scenarios/model.ts';
 import { serves } from '../../scenarios/served-steps.ts';
 import { asFlaw } from './entries.ts';
-import { offsetText, partitionsText, settingText } from './laws.ts';
+import { checkLaws, offsetText, partitionsText, settingText } from './laws.ts';
 import { operation } from './operation.ts';
 import { nextRecord, tryWrite } from './records.ts';
 import type { Values } from './resource.ts';
@@ -19,6 +19,7 @@ const creationFlaws = {
   'no-partitions': { numPartitions: 0 },
   'invalid-setting': {},
 } as const;
+const flawNames = Object.keys(creationFlaws) as (keyof typeof creationFlaws)[];
 
 interface Creation {
   readonly partitions?: number;
@@ -75,7 +76,7 @@ const creation = {
   topic: topicField,
   partitions: between(1, 2),
   settings: topicChanges,
-  flaw: oneOf(...(Object.keys(creationFlaws) as (keyof typeof creationFlaws)[])),
+  flaw: oneOf(...flawNames),
 };
 
 const newSettings = (walk: Walk, drawn: Parameters<typeof valuesOf>[1]): Values =>
@@ -103,9 +104,17 @@ export const topicSteps: StepKinds<Walk> = {
     async (walk: Walk, step) => {
       if (walk.slots[step.topic]!.topic && serves(walk.stage, 'DeleteTopics'))
         await remove(walk, step.topic, step.leaves);
-      await create(walk, step.topic, newSettings(walk, step.settings), { ...step, manner: step.first });
+      // A broker finds each flaw at another stage of the creation.
+      for (const flaw of new Set([step.flaw, ...(step.first === 'refused' ? flawNames : [])]))
+        await create(walk, step.topic, newSettings(walk, step.settings), {
+          ...step,
+          flaw,
+          manner: step.first,
+        });
       if (!walk.slots[step.topic]!.topic)
         await create(walk, step.topic, new Map(), { partitions: step.partitions });
+      // The next deletion would remove what the first request has left.
+      if (step.first !== 'once') await checkLaws(walk);
     },
   ),
   grow: operation('CreatePartitions', 2, { topic: topicField }, async (walk, { topic: at, manner }) => {
