@@ -15,7 +15,7 @@ export const produceMutants: readonly Mutant[] = [
     requirement: 'PRD-001',
     file: api,
     from: 'else respond.nothing();',
-    to: 'else respond.answer(answerOf(outcome));',
+    to: 'else answer();',
     killedBy: 'produce/acks-zero-silent',
   },
   {
