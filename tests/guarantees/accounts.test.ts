@@ -9,6 +9,7 @@ import { guaranteeMutants } from '../../conformance/mutants/guarantees.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { mutantEnvironment } from '../support/mutant-processes.ts';
+import { everyNth } from '../support/sim-run.ts';
 
 const cwd = join(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'ktck-accounts-'));
@@ -31,7 +32,7 @@ const mistakes = [
   ['GUA-037-a', 'is killed', 'contradicted', /which was aborted/],
 ] as const;
 
-test.concurrent.each(mistakes)(
+test.concurrent.each(everyNth(2, mistakes))(
   'the account of %s names the node that %s, and the first contradiction',
   async (id, fault, markOfVictim, contradiction) => {
     const mutant = guaranteeMutants.find((each) => each.id === id)!;

@@ -11,7 +11,7 @@ import { withRows } from '../../conformance/self/limited/limitation.ts';
 import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { situationNames, situations } from '../../conformance/situations/situations.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
-import { allProfiles, isThorough, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import { allProfiles, everyNth, isThorough, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 import { onSharedStorage } from './shared-storage.ts';
 
 const cases = (await loadSuite()).filter(({ id }) => id.startsWith('situations/'));
@@ -32,9 +32,19 @@ test(
   'three equal nodes with kill, pause and wipe get every state in each of their situations',
   limits,
   async () => {
-    const { results } = await simRun(await openEqualNodes(seed), withLeastMeans, {}, { claims: isrClaims });
+    const all = withLeastMeans.flatMap(({ id, axes }) =>
+      axes.situation.map((name) => `${id}[situation=${name}]`),
+    );
+    const select = everyNth(3, all);
+    const { results } = await simRun(
+      await openEqualNodes(seed),
+      withLeastMeans,
+      {},
+      { claims: isrClaims, select },
+    );
     expect(results.filter(({ verdict }) => verdict !== 'pass').map(lineOf), command).toEqual([]);
-    expect(results.length).toBeGreaterThan(20);
+    expect(all.length).toBeGreaterThan(20);
+    expect(results).toHaveLength(select.length);
     for (const { vacuity } of results) expect(vacuity.got.partitions, command).toBeGreaterThan(25);
   },
 );

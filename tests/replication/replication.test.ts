@@ -3,12 +3,14 @@
  *         lose some.
  * Method: `ktck sim` in short, and with planted bugs. A failure names its seed; KTCK_SEED tries another one.
  */
+
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { faultKinds } from '../../reference/simulation/planned-fault.ts';
 import { planRun } from '../../reference/simulation/run-plan.ts';
 import { simulate } from '../../reference/simulation/simulation.ts';
+import { everyNth } from '../support/sim-run.ts';
 import { plantedBugs } from './planted-bugs.ts';
 
 const SEED = Number(process.env.KTCK_SEED ?? 1);
@@ -41,7 +43,7 @@ test('one seed gives the same trace in every process', { timeout: 300_000 }, () 
 
 const quickBugs = Object.keys(plantedBugs).filter((name) => plantedBugs[name]!.seed !== undefined);
 
-test.each(quickBugs)('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
+test.each(everyNth(2, quickBugs))('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
   const { stdout, status } = run('tests/replication/planted-bugs.ts', name);
   expect(stdout).toMatch(/^Seed \d+: /);
   expect(status).toBe(0);

@@ -25,6 +25,10 @@ export const repeating = (file: string): string =>
 export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number =>
   chanceOf(seed, `${purpose} ${id}`)(bound);
 
+/** Every nth row of a slow table. The seed says with which one it begins. */
+export const everyNth = <Row>(n: number, rows: readonly Row[]): Row[] =>
+  rows.filter((_, at) => isThorough || (at + seed) % n === 0);
+
 /** Whether the case needs no cluster of its own. */
 export const isCheap = ({ destructive, mayCrash, config, nodes = 1, controllers }: CaseDefinition): boolean =>
   !destructive && !mayCrash && config === undefined && nodes === 1 && controllers === undefined;
