@@ -557,4 +557,12 @@ export const configMutants: readonly Mutant[] = [
     to: "own === undefined && name !== 'retention.ms' ? farther",
     killedBy: 'config/set-and-delete',
   },
+  {
+    id: 'CFG-048-a',
+    requirement: 'CFG-048',
+    file: 'reference/storage/directories/background-work.ts',
+    from: 'schedule.every(retentionMs,',
+    to: 'if (retentionMs > 1) schedule.every(retentionMs,',
+    killedBy: 'config/lowest-values',
+  },
 ];

@@ -610,4 +610,13 @@ export const groupMutants: readonly Mutant[] = [
     to: 'if (member.sessionTimeout < 300_000) group.add(',
     killedBy: 'groups/moved-coordinator',
   },
+  {
+    // The new generation is stored before it has assignments.
+    id: 'GRP-050-a',
+    requirement: 'GRP-050',
+    file: rebalance,
+    from: 'const { generation } = group;',
+    to: 'const { generation } = group; tools.store(group, NO_ASSIGNMENTS, now, () => undefined);',
+    killedBy: 'groups/restart-in-a-rebalance',
+  },
 ];

@@ -469,4 +469,12 @@ export const guaranteeMutants: readonly Mutant[] = [
     to: 'true',
     killedBy: 'properties/administration',
   },
+  {
+    id: 'GUA-094-a',
+    requirement: 'GUA-094',
+    file: 'reference/coordinators/transactions/admission.ts',
+    from: 'passing.has(code) ? errorCodes.NOT_ENOUGH_REPLICAS',
+    to: 'passing.has(code) ? errorCodes.NETWORK_EXCEPTION',
+    killedBy: 'guarantees/errors-during-a-fault',
+  },
 ];

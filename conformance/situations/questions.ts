@@ -15,7 +15,7 @@ import { followers, latestOffsets, metadata, nonLeaders } from './questions/ever
 import { oldConnections, sessions, waitingRequests } from './questions/open-requests.ts';
 import { committedRecords, ends, producers, singleBatches, times } from './questions/reads.ts';
 import { topicChanges } from './questions/topic-changes.ts';
-import { belowMinimum, sizeLimit, writes } from './questions/writes.ts';
+import { belowMinimum, sizeLimit, timedOutWrites, writes } from './questions/writes.ts';
 import type { Question } from './scene.ts';
 
 const derived = (checks: readonly RequirementId[], ...atLeader: Derivation[]): Question => ({
@@ -44,6 +44,7 @@ export const questions: Readonly<Record<string, Question>> = {
     open: nonLeaders,
   },
   writes: { checks: ['IDM-002', 'IDM-003'], open: writes },
+  'timed-out-writes': { checks: [], open: timedOutWrites },
   'size-limit': { checks: ['CFG-014'], open: sizeLimit },
   'below-minimum': { checks: ['ISR-021', 'ISR-005'], needsReplicas: true, open: belowMinimum },
   'old-connections': { checks: ['PRD-001', 'GUA-004'], needsReplicas: true, open: oldConnections },

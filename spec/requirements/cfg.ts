@@ -627,4 +627,16 @@ export const cfg = area('CFG', {
     source: [`${VALIDATOR}#validate`, warpstream('topic-configuration-reference')],
     splitFrom: ['TOP-006', 'CFG-011'],
   }),
+  'CFG-048': must({
+    title: 'A broker works with the lowest values of its settings',
+    text: `With the lowest valid values of its delays, intervals of background tasks, thread counts and buffer sizes, an Apache broker
+      MUST start, serve producers, consumers and transactions, apply retention, stop cleanly, and keep its data.`,
+    why: 'Tests and small installations use such values, and the definition of each setting permits them.',
+    profile: 'apache',
+    harm: 'client',
+    trigger: 'fault',
+    applies: { modes: ['zk', 'kraft'], since: '2.4' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KAFKA-16588'],
+  }),
 });

@@ -387,7 +387,7 @@ export const fet = area('FET', {
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
-    applies: { modes: ['zk', 'kraft'], since: '3.5' },
+    applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire', 'lifecycle'],
     source: [
       'kafka 4.3.1: core/src/main/scala/kafka/server/ReplicaManager.scala#findPreferredReadReplica',

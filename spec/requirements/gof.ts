@@ -270,7 +270,7 @@ export const gof = area('GOF', {
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
-    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    applies: always,
     seenBy: ['wire', 'time'],
     source: ['KIP-211', 'KAFKA-13636'],
   }),

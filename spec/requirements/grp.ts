@@ -165,7 +165,7 @@ export const grp = area('GRP', {
     harm: 'client',
     trigger: 'fault',
     followsFrom: ['GRP-007'],
-    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    applies: always,
     seenBy: ['wire', 'time'],
     source: [`${MANAGER}#expirePendingSync`, 'KAFKA-12890'],
     observed,
@@ -661,5 +661,18 @@ export const grp = area('GRP', {
     applies: always,
     seenBy: ['wire'],
     source: ['KIP-345'],
+  }),
+  'GRP-050': must({
+    title: 'A rebalance is completed after a restart of its coordinator',
+    text: `If the coordinator is restarted during a rebalance, members that repeat their requests and join again after errors MUST
+      eventually be in one generation, each with the assignment that the leader has made for it in that generation.`,
+    why: 'If the group is restored as stable, a new member gets no partitions, or two members read the same ones.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'node-loss',
+    applies: always,
+    seenBy: ['wire', 'lifecycle'],
+    followsFrom: ['GRP-004', 'GRP-015'],
+    source: [`${MANAGER}#replay`],
   }),
 });

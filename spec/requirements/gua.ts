@@ -644,4 +644,16 @@ export const gua = area('GUA', {
     seenBy: withoutFault,
     source: ['KIP-455', 'KIP-113', 'KAFKA-10706'],
   }),
+  'GUA-094': must({
+    title: 'During a fault, each API returns only errors from which clients recover',
+    text: `While a broker is lost or returns, an error in the response to a valid request of a producer, a consumer or a group MUST be
+      one that the table of errors during a fault lists for its API, or one that says that a member, a transaction or records are gone.`,
+    why: 'Clients retry only the errors that they know for an API, and pass others to the application.',
+    profile: 'protocol',
+    harm: 'client',
+    trigger: 'node-loss',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-890', 'KAFKA-16386'],
+  }),
 });

@@ -25,6 +25,7 @@ const rows = {
   followers: ['Fetch', 'plain', 'FET-033'],
   'non-leaders': ['Produce', 'plain', 'ISR-022'],
   writes: ['Produce', 'idempotent', 'GUA-013'],
+  'timed-out-writes': ['Produce', 'plain', 'GUA-013'],
   'size-limit': ['Produce', 'large'],
   'below-minimum': ['Produce', 'three-of-three', 'ISR-021'],
   'old-connections': ['Produce', 'plain'],

@@ -66,6 +66,23 @@ async function sendFlawed(scene: Scene, writer: Writer, logs: Logs): Promise<voi
     }
 }
 
+/** A leader that has answered with a timeout may still store the batch, and must not confuse it with the next request. */
+export function timedOutWrites({ workload, brokers }: Scene): Moments {
+  const { plain } = workload;
+  const isPlain = ({ state }: KnownLog): boolean =>
+    state.producers === 'plain' && state.cleanup === 'nothing';
+  return {
+    async settled(all) {
+      const logs = all.filter(isPlain);
+      for (const node of brokers.running) {
+        const led = await ledBy(brokers, logs, node);
+        for (let count = 0; count < 2; count++) await sendAll(node, await plain.nextAll(led, 1), 1);
+      }
+      await plain.writeAll(logs, 1);
+    },
+  };
+}
+
 /** A setting that one leader applies holds at each later one, also if it was away during the change. */
 export function sizeLimit(scene: Scene): Moments {
   const { workload, brokers } = scene;

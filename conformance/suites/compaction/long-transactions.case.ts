@@ -14,8 +14,6 @@ export default defineCase({
   id: 'compaction/long-transactions',
   why: 'The marker of a transaction can be many segments after its records, and is no record with a key.',
   checks: ['CMP-006', 'CMP-001', 'CMP-002'],
-  // Apache Kafka 2.8.2 removes these commit markers too early.
-  since: '3.9',
   apis: transactionApis,
   waitsFor: ['compaction'],
 
@@ -63,7 +61,9 @@ export default defineCase({
       for (const [name, { id }] of Object.entries({ kept, lost })) {
         const last = batches.findLast(({ producerId }) => producerId === id);
         const isMarker = last?.control === true && last.records.length === 1;
-        expect('CMP-006', isMarker, `the commit marker of ${name} is there ${when}`).equals(true);
+        expect('CMP-006', isMarker, `the commit marker of ${name} is there ${when}`, {
+          key: 'marker',
+        }).equals(true);
       }
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${when}`, {

@@ -102,18 +102,18 @@ export class Table {
     }
   }
 
-  /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
-  async close(timestamp?: bigint): Promise<void> {
-    const filler = {
-      key: fillerKey,
-      value: '',
-      timestamp: timestamp ?? (await wallClock(this.#context.client)),
-    };
-    const sizeWith = (valueBytes: number): number =>
-      batch([{ ...filler, value: 'x'.repeat(valueBytes) }]).length;
+  /** A record whose batch is as large as a segment. */
+  filler(timestamp: bigint): RecordSpec & { key: string } {
+    const withValue = (valueBytes: number) => ({ key: fillerKey, value: 'x'.repeat(valueBytes), timestamp });
+    const sizeWith = (valueBytes: number): number => batch([withValue(valueBytes)]).length;
     let valueBytes = this.#segmentBytes - sizeWith(0);
     while (sizeWith(valueBytes) > this.#segmentBytes) valueBytes--; // Longer texts have longer lengths.
-    await this.sendRecords([{ ...filler, value: 'x'.repeat(valueBytes) }]);
+    return withValue(valueBytes);
+  }
+
+  /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
+  async close(timestamp?: bigint): Promise<void> {
+    await this.sendRecords([this.filler(timestamp ?? (await wallClock(this.#context.client)))]);
     this.closedBelow = this.sent.at(-1)!.offset;
   }
 

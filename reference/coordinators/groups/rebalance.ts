@@ -90,6 +90,7 @@ export function completeJoin(group: Group, tools: GroupTools, now: Now): void {
     tools.store(group, NO_ASSIGNMENTS, now, () => undefined);
     return;
   }
+  // GRP-050: this generation is stored only with its assignments.
   for (const member of group.members.values()) {
     answerJoin(group, member);
     group.pendingSync.add(member.id);

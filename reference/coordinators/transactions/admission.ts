@@ -110,5 +110,5 @@ const allRefused = ({ partitions, adds }: Admission, code: number): Refusals =>
 function codeFor(code: number, adds: boolean): number {
   if (code === errorCodes.PRODUCER_FENCED) return errorCodes.INVALID_PRODUCER_EPOCH; // TXN-003
   if (code === errorCodes.CONCURRENT_TRANSACTIONS && adds) return code; // TXN-044
-  return passing.has(code) ? errorCodes.NOT_ENOUGH_REPLICAS : code; // TXN-042
+  return passing.has(code) ? errorCodes.NOT_ENOUGH_REPLICAS : code; // TXN-042, GUA-094
 }

@@ -1,0 +1,44 @@
+import { defineCase } from '../../case.ts';
+import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { lastOffset } from '../../wire/batch.ts';
+
+const internalPartition = /^(__consumer_offsets|__transaction_state)-(\d+)$/;
+const gap = 3n;
+
+export default defineCase({
+  id: 'compaction/gap-in-internal-topics',
+  why: 'A coordinator that reads its partition up to the log end offset never finishes if no batch ends there.',
+  checks: ['GOF-001', 'TXN-011'],
+  apis: { ...offsetApis, ...transactionApis },
+  needs: ['disk', 'lifecycle', 'crash'],
+  destructive: true,
+  minEvidence: { gaps: 2 },
+
+  async run(context) {
+    const { client, cluster, expect, evidence, topicName } = context;
+    const [topic, group] = [topicName(), topicName('group')];
+    await client.createTopic(topic);
+    await storeOffsets(client, group, [{ topic, offset: 5n }]);
+    const producer = await openProducer(context);
+    await producer.add(topic);
+
+    // So the files look after the cleaner has removed the last batch, and a crash has emptied the active segment.
+    await cluster.restart(cluster.nodes[0]!, 'kill', async (disk) => {
+      for (const directory of await namesIn(disk, '')) {
+        const [, name, partition] = internalPartition.exec(directory) ?? [];
+        const last = name && (await segmentsOf(disk, name, Number(partition))).at(-1)?.stream.batches.at(-1);
+        if (!last) continue;
+        const base = String(lastOffset(last) + 1n + gap).padStart(20, '0');
+        await disk.write(`${directory}/${base}.log`, new Uint8Array(0));
+        evidence('gaps');
+      }
+    });
+
+    const { committedOffset } = await fetchStableOffset(client, group, topic);
+    expect('GOF-001', committedOffset, 'committed offset before the gap').equals(5n);
+    const { errorCode } = await settled(client, async () => await producer.followCoordinator().tryEnd(true));
+    expect('TXN-011', errorCode, 'error code of EndTxn for the transaction before the gap').isError('NONE');
+  },
+});

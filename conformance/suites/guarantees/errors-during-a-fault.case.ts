@@ -1,0 +1,83 @@
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
+import { defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic, isInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import type { Value } from '../../wire/tree.ts';
+import { ofGroup, ofPartition, ofTransactions, type ValidRequest } from './valid-requests.ts';
+
+/** A request that waits for a lost replica must not delay the next round for long. */
+const roundMs = 400;
+
+export default defineCase({
+  id: 'guarantees/errors-during-a-fault',
+  why: 'An application fails if its client does not retry the error that it gets between a fault and the failover.',
+  checks: ['GUA-094'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: partitionApis,
+  destructive: true,
+  minEvidence: { errors: 1 },
+
+  async run(context) {
+    const { client, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    const { partitions } = await createDurableTopic(brokers, topic, { partitions: 3 });
+    const node = partitions[0]!.leader;
+    const other = partitions.find(({ leader }) => leader !== node) ?? partitions[1]!;
+    const roles = {
+      node,
+      led: new Partition(brokers, topic),
+      followed: new Partition(brokers, topic, other.partition),
+    };
+    const ofCoordinators = [...(await ofGroup(context, roles)), ...(await ofTransactions(context, roles))];
+
+    const checked = new Set<string>();
+    const check = (api: ValidRequest[0], errorCode: Value): void => {
+      const error = errorName(Number(errorCode));
+      if (checked.has(`${api} ${errorCode}`) || errorsOfLostState.some((each) => each === error)) return;
+      checked.add(`${api} ${errorCode}`);
+      evidence('errors');
+      expect('GUA-094', errorCode, `error code of ${api} during a fault`, { api }).isOneOfErrors(
+        faultErrors[api],
+      );
+    };
+    /** Sends each request to each broker at once. */
+    const askAll = async (requests: readonly ValidRequest[]): Promise<void> => {
+      const sent: (readonly [ValidRequest[0], Connection])[] = [];
+      for (const broker of brokers.running)
+        for (const request of requests) {
+          const connection = await brokers.connect(broker);
+          await connection?.send(...request);
+          if (connection) sent.push([request[0], connection]);
+        }
+      await client.sleep(roundMs);
+      for (const [api, connection] of sent) {
+        const errorCode = firstErrorOf((await brokers.answerOn(connection, roundMs)) ?? {});
+        if (errorCode) check(api, errorCode);
+        await connection.close();
+      }
+    };
+    let rounds = 0;
+    /** Other requirements say whether the cluster must get so far. */
+    const askUntil = async (isOver: () => Promise<unknown>): Promise<void> => {
+      const endMs = (await client.now()).monotonicMs + brokers.failoverMs;
+      for (let isLast = false; !isLast; ) {
+        isLast = (await client.now()).monotonicMs > endMs || Boolean(await isOver());
+        await askAll([...(await ofPartition(roles.led, `round ${rounds++}`)), ...ofCoordinators]);
+      }
+    };
+
+    await brokers.kill(node);
+    await askUntil(async () => await roles.led.led());
+    await brokers.start(node);
+    await askUntil(async () => {
+      const view = await viewOf(brokers, topic, node);
+      return view && isInSync(view);
+    });
+  },
+});
