@@ -23,16 +23,17 @@ const help = `Runs cases on releases of Apache Kafka with known bugs, and on rel
 
   node tests/external/real-bugs.external.ts                 all bugs
   node tests/external/real-bugs.external.ts 16310 16371     only these tickets
+  node tests/external/real-bugs.external.ts --sample        a few bugs of one release, as in CI
   node tests/external/real-bugs.external.ts --write         also updates ${page}
 `;
 const { values, positionals: tickets } = flagsOf(help, {
   allowPositionals: true,
-  options: { write: { type: 'boolean', default: false } },
+  options: { sample: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
 });
 const unknown = tickets.find((each) => !realBugs.some(({ ticket }) => String(ticket) === each));
 if (unknown !== undefined) refuse(help, `tests/external/real-bugs.ts has no ticket ${unknown}.`);
-if (values.write && tickets.length > 0)
-  refuse(help, '--write needs the results of all bugs: name no ticket.');
+if (values.write && (tickets.length > 0 || values.sample))
+  refuse(help, '--write needs the results of all bugs: name no ticket, and leave out --sample.');
 
 const screen = standardScreen();
 const interruption = new AbortController();
@@ -48,7 +49,6 @@ async function statesOn(release: string, seed: number, bugs: readonly RealBug[])
     adapter: await adapterFor(address),
     selection: { select: bugs.map(({ foundBy }) => foundBy![0]), skip: [], reqs: [], levels: [] },
     seed,
-
     hasWholeForms: true,
     out: join('.ktck/real-bugs', `${release}-${seed}`),
     progress: new Progress(screen, ['run', address]),
@@ -107,7 +107,9 @@ ${rows.join('\n')}
 }
 
 try {
-  const chosen = realBugs.filter(({ ticket }) => tickets.length === 0 || tickets.includes(String(ticket)));
+  const chosen = realBugs.filter(({ ticket, isInSample }) =>
+    tickets.length > 0 ? tickets.includes(String(ticket)) : isInSample || !values.sample,
+  );
   const misses = await missesOf(chosen);
   if (values.write) writeFileSync(join(import.meta.dirname, '../..', page), pageOf(misses));
   for (const [{ ticket }, why] of misses) screen.write(`KAFKA-${ticket} is missed: ${why}\n`);

@@ -13,6 +13,8 @@ export interface RealBug {
   readonly foundBy?: readonly [pattern: string, requirement: RequirementId];
   /** Of a drawn case; by default 1. */
   readonly seed?: number;
+  /** `--sample` runs it. These share their releases, and need no restart. */
+  readonly isInSample?: true;
   /** Why it is known to be missed. */
   readonly gap?: string;
 }
@@ -55,9 +57,9 @@ export const realBugs: readonly RealBug[] = [
   {
     ticket: 10706,
     ...of24,
+    affected: '2.4.1', // On 2.4.0 the walk ends earlier, at KAFKA-9254.
     symptom: 'A replica that has led without a write never catches up',
     foundBy: ['properties/administration-with-faults', 'GUA-093'],
-    gap: 'on 2.4.0 the walk ends earlier, at KAFKA-9254',
   },
   {
     ticket: 14334,
@@ -74,16 +76,21 @@ export const realBugs: readonly RealBug[] = [
   {
     ticket: 14358,
     ...of33,
+    fixed: '4.3.1',
     symptom: 'A topic can have the name of the metadata log',
     foundBy: ['controller/metadata-topic', 'TOP-046'],
-    gap: 'the case gets no verdict on 3.6.0',
+  },
+  {
+    ticket: 14372,
+    ...of33,
+    symptom: 'A consumer is sent to a follower that is out of sync',
+    foundBy: ['fetch/closest-replica', 'FET-035'],
   },
   {
     ticket: 14612,
     ...of33,
     symptom: 'A topic gets the settings of a refused creation',
     foundBy: ['properties/administration-on-one-broker', 'GUA-090'],
-    gap: 'the walk with this seed does not show it',
   },
   {
     ticket: 14616,
@@ -96,30 +103,33 @@ export const realBugs: readonly RealBug[] = [
     ...of36,
     symptom: 'ListOffsets returns a wrong offset for the largest timestamp',
     foundBy: ['offsets/largest-timestamp', 'LOF-005'],
+    isInSample: true,
   },
   {
     ticket: 16371,
     ...of36,
     symptom: 'An offset stays unstable after a refused TxnOffsetCommit',
     foundBy: ['transactions/offsets-of-two-producers', 'TXN-029'],
+    isInSample: true,
   },
   {
     ticket: 16386,
     ...of36,
     symptom: 'Produce returns NETWORK_EXCEPTION while the transaction coordinator is lost',
-    gap: 'no requirement says which errors an API may return during a fault',
+    foundBy: ['guarantees/errors-during-a-fault', 'GUA-094'],
   },
   {
     ticket: 16588,
     ...of36,
     symptom: 'A clean stop hangs with `log.segment.delete.delay.ms=0`',
-    gap: 'no case starts a broker with settings at their limits',
+    foundBy: ['config/lowest-values[settings=delays]', 'CFG-048'],
   },
   {
     ticket: 17076,
     ...of36,
     symptom: 'No consumer reaches the end of a compacted log whose active segment is empty',
-    gap: 'no state has a gap before an empty active segment',
+    foundBy: ['compaction/gap-at-the-end', 'CMP-009'],
+    isInSample: true,
   },
   {
     ticket: 17584,
