@@ -19,4 +19,20 @@ export const rasAmbiguities = [
       cancelled first.`,
     requirements: ['RAS-003'] satisfies readonly RequirementId[],
   },
+  {
+    id: 'AMB-RAS-2',
+    question: 'Does a reassignment keep a replica that the reassignment which it replaces was removing?',
+    observed: [
+      {
+        product: 'Apache Kafka',
+        release: '4.3.1',
+        answer:
+          'not if it names all present replicas: after [2, 3] to [3, 1], and at once to [1, 2, 3], the partition has [1, 3]',
+      },
+    ],
+    permitted: ['it keeps the replica', 'it removes the replica'],
+    rationale: `The controller replaces the list of replicas to remove only by one that is not empty. The partition ends with as many
+      replicas as the first plan had. An operator is safe if that plan is cancelled first.`,
+    requirements: ['RAS-003'] satisfies readonly RequirementId[],
+  },
 ];

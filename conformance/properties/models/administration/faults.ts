@@ -38,6 +38,9 @@ async function lose(walk: Walk, wanted: 'kill' | 'clean' | 'pause', broker: numb
   const node = stage.cluster.nodes[broker % stage.cluster.nodes.length]!;
   const how = wanted === 'clean' ? 'stop' : wanted === 'pause' && stage.offers('pause') ? 'pause' : 'kill';
   await beginFault(walk, async () => await (how === 'pause' ? brokers.resume(node) : brokers.start(node)));
+  // Before 4.0, a coordinator of Apache Kafka does not wait until a deletion is replicated.
+  const { offsets } = walk.clients;
+  if (walk.hasReplicas) for (const [name, offset] of offsets) if (offset === -1n) offsets.delete(name);
   await brokers[how](node);
   return node;
 }

@@ -164,7 +164,10 @@ async function unfinishedMove(walk: Walk): Promise<Difference | undefined> {
     const listed = walk.hasMoved ? await movesListedAt(walk, node) : [];
     if (listed.length > 0) return [laws.converges, `the moves that broker ${node} lists`, listed, [], stall];
   }
-  for (const { logs } of walk.topics) for (const log of logs) log.target = undefined;
+  for (const topic of walk.topics) {
+    topic.mayBeMoving = false;
+    for (const log of topic.logs) log.target = undefined;
+  }
   return undefined;
 }
 

@@ -10,10 +10,11 @@ import { isValid, type Manner, type Topic, timeoutMs, type Walk } from './walk.t
 /** All partitions of the topic; null cancels. */
 export async function reassign(
   walk: Walk,
-  { settings, logs }: Topic,
+  topic: Topic,
   replicas: readonly number[] | null,
   manner: Manner = 'once',
 ): Promise<void> {
+  const { settings, logs } = topic;
   const partitions = logs.map(({ partition }) => ({
     partitionIndex: partition.index,
     replicas: replicas && [...replicas],
@@ -21,6 +22,7 @@ export async function reassign(
   const body = { timeoutMs, topics: [{ name: settings.name, partitions }] };
   const outcome = await walk.send('AlterPartitionReassignments', body, { manner: asFlaw(manner), upTo: 0 });
   walk.hasMoved = true;
+  topic.mayBeMoving = true;
   // Each partition has its own result, so after an error some may have been changed.
   for (const log of outcome === 'refused' && !isValid(manner) ? [] : logs)
     log.target = outcome === 'accepted' && replicas ? replicas : undefined;
@@ -72,7 +74,10 @@ export const replicaSteps: StepKinds<Walk> = {
           .slice(0, size ?? 0)
           .map((next) => nodes[(first + turn + next) % nodes.length]!);
         const valid = size === null ? null : chosen;
+        const mayReplace = topic.mayBeMoving && valid !== null && isValid(manner);
         await reassign(walk, topic, isValid(manner) ? valid : [...chosen, noNode], manner);
+        // A reassignment that replaces another one need not end as requested (AMB-RAS-1, AMB-RAS-2).
+        for (const replicas of mayReplace ? [null, valid] : []) await reassign(walk, topic, replicas);
       }
     },
   ),

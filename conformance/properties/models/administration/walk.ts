@@ -49,6 +49,8 @@ export interface Topic {
   /** Whether its first clients have come. */
   isUsed: boolean;
   mayHaveOpenTransaction: boolean;
+  /** It has got a reassignment since the walk last saw all moves ended. */
+  mayBeMoving?: boolean;
   /** It gets no further records, because a newer one would keep its segment. */
   isSealed?: boolean;
 }
