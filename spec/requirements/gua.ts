@@ -613,7 +613,7 @@ export const gua = area('GUA', {
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
-    followsFrom: ['GUA-002', 'GUA-010', 'CFG-007', 'CFG-009', 'CFG-014', 'CFG-015', 'CFG-022'],
+    followsFrom: ['GOF-002', 'GUA-002', 'GUA-010', 'CFG-007', 'CFG-009', 'CFG-014', 'CFG-015', 'CFG-022'],
     applies: both,
     seenBy: withoutFault,
     source: ['KIP-226', 'KIP-339', 'KAFKA-9254'],

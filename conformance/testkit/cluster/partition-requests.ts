@@ -117,9 +117,11 @@ export class Partition {
   }
 
   async listLatest(node: number, options: ReadOptions = {}): Promise<ListedRow | undefined> {
-    const version = this.brokers.client.version('ListOffsets', 7);
-    const body = listOffsetsBody(version, { ...this.#place, timestamp: -1n, ...options });
-    return (await this.brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
+    return await this.#list(node, -1n, options);
+  }
+
+  async listEarliest(node: number): Promise<ListedRow | undefined> {
+    return await this.#list(node, -2n, {});
   }
 
   async endOfEpoch(
@@ -131,6 +133,12 @@ export class Partition {
     const partitions = [{ partition: this.index, leaderEpoch, currentLeaderEpoch }];
     const body = { ...(version >= 3 ? { replicaId: -1 } : {}), topics: [{ topic: this.topic, partitions }] };
     return (await this.brokers.ask(node, 'OffsetForLeaderEpoch', version, body))?.topics[0]?.partitions[0];
+  }
+
+  async #list(node: number, timestamp: bigint, options: ReadOptions): Promise<ListedRow | undefined> {
+    const version = this.brokers.client.version('ListOffsets', 7);
+    const body = listOffsetsBody(version, { ...this.#place, timestamp, ...options });
+    return (await this.brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
   }
 
   get #place(): { topic: string; id: string; partition: number } {

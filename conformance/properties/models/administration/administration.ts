@@ -77,6 +77,13 @@ async function learnDefaults(walk: Walk): Promise<void> {
   // Older releases fail the whole request for a resource type that they do not know.
   if (brokers.client.versions('ConsumerGroupHeartbeat'))
     ofGroup.initial = dynamicOf('group', (await describe(walk, brokers.running[0]!, [ofGroup]))?.[0]);
+  // A value that does not follow its default before any request says nothing about the requests.
+  const anyTopic = Object.assign(new Resource('topic', name, '', defaults), { initial: walk.topicDefaults });
+  for (const resource of [anyTopic, ofGroup, ...walk.ofBrokers.values()])
+    resource.initial = new Map(
+      [...resource.initial].filter(([key, value]) => resource.valueOf(key) === value),
+    );
+  walk.topicDefaults = anyTopic.initial;
 }
 
 async function begin(stage: Stage, replicationFactor: number, needed: Settings): Promise<Walk> {
