@@ -22,11 +22,14 @@ export interface CrashBehaviour {
   readonly lifecycle: boolean;
   /** Only the first unknown request ends it; later ones close their connection. */
   readonly once?: boolean;
+  /** While it ends, it accepts one more connection, and closes it on the first request. */
+  readonly isSlowToEnd?: boolean;
 }
 
 /** The subject. */
-export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Subject {
+export function crashingSubject({ lifecycle, once = false, isSlowToEnd = false }: CrashBehaviour): Subject {
   let isAlive = true;
+  let isListening = false;
   let crashes = 0;
   let connections = 0;
   /** Only one, because a second timer could end the next cluster. */
@@ -37,6 +40,7 @@ export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Su
     clearTimeout(ending);
     ending = undefined;
     isAlive = false;
+    isListening = isSlowToEnd;
     for (const resolve of waiting) resolve({ closed: true });
     waiting.clear();
   };
@@ -46,6 +50,7 @@ export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Su
       setTimeout(() => resolve({ frame: toBase64(frame) }), afterMs);
     });
   const react = (payload: Uint8Array): Promise<Received> => {
+    if (!isAlive && isSlowToEnd) return Promise.resolve({ closed: true });
     try {
       const { api, version, header } = decodeRequest(payload);
       const correlationId = header.correlationId as number;
@@ -72,7 +77,11 @@ export function crashingSubject({ lifecycle, once = false }: CrashBehaviour): Su
       end();
       return { ok: { bySignal: false } };
     },
-    'wire.open': () => (isAlive ? { ok: { connection: ++connections } } : gone),
+    'wire.open': () => {
+      if (!isAlive && !isListening) return gone;
+      isListening = false;
+      return { ok: { connection: ++connections } };
+    },
     'wire.send': ({ connection, bytes }) => {
       answers.set(connection, react(fromBase64(bytes).subarray(4)));
       return { ok: {} };

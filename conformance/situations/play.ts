@@ -146,7 +146,10 @@ async function recover(scene: Scene): Promise<void> {
   const views = await describe(brokers, workload.intact);
   for (const log of workload.intact) {
     log.isStalled = stalled.includes(log);
-    if (log.isStalled || killed.has(views.get(log)?.leader ?? scene.victim)) log.startAtLeast = 0n;
+    // Where one process runs all brokers, the only replica may return on another one.
+    const wasKilled =
+      log.state.replicas === 1 ? killed.size > 0 : killed.has(views.get(log)?.leader ?? scene.victim);
+    if (log.isStalled || wasKilled) log.startAtLeast = 0n;
   }
 }
 

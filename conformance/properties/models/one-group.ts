@@ -71,10 +71,15 @@ class GroupHistory {
   /** Each wait is longer on a distant or slow subject. If one round outlasts the rebalance timeout, the consumers remove each other without end. */
   async #requireQuickRounds(): Promise<void> {
     const { client, untestable } = this.#stage;
-    const before = await client.now();
-    await this.#consumers[0]!.member.poll(patienceMs);
-    const roundMs = Math.round(size * ((await client.now()).monotonicMs - before.monotonicMs));
-    if (roundMs > times.rebalanceTimeoutMs / 2)
+    const mostMs = times.rebalanceTimeoutMs / 2;
+    let roundMs = Number.POSITIVE_INFINITY;
+    // A single slow round may be a pause of the machine.
+    for (let count = 0; count < 5 && roundMs > mostMs; count++) {
+      const before = await client.now();
+      await this.#consumers[0]!.member.poll(patienceMs);
+      roundMs = Math.round(size * ((await client.now()).monotonicMs - before.monotonicMs));
+    }
+    if (roundMs > mostMs)
       untestable(
         `a round of the consumers takes ${roundMs} ms with the round trips and --timeout-scale of this run, too long for their timeouts`,
       );

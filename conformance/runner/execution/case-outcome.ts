@@ -82,8 +82,13 @@ async function silenceEnding({ watched }: CaseRun, before?: string): Promise<End
 }
 
 /** The ending `crash` if a process has ended, or no longer listens, that the runner did not stop. */
-export async function crashEnding({ watched }: CaseRun): Promise<Ending | undefined> {
-  const gone = await absence(watched);
+export async function crashEnding(run: CaseRun): Promise<Ending | undefined> {
+  // A process that is ending closes its connections, and may still accept new ones.
+  const wasClosed = run.trace.observations.some(
+    ({ difference }) => difference?.kind === 'reply' && difference.actual === 'closed',
+  );
+  if (wasClosed) return await silenceEnding(run);
+  const gone = await absence(run.watched);
   return gone && goneEnding(gone, gone.message);
 }
 

@@ -99,6 +99,17 @@ test('reports a crash only for its case and continues the run', async () => {
   expect(outcome.notRun).toBeUndefined();
 });
 
+test('a broker that is still ending is not taken for alive, so that the next case is not blamed', async () => {
+  const endsIt = make('metadata/a-ends-it', async (context) => {
+    const connection = await context.client.connect();
+    await connection.sendFrame(Uint8Array.of(127, 127, 0, 0, 0, 0, 0, 1, 255, 255));
+    context.expect('META-001', await connection.receiveFrame(), 'the reply').isAnswer();
+  });
+  const cases = [endsIt, make('metadata/b-after', requestsMetadata)];
+  const outcome = await outcomeOf({ lifecycle: true, isSlowToEnd: true }, cases, { jobs: 1 });
+  expect(verdictsOf(outcome)).toEqual(['a-ends-it crash', 'b-after pass']);
+});
+
 test('without a restart, reports how many cases did not run, and why', async () => {
   const outcome = await outcomeOf({ lifecycle: false });
   expect(verdictsOf(outcome)).toEqual([
