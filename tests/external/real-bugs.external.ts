@@ -1,5 +1,5 @@
 /**
- * Runs the case of each bug in `real-bugs.ts` on the affected and on the fixed release. A bug is found if its requirement fails on
+ * Runs the case of each bug in `real-bugs.ts` and `unseen-bugs.ts` on the affected and on the fixed release. A bug is found if its requirement fails on
  * the first and passes on the second.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 each bug without a `gap` is found, 1 one is
@@ -11,13 +11,15 @@ import { exitCodes } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
-import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { grouped } from '../../conformance/runner/grouped.ts';
 import { parsePattern } from '../../conformance/runner/plan.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import { type RealBug, realBugs } from './real-bugs.ts';
+import { pageOf } from './real-bugs-page.ts';
+import { unseenBugs } from './unseen-bugs.ts';
 
+const allBugs = [...realBugs, ...unseenBugs];
 const page = 'docs/generated/real-bugs.md';
 const help = `Runs cases on releases of Apache Kafka with known bugs, and on releases with their fixes.
 
@@ -30,8 +32,8 @@ const { values, positionals: tickets } = flagsOf(help, {
   allowPositionals: true,
   options: { sample: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
 });
-const unknown = tickets.find((each) => !realBugs.some(({ ticket }) => String(ticket) === each));
-if (unknown !== undefined) refuse(help, `tests/external/real-bugs.ts has no ticket ${unknown}.`);
+const unknown = tickets.find((each) => !allBugs.some(({ ticket }) => String(ticket) === each));
+if (unknown !== undefined) refuse(help, `${page} has no ticket ${unknown}.`);
 if (values.write && (tickets.length > 0 || values.sample))
   refuse(help, '--write needs the results of all bugs: name no ticket, and leave out --sample.');
 
@@ -87,27 +89,8 @@ async function missesOf(bugs: readonly RealBug[]): Promise<Map<RealBug, string>>
   return misses;
 }
 
-function pageOf(misses: ReadonlyMap<RealBug, string>): string {
-  const rows = realBugs.map((bug) => {
-    const { ticket, symptom, affected, fixed, foundBy, seed } = bug;
-    const ofCase = foundBy ? `\`${foundBy[0]}\`${seed ? `, seed ${seed}` : ''}: ${foundBy[1]}` : '';
-    const result = misses.has(bug) ? `missed: ${misses.get(bug)}` : 'found';
-    return `| KAFKA-${ticket} | ${symptom} | ${affected} | ${fixed} | ${ofCase} | ${result} |`;
-  });
-  return withCommit(`# Fixed bugs of Apache Kafka
-
-The cases find **${realBugs.length - misses.size} of these ${realBugs.length}** bugs. A bug counts if its requirement fails on the affected release and passes on a release with the fix.
-The cases were written with knowledge of these tickets, so this is no estimate for unknown bugs. The choice of cases and the causes of misses are model-labelled.
-\`node tests/external/real-bugs.external.ts --write\` writes this page.
-
-| ticket | symptom | affected | fixed | case | result |
-|---|---|---|---|---|---|
-${rows.join('\n')}
-`);
-}
-
 try {
-  const chosen = realBugs.filter(({ ticket, isInSample }) =>
+  const chosen = allBugs.filter(({ ticket, isInSample }) =>
     tickets.length > 0 ? tickets.includes(String(ticket)) : isInSample || !values.sample,
   );
   const misses = await missesOf(chosen);
