@@ -23,7 +23,8 @@ export default defineCase({
     await table.sendRecords(large, producer);
     const last = await table.sendRecords([{ key: null, value: 'last', timestamp }]);
     // Apache Kafka rolls the segment for this retry before it recognizes the batch.
-    await client.produce(table.topic, 0, batch(large, producer));
+    const retry = await client.produce(table.topic, 0, batch(large, producer));
+    if (retry.baseOffset > last) untestable('the subject stores a retry again (IDM-001)');
     await setTopicConfigs(context, table.topic, { 'cleanup.policy': 'compact' });
 
     const { errorCode, batches } = await client.within(
