@@ -89,8 +89,14 @@ test('--continue refuses a changed subject file, and a soak one without faults',
 test('the files for a cluster start three nodes', limits, () => {
   for (const name of ['ktck.subject.yaml', 'start-node']) rmSync(join(cwd, name));
   ktck('init cluster', 0);
-  expect(ktck('doctor --subject ktck.subject.yaml', 0)).toMatch(/node \d at .*, \d at .*, \d at /);
-  expect(ktck('explain ktck.subject.yaml', 0)).toMatch(/brokers +3\n.*wipe/);
+  const [examined, explained] = [
+    ktck('doctor --subject ktck.subject.yaml', 0),
+    ktck('explain ktck.subject.yaml', 0),
+  ];
+  expect(examined).toMatch(/node \d at .*, \d at .*, \d at /);
+  expect(explained).toMatch(/brokers +3\n.*wipe/);
+  const adviceIn = (printed) => /^ {2}cases .*(?=Next:)/ms.exec(printed)[0];
+  expect(adviceIn(examined)).toBe(adviceIn(explained));
 });
 
 test('a soak goes on past a minor fault, which a baseline can accept', limits, async () => {

@@ -191,15 +191,15 @@ async function examineBroker(subject: Subject, stated: Stated): Promise<boolean>
   if (probe.loss) row('wrong', `${probe.loss}. The case ${probingCase} repeats this.`);
   if (probe.leftovers.length > 0 && !subject.capabilities.has('lifecycle'))
     row('left', `topics that could not be deleted: ${probe.leftovers.join(', ')}`);
-  await describeCases(session, stated);
+  await describeCases(subject, session, stated);
   return true;
 }
 
-/** How many cases can run, and what to add for more. */
-async function describeCases(session: Session, { claims, isSingle }: Stated): Promise<void> {
-  const capabilities = new Set(session.subject.capabilities);
+/** How many cases can run, and what to add for more. The subject of the session does not know its topology. */
+async function describeCases(opened: Subject, session: Session, { claims, isSingle }: Stated): Promise<void> {
+  const capabilities = new Set(opened.capabilities);
   if (isSingle && session.nodes.length < 2) capabilities.delete('nodes');
-  const subject = { ...session.subject, capabilities };
+  const subject = { ...opened, capabilities };
   const isServed = ({ apis = {} }: CaseDefinition): boolean =>
     Object.entries(apis).every(([api, lowest]) => (session.common(api)?.max ?? -1) >= lowest);
   for (const line of reachLines((await loadSuite()).filter(isServed), subject, claims)) tell(line);
