@@ -1,5 +1,6 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
@@ -20,7 +21,7 @@ export default defineCase({
   needs: ['crash'],
   apis: partitionApis,
   destructive: true,
-  minEvidence: { errors: 1 },
+  minEvidence: { responses: 4 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
@@ -34,20 +35,21 @@ export default defineCase({
       led: new Partition(brokers, topic),
       followed: new Partition(brokers, topic, other.partition),
     };
-    const ofCoordinators = [...(await ofGroup(context, roles)), ...(await ofTransactions(context, roles))];
+    const ofMembers = await ofGroup(context, roles);
+    const ofCoordinators = [...ofMembers, ...(await ofTransactions(context, roles))];
 
     const checked = new Set<string>();
     const check = (api: ValidRequest[0], errorCode: Value): void => {
       const error = errorName(Number(errorCode));
       if (checked.has(`${api} ${errorCode}`) || errorsOfLostState.some((each) => each === error)) return;
       checked.add(`${api} ${errorCode}`);
-      evidence('errors');
-      expect('GUA-094', errorCode, `error code of ${api} during a fault`, { api }).isOneOfErrors(
-        faultErrors[api],
-      );
+      evidence('responses');
+      // A cluster on shared storage may serve every request during the fault.
+      const permitted = errorCode === NONE ? ['NONE'] : faultErrors[api];
+      expect('GUA-094', errorCode, `error code of ${api} during a fault`, { api }).isOneOfErrors(permitted);
     };
     /** Sends each request to each broker at once. */
-    const askAll = async (requests: readonly ValidRequest[]): Promise<void> => {
+    const askAll = async (requests: readonly ValidRequest[], take = check): Promise<void> => {
       const sent: (readonly [ValidRequest[0], Connection])[] = [];
       for (const broker of brokers.running)
         for (const request of requests) {
@@ -57,8 +59,8 @@ export default defineCase({
         }
       await client.sleep(roundMs);
       for (const [api, connection] of sent) {
-        const errorCode = firstErrorOf((await brokers.answerOn(connection, roundMs)) ?? {});
-        if (errorCode) check(api, errorCode);
+        const response = await brokers.answerOn(connection, roundMs);
+        if (response) take(api, firstErrorOf(response) || NONE);
         await connection.close();
       }
     };
@@ -72,6 +74,11 @@ export default defineCase({
       }
     };
 
+    // A wrong error that needs no fault violates another requirement. The transaction must stay unused until the fault.
+    await askAll([...(await ofPartition(roles.led, 'before')), ...ofMembers], (api, errorCode) => {
+      if (errorCode !== NONE && !faultErrors[api].some((each) => each === errorName(Number(errorCode))))
+        checked.add(`${api} ${errorCode}`);
+    });
     await brokers.kill(node);
     await askUntil(async () => await roles.led.led());
     await brokers.start(node);
