@@ -1,39 +1,29 @@
-import {
-  NOT_CONTROLLER,
-  SNAPSHOT_NOT_FOUND,
-  UNKNOWN_SERVER_ERROR,
-} from '../../../spec/protocol/generated/error-codes.ts';
+import { NOT_CONTROLLER, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
-import {
-  configRecord,
-  FakeMetadataLog,
-  type LoggedRecord,
-  metadataRecord,
-} from '../../testkit/peers/fake-metadata-log.ts';
+import { configRecord, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
 import { FakeQuorum, fetchTimeoutMs, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
-import {
-  type Answer,
-  electionAnswer,
-  type FakeQuorumMember,
-  type Received,
-} from '../../testkit/peers/fake-quorum-member.ts';
-import { hangUp, silence } from '../../testkit/peers/fake-zk-broker.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { concat, flipBit, sizedBatch } from '../../testkit/records/batches.ts';
+import { electionAnswer, type Received } from '../../testkit/peers/fake-quorum-member.ts';
+import { silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { concat, flipBit } from '../../testkit/records/batches.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
+import {
+  answerOnce,
+  appliedSettings,
+  committedKey,
+  expectCopied,
+  removedKey,
+  untilApplied,
+  value,
+} from './follower-of-played.ts';
+import { expectOwnSnapshots, loadSnapshot, removedBroker } from './snapshots-of-played.ts';
 import { expectStored } from './stored-election.ts';
 
-/** Settings of a topic that the played leaders change, each once. */
-const [committedKey, removedKey, snapshotKey] = ['retention.bytes', 'retention.ms', 'max.message.bytes'];
 const laterKey = 'flush.ms';
-const value = '1000';
-const removedBroker = 80;
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export default defineCase({
@@ -73,46 +63,6 @@ export default defineCase({
     await expectOwnSnapshots(context, quorum);
   },
 });
-
-const positionOf = (fetch: Received | undefined): unknown[] => [
-  fetch?.partition.fetchOffset,
-  fetch?.partition.lastFetchedEpoch,
-];
-
-/** The real controller asks the played leader for what follows its log. */
-async function expectCopied(
-  { expect }: Pick<CaseContext, 'expect'>,
-  quorum: FakeQuorum,
-  id: 'QUO-086' | 'QUO-073' | 'SNP-009',
-): Promise<void> {
-  const { epoch, endOffset } = quorum.log.end;
-  const fetch = await quorum.next(
-    quorum.leader!,
-    'Fetch',
-    ({ partition }) => partition.fetchOffset === endOffset,
-  );
-  expect(id, positionOf(fetch), 'offset and last epoch of the Fetch at the end of the log')
-    .equals([endOffset, epoch])
-    .orStop();
-}
-
-/** Those of the three settings that have the value, at the controller and at the broker. */
-async function appliedSettings({ client, topicName }: CaseContext, quorum: FakeQuorum): Promise<string[][]> {
-  const keys = [committedKey, removedKey, snapshotKey];
-  const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
-  const [atController] = rowsOf((await quorum.controller.call('DescribeConfigs', { resources })).results);
-  const atBroker = [...(await described(client, TOPIC, topicName('kept'), keys)).values()];
-  return [rowsOf(atController?.configs), atBroker].map((rows) =>
-    keys.filter((key) => rows.some((row) => row.name === key && row.value === value)),
-  );
-}
-
-async function untilApplied(context: CaseContext, quorum: FakeQuorum, key: string): Promise<string[][]> {
-  return await quorum.eventually(
-    async () => await appliedSettings(context, quorum),
-    (nodes) => nodes.every((keys) => keys.includes(key)),
-  );
-}
 
 async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
@@ -162,27 +112,6 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   );
   const strays = other.received.filter(({ api, replicaId }) => api === 'Fetch' && replicaId === node);
   expect('QUO-086', strays.length, 'Fetch requests at the voter that does not lead').equals(0);
-}
-
-/** The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that follows. */
-async function answerOnce(
-  quorum: FakeQuorum,
-  api: string,
-  change: (request: Received) => Answer | undefined,
-): Promise<Received | undefined> {
-  const leader = quorum.leader as FakeQuorumMember;
-  let from: number | undefined;
-  const once = (request: Received): Answer | undefined => {
-    const answer = request.replicaId === quorum.node && from === undefined ? change(request) : undefined;
-    if (answer !== undefined) from = leader.received.length;
-    return answer;
-  };
-  leader.answers = { [api]: once };
-  const isNext = ({ api: name, replicaId }: Received): boolean =>
-    name === 'Fetch' && replicaId === quorum.node;
-  return await quorum.eventually(() =>
-    from === undefined ? undefined : leader.received.slice(from).find(isNext),
-  );
 }
 
 async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): Promise<void> {
@@ -247,89 +176,6 @@ async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> 
   expect('QUO-073', stored, 'offset, epoch and checksum of the batches on its disk').equals(wanted);
   quorum.highWatermark = log.end.endOffset;
   await quorum.next(second, 'Fetch', ({ partition }) => partition.highWatermark === log.end.endOffset);
-}
-
-/** Each fault hits a FetchSnapshot after the first piece. `endOffset` is that of the real controller. */
-async function interruptSnapshot(context: CaseContext, quorum: FakeQuorum, endOffset: bigint): Promise<void> {
-  const isInside = ({ replicaId, partition }: Received): boolean =>
-    replicaId === quorum.node && partition.position !== 0n;
-  const again = await answerOnce(quorum, 'FetchSnapshot', (request) =>
-    isInside(request) ? quorum.snapshotAnswer(request, { errorCode: SNAPSHOT_NOT_FOUND }) : undefined,
-  );
-  context
-    .expect('SNP-009', again?.partition.fetchOffset, 'offset of the Fetch after SNAPSHOT_NOT_FOUND')
-    .equals(endOffset)
-    .orStop();
-
-  const faults: ((request: Received) => Answer)[] = [
-    () => hangUp,
-    (request) => quorum.snapshotAnswer(request, { errorCode: UNKNOWN_SERVER_ERROR }),
-  ];
-  quorum.leader!.answers = {
-    FetchSnapshot: (request) => (isInside(request) ? faults.shift()?.(request) : undefined),
-  };
-  await expectCopied(context, quorum, 'SNP-009');
-}
-
-/** The snapshot lacks a topic and a broker, and has other settings and a later leader epoch. Controller and broker load it while they run. */
-async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<void> {
-  const { client, cluster, expect, topicName } = context;
-  const { log } = quorum;
-  const [broker] = cluster.nodes as [number];
-  const [kept, plain, deleted] = [topicName('kept'), topicName('plain'), topicName('deleted')];
-  const [keptId, deletedId] = [await client.topicId(kept), await client.topicId(deleted)];
-  const before = log.end.endOffset;
-  const id = { epoch: quorum.epoch, endOffset: before + 100n };
-  const isKept = ({ fields }: LoggedRecord): boolean =>
-    fields.topicId !== deletedId && fields.resourceName !== deleted && fields.brokerId !== removedBroker;
-  log.replaceBySnapshot(id, isKept, [
-    configRecord(TOPIC, kept, snapshotKey, value),
-    configRecord(BROKER, '', 'message.max.bytes', '2000'),
-    metadataRecord('PartitionChangeRecord', { topicId: keptId, partitionId: 0, leader: broker }),
-  ]);
-  quorum.highWatermark = id.endOffset;
-
-  await interruptSnapshot(context, quorum, before);
-
-  const both = [committedKey, snapshotKey];
-  expect('SNP-009', await untilApplied(context, quorum, snapshotKey), 'settings at controller and broker')
-    .equals([both, both])
-    .orStop();
-  const listed = await quorum.eventually(
-    async () => (await client.call('Metadata', { topics: [] })).brokers.map(({ nodeId }) => nodeId),
-    (ids) => !ids.includes(removedBroker),
-  );
-  expect('SNP-009', listed, 'brokers in Metadata').equals([broker]);
-  const name = `${String(id.endOffset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`;
-  const files = await cluster.disk(quorum.node).list('__cluster_metadata-0');
-  expect('SNP-009', files.find((file) => file.name === name)?.sizeBytes, 'size of its file').equals(
-    log.snapshot?.bytes.length,
-  );
-
-  const now = await wallClock(client);
-  const effects = async (): Promise<unknown[]> => [
-    (await client.produce(kept, 0, sizedBatch(1_500, now))).errorCode,
-    (await client.produce(plain, 0, sizedBatch(2_500, now))).errorCode,
-    (await client.listOffset(kept, 0, -1n)).leaderEpoch,
-    (await cluster.disk(broker).list('')).some((entry) => entry.name === `${deleted}-0`),
-  ];
-  const wanted = [10, 10, 1, false];
-  const found = await quorum.eventually(effects, (all) => all.join() === wanted.join());
-  expect(
-    'SNP-009',
-    found,
-    'errors of two large batches, leader epoch, and whether the deleted topic has a log',
-    'error',
-  ).equals(wanted);
-
-  log.append(quorum.epoch, configRecord(TOPIC, kept, removedKey, value));
-  quorum.highWatermark = log.end.endOffset;
-  const all = [committedKey, removedKey, snapshotKey];
-  expect(
-    'SNP-009',
-    await untilApplied(context, quorum, removedKey),
-    'settings after a further record',
-  ).equals([all, all]);
 }
 
 async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
@@ -454,43 +300,4 @@ async function leaveTransactionOpen(
     await quorum.eventually(applied, (found) => found.length > 1),
     'settings after a later change',
   ).equals([committedKey, laterKey]);
-}
-
-async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
-  const { node, log, voters } = quorum;
-  const disk = cluster.disk(node);
-  const endOf = (name: string | undefined): number => Number.parseInt(name ?? '', 10);
-  const snapshots = async (): Promise<string[]> =>
-    (await disk.list('__cluster_metadata-0'))
-      .map(({ name }) => name)
-      .filter((name) => name.endsWith('.checkpoint'))
-      .sort();
-  const names = await quorum.eventually(
-    snapshots,
-    (found) => endOf(found.at(-1)) === Number(log.end.endOffset),
-  );
-  expect('SNP-006', endOf(names.at(-1)), 'end offset of its last snapshot')
-    .equals(Number(log.end.endOffset))
-    .orStop();
-  const isInTransaction = (name: string): boolean => {
-    const before = log.records.slice(0, endOf(name) - Number(log.snapshot?.id.endOffset));
-    return (
-      before.findLast((record) => record.name.endsWith('TransactionRecord'))?.name ===
-      'BeginTransactionRecord'
-    );
-  };
-  const own = names.filter((name) => endOf(name) > Number(log.snapshot?.id.endOffset));
-  expect('SNP-006', own.filter(isInTransaction), 'snapshots that end within a transaction').equals([]);
-
-  const stored = new FakeMetadataLog();
-  stored.copy(await disk.read(`__cluster_metadata-0/${names.at(-1)}`));
-  const fieldsOf = (type: string): Tree => stored.records.find(({ name }) => name === type)?.fields ?? {};
-  expect(
-    'SNP-001',
-    [
-      fieldsOf('KRAFT_VERSION').kRaftVersion,
-      sorted(rowsOf(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
-    ],
-    'kraft.version and voters in that snapshot',
-  ).equals([1, sorted([node, ...voters.map(({ id }) => id)])]);
 }
