@@ -11,12 +11,12 @@ const silence: Received = { ok: { timedOut: true } };
 const answer: Received = { ok: { frame: '' } };
 const closed: Received = { ok: { closed: true } };
 
-/** A subject that returns these results of `wire.receive` in order. With `refusal`, opening a connection fails with this error code. */
-function subjectWith(received: Received[], refusal?: string): Subject {
+/** A subject that returns these results of `wire.receive` in order. The first connections fail with the codes in `refusals`. */
+function subjectWith(received: Received[], refusals: string[]): Subject {
   const call = async (name: string): Promise<unknown> => {
     if (name === 'node.alive') return { ok: { alive: true } };
-    if (name === 'wire.open' && refusal !== undefined)
-      return { error: { code: refusal, definite: true, message: 'no connection' } };
+    if (name === 'wire.open' && refusals.length > 0)
+      return { error: { code: refusals.shift(), definite: true, message: 'no connection' } };
     if (name === 'wire.open') return { ok: { connection: 1 } };
     if (name === 'wire.receive') return received.shift() ?? silence;
     return { ok: {} };
@@ -33,9 +33,9 @@ function subjectWith(received: Received[], refusal?: string): Subject {
   };
 }
 
-async function livenessOf(received: Received[], refusal?: string): Promise<Liveness> {
+async function livenessOf(received: Received[], refusals: string[] = []): Promise<Liveness> {
   const session: Session = {
-    subject: subjectWith(received, refusal),
+    subject: subjectWith(received, refusals),
     nodes: [{ id: 1, host: '127.0.0.1', port: 1 }],
     deadlines: deadlinesOf('real', 1, 0),
     release: '4.3.1',
@@ -59,6 +59,9 @@ test('is silent, not crashed, if it answers none of three probes', async () =>
 
 test('is crashed if it closes or refuses connections, and silent if connecting times out', async () => {
   expect(await livenessOf([closed, closed, closed])).toMatchObject({ alive: false, how: 'crash' });
-  expect(await livenessOf([], 'CONNECTION_REFUSED')).toMatchObject({ alive: false, how: 'crash' });
-  expect(await livenessOf([], 'CONNECTION_SLOW')).toMatchObject({ alive: false, how: 'timeout' });
+  expect(await livenessOf([answer], ['CONNECTION_REFUSED'])).toMatchObject({ alive: false, how: 'crash' });
+  expect(await livenessOf([], Array(3).fill('CONNECTION_SLOW'))).toMatchObject({
+    alive: false,
+    how: 'timeout',
+  });
 });

@@ -184,8 +184,12 @@ const loginRefused = 'LOGIN_REFUSED';
 export async function probe(session: Session, node: number): Promise<Liveness> {
   for (let asked = 1; ; asked++) {
     const found = await probeOnce(session, node);
+    const isLast = asked === thresholds.probes;
     // One closed connection does not show a crash: a proxy closes it if the broker that it has chosen is down.
-    if (found.alive || found.exit !== undefined || asked === thresholds.probes) return found;
+    if (found === 'closed') {
+      const message = `node ${node} closed a new connection on ApiVersions`;
+      if (isLast) return { alive: false, how: 'crash', message, node };
+    } else if (found.alive || found.how === 'crash' || isLast) return found;
   }
 }
 
@@ -257,7 +261,7 @@ async function endOf(subject: Subject, node: number): Promise<Gone | undefined> 
   return { alive: false, how: 'crash', message, node, exit };
 }
 
-async function probeOnce(session: Session, node: number): Promise<Liveness> {
+async function probeOnce(session: Session, node: number): Promise<Liveness | 'closed'> {
   const { subject, deadlines } = session;
   const ended = await endOf(subject, node);
   if (ended !== undefined) return ended;
@@ -271,11 +275,7 @@ async function probeOnce(session: Session, node: number): Promise<Liveness> {
         node,
       };
     }
-    if (answer === 'closed') {
-      const message = `node ${node} closed a new connection on ApiVersions`;
-      return { alive: false, how: 'crash', message, node };
-    }
-    return { alive: true };
+    return answer === 'closed' ? answer : { alive: true };
   } catch (error) {
     if (!(error instanceof OperationFailed)) throw error;
     if (error.error.code === loginRefused) return { alive: true };

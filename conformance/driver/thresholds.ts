@@ -8,7 +8,7 @@ export const thresholds = {
   responseMs: 15_000,
   /** For the question whether a node is alive. No broker has a reason to hold ApiVersions back. */
   probeMs: 10_000,
-  /** So often a silent node is asked before it counts as gone, because a long pause is no crash. */
+  /** A node that is silent or closes the connection is asked this many times before it counts as gone: a long pause is no crash. */
   probes: 3,
   /** For a plain request with a timeout of 5 s. A broker that is only slow returns REQUEST_TIMED_OUT long before. */
   stoppedServingMs: 45_000,
