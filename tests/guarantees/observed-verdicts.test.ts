@@ -51,7 +51,11 @@ describe('a case gets the same verdict alone and after 20 failed cases', () => {
           }),
   }));
   const afterFailures = async (subject, cases) => {
-    const plan = () => [failing, cases].map((some) => ({ cases: some, isBrief: false }));
+    const plan = (admitted) =>
+      [admitted.slice(0, failing.length), admitted.slice(failing.length)].map((some) => ({
+        cases: some,
+        isBrief: false,
+      }));
     const { results } = await simRun(subject, [...failing, ...cases], {}, { plan });
     expect(results.map(lineOf).join()).toContain('another case has waited in full');
     return verdictsOf({ results: results.filter(({ caseId }) => !caseId.startsWith('a/')) });
@@ -229,3 +233,22 @@ test('a node that stalls for up to 10 s gives no failure', async () => {
   }
   expect(wrong, again).toEqual([]);
 }, 3_600_000);
+
+test.each(named('groups/generations', 'groups/absent-static-member'))(
+  'a stall at the SyncGroup of $id gives no failure',
+  async (definition) => {
+    const run = async (at, node) => {
+      const { subject, seen } = withStall(await openEqualNodes(seed), at, node, 7_000);
+      const { results } = await simRun(
+        asReal(subject),
+        [definition],
+        {},
+        { claims: isrClaims, skipsRestarts: true },
+      );
+      return { seen, failures: results.filter(hasFailed).map(lineOf) };
+    };
+    const at = (await run(-1, 1)).seen.indexOf('SyncGroup');
+    expect(at).toBeGreaterThan(0);
+    for (const node of [1, 2, 3]) expect((await run(at, node)).failures, again).toEqual([]);
+  },
+);

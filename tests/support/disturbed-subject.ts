@@ -14,8 +14,10 @@ export const asReal = (subject: Subject): Subject => ({ ...subject, clock: 'real
 export const nameOfCall = (
   operation: string,
   { bytes = '' }: { readonly bytes?: string },
-): string | undefined =>
-  operation === 'wire.send' ? apiName(Buffer.from(bytes, 'base64').readInt16BE(4)) : operation;
+): string | undefined => {
+  const frame = Buffer.from(bytes, 'base64');
+  return operation === 'wire.send' && frame.length >= 6 ? apiName(frame.readInt16BE(4)) : operation;
+};
 
 const inRows =
   (path: string, fields: Tree) =>
@@ -78,7 +80,7 @@ export function withStall(inner: Subject, number: number, node: number, ms: numb
     await inner.call('node.resume', { node });
   };
   const call = async (operation: string, args: Record<string, number>): Promise<object> => {
-    if (operation === 'wire.send' && seen.push(operation) === number + 1) {
+    if (operation === 'wire.send' && seen.push(nameOfCall(operation, args) ?? operation) === number + 1) {
       if ('ok' in (await inner.call('node.pause', { node }))) untilMs = inner.virtualMs!() + ms;
     }
     if (

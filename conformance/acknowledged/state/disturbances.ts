@@ -29,8 +29,13 @@ function after(sightings: Sightings | undefined): Sign['sinceMs'] {
   return (askedNode) => copy.get(askedNode) ?? 0;
 }
 
-/** A broker may hold these back for as long as the request says. */
-const waitingApis: readonly string[] = ['JoinGroup', 'SyncGroup'];
+/** How long a broker may hold the request back. Of the members of a group, only the leader with its assignments waits for nobody. */
+function permittedWaitMs({ api, request }: Reading): number {
+  const waitsForMembers =
+    api === 'JoinGroup' || (api === 'SyncGroup' && rowsOf(request.assignments).length === 0);
+  return waitsForMembers ? Number.POSITIVE_INFINITY : Number(request.maxWaitMs ?? 0);
+}
+
 const movingApis: readonly string[] = ['ElectLeaders', 'AlterPartitionReassignments'];
 
 export class Disturbances {
@@ -46,12 +51,12 @@ export class Disturbances {
   #hasAskedForMove = false;
 
   read(reading: Reading): void {
-    const { api, node, request, response, sentMs, atMs, lastFaultMs } = reading;
+    const { api, node, response, sentMs, atMs, lastFaultMs } = reading;
     this.#hasAskedForMove ||= movingApis.includes(api);
     if (response === undefined) return;
-    const lateMs = atMs - sentMs - Number(request.maxWaitMs ?? 0);
+    const lateMs = atMs - sentMs - permittedWaitMs(reading);
     // After a fault a node may wait for others.
-    if (lateMs >= thresholds.stallMs && lastFaultMs === undefined && !waitingApis.includes(api)) {
+    if (lateMs >= thresholds.stallMs && lastFaultMs === undefined) {
       const text = `node ${node} answered ${api} after ${Math.round(lateMs / 1000)} s`;
       this.#note({ kind: 'delay', node, text, sinceMs: () => sentMs });
     }

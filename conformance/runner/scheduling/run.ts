@@ -91,7 +91,7 @@ export class Run {
     this.#record = new RunRecord(options);
     this.#pool = new ClusterPool(options, this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a simulated one only the seed counts.
-    const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
+    const salt = subject.clock === 'real' && !subject.virtualMs ? `${Date.now()}-${process.pid}` : '';
     const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
     const jobs = new Jobs(this.#jobs, options.hasRoom ?? (() => false), () => this.#pool.preferUrgent());
     this.#cases = new CaseRunner({ options, record: this.#record, jobs, underWay: this.#underWay, prefix });
