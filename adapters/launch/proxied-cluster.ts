@@ -5,6 +5,8 @@
  *         it has hit all nodes of this process. A proxy that advertises another number of nodes is disturbed with all brokers at once.
  * Errors  those of the cluster behind the proxy; `START_REFUSED` and `SubjectUnavailable` for a proxy that does not start.
  */
+
+import type { Login } from '../../conformance/driver/access.ts';
 import {
   type NodeAddress,
   type OperationName,
@@ -12,8 +14,10 @@ import {
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
+import { thresholds } from '../../conformance/driver/thresholds.ts';
+import { pollInRealTime } from '../../conformance/driver/waits.ts';
 import { Refused, Unsupported } from '../common/subject.ts';
-import { isListening } from '../tcp/discover.ts';
+import { brokersIn, isListening, metadataAt } from '../tcp/discover.ts';
 import { hostAndPort } from '../tcp/tcp-address.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import type { ProxyOptions } from './launch-options.ts';
@@ -80,7 +84,9 @@ export class ProxiedCluster {
     const member = this.proxy.member(node);
     if (member.state === 'stopped') this.#starts.set(member, startAgain(member));
     await this.#starts.get(member);
-    return this.proxy.brokers.find(({ id }) => id === node)!;
+    const address = this.proxy.brokers.find(({ id }) => id === node)!;
+    await rediscover(address, this.proxy.request.login);
+    return address;
   }
 
   async pause(node: number): Promise<void> {
@@ -126,6 +132,19 @@ async function startAgain(member: ClusterMember): Promise<void> {
   const fault = await untilServing({ node, listen: plan.listen, timeoutMs: readyMs }, isListening);
   if (fault !== undefined) throw new SubjectUnavailable(fault);
   member.state = 'running';
+}
+
+/**
+ * A client uses a broker only after Metadata has listed it, and a proxy may learn its route from that response. Until then it may
+ * close connections to this node. Whether a proxy that does not answer is at fault is left to the case.
+ */
+async function rediscover(address: NodeAddress, login: Login): Promise<void> {
+  await pollInRealTime(
+    async () =>
+      await metadataAt({ ...address, ...login }, thresholds.stallMs).then(brokersIn, () => undefined),
+    (listed) => listed === undefined || listed.some(({ id }) => id === address.id),
+    { timeoutMs: thresholds.metadataMs },
+  );
 }
 
 async function resultOf<Name extends OperationName>(
