@@ -4,6 +4,7 @@
  * Shape   no progress is required while the link is held. The bytes are not read, so any protocol between nodes will do.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { describe as describeDirectories, move } from '../../testkit/admin/log-dirs.ts';
 import type { Scene } from '../scene.ts';
 import { byTopic } from '../workload/requests.ts';
@@ -60,7 +61,10 @@ export async function moveBetweenDirectories(scene: Scene): Promise<void> {
   const moves = directories.flatMap(({ path: from, replicas }, at) =>
     replicas.map((replica) => ({ ...replica, from, to: directories.at(at - 1)!.path })),
   );
-  for (const { to, topic, partition } of moves) await move(atVictim, to, topic, [partition]);
+  const errorCodes: number[] = [];
+  for (const { to, topic, partition } of moves)
+    errorCodes.push(...(await move(atVictim, to, topic, [partition])).values());
+  if (!errorCodes.includes(NONE)) scene.miss('an accepted move between log directories');
   await client.sleep(reactionMs);
   for (const { from, topic, partition } of moves.filter((_, at) => at % 2 === 0))
     await move(atVictim, from, topic, [partition]);

@@ -39,6 +39,7 @@ export default defineCase({
     // After an error a producer raises its epoch itself, while batches for other partitions are still in flight (KIP-360).
     const { errorCode } = await one.send(0, { epoch: one.producerEpoch + 1 });
     if (errorCode === NONE) await append(one, 1, 1);
+    else context.leaveOut('an epoch that the producer raises itself');
     await client.expectAlive();
   },
 });

@@ -1,8 +1,10 @@
 import { defineCase } from '../../case.ts';
 import type { FetchResult } from '../../driver/client.ts';
+import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { records } from '../../testkit/records/batches.ts';
@@ -50,13 +52,22 @@ export default defineCase({
     await client.waitFor(preparation('the abort marker'), read, ({ highWatermark }) => highWatermark === 3n);
 
     await cluster.mend(lost, leader);
-    expectResponse(expect, 'TXN-052', await late.receive(patienceMs), 'reply to the Produce');
+    const response = expectResponse<'Produce'>(
+      expect,
+      'TXN-052',
+      await late.receive(patienceMs),
+      'reply to the Produce',
+    );
     const { highWatermark, lastStableOffset } = await read();
     expect(
       'TXN-052',
       [highWatermark, lastStableOffset],
       'high watermark and last stable offset after the late response',
       'offset',
-    ).equals([3n, 3n]);
+    )
+      .equals([3n, 3n])
+      .orStop();
+    if (protocolRetriableErrors.has(firstErrorIn(response)))
+      untestable('the verification failed before its late response arrived');
   },
 });
