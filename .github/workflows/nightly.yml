@@ -11,7 +11,7 @@ permissions:
   contents: read
 env:
   KTCK_ALL_CASES: '1'
-  KTCK_SEED: ${{ inputs.seed || format('{0}0', github.run_number) }}
+  KTCK_SEED: ${{ inputs.seed || github.run_number }}
 jobs:
   npm:
     runs-on: ubuntu-latest
@@ -28,3 +28,13 @@ jobs:
           cache: npm
       - name: All tests with KTCK_SEED=${{ env.KTCK_SEED }}
         run: npm test -- --project='*' --shard=${{ matrix.shard }}/8 --testTimeout=3600000
+  mutants:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm run mutants -- --own --jobs 4

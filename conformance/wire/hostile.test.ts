@@ -111,7 +111,7 @@ describe('damaged input', () => {
   }, 60_000);
 
   test('reads or rejects every prefix of every small golden message', () => {
-    for (const row of wireRows().filter((_, index) => index % 11 === 0)) {
+    for (const row of wireRows()) {
       const bytes = (fromHex(row.hex) as Uint8Array).subarray(row.headerBytes ?? 0);
       for (let length = 0; length < Math.min(bytes.length, 64); length += 1) {
         survives(() => decodeMessage(row.message, row.version, bytes.subarray(0, length)));

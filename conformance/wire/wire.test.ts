@@ -102,7 +102,7 @@ describe('golden messages', () => {
   });
 
   test('the command line can read its own output', () => {
-    for (const row of rows.filter((_, index) => index % 7 === 0)) {
+    for (const row of rows) {
       const target = { what: row.message, version: row.version };
       const json = decodeToJson(target, bytesOf(row.hex));
       expect(toHex(encodeFromJson(target, json)), row.id).toBe(row.hex);

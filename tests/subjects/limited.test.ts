@@ -15,7 +15,7 @@ import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
 import { expectedVerdicts, rowNameOf } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
-import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
+import { allProfiles, seed as firstSeed, lineOf, simRun } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
 
@@ -142,7 +142,7 @@ test('seeded combinations have no false failure, needless silence or lost power'
     'log/restarted',
   ];
   const uses = await usesOf(await loadCases(ids));
-  for (const seed of [1, 2, 3, 4]) {
+  for (const seed of [0, 1, 2, 3].map((at) => firstSeed + at)) {
     const broker = {
       names: drawLimitations(seed),
       brokers: seed % 2 === 1 ? 3 : 1,
