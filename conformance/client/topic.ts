@@ -113,11 +113,19 @@ export class Topic {
       spec,
     );
     const { baseOffset } = await this.#context.client.store(this.name, partition, bytes);
-    this.note(
-      records.map(({ value }) => value),
-      baseOffset,
-      partition,
-    );
+    const values = records.map(({ value }) => value);
+    const copies =
+      typeof content === 'number' ? await this.#copiesBefore(baseOffset, partition, values[0]!) : [];
+    for (const offset of [...copies, baseOffset]) this.note(values, offset, partition);
+  }
+
+  /** A write is repeated after NOT_LEADER_OR_FOLLOWER, although the next leader may have the batch. Only this batch has `firstValue`. */
+  async #copiesBefore(baseOffset: bigint, partition: number, firstValue: string | null): Promise<bigint[]> {
+    const lastOffset = this.recordsIn(partition).at(-1)?.offset ?? -1;
+    if (Number(baseOffset) <= lastOffset + 1) return [];
+    return (await this.batches(partition))
+      .filter((each) => each.baseOffset < baseOffset && recordsOf(each, partition)[0]?.value === firstValue)
+      .map((each) => each.baseOffset);
   }
 
   /** A consumer has to deliver these records. */
