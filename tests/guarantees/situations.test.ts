@@ -60,11 +60,11 @@ test('a cluster on shared storage fails no cell of the profile protocol', limits
     {},
     { claims, select },
   );
-  expect(
-    results.filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable').map(lineOf),
-    command,
-  ).toEqual([]);
-  expect(results.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(some.length);
+  // Such a cluster moves no leader or replica on request.
+  const sound = ['pass', 'inapplicable', 'untestable'];
+  expect(results.filter(({ verdict }) => !sound.includes(verdict)).map(lineOf), command).toEqual([]);
+  const passed = results.filter(({ verdict }) => verdict === 'pass').map(({ axes }) => axes.situation);
+  expect(passed, command).toEqual(expect.arrayContaining(some));
 });
 
 test.each([
