@@ -30,7 +30,7 @@ The choice of bugs and cases, and the causes of misses, are model-labelled. \`no
 
 ## Bugs that the cases did not know
 The cases find ${countOf(unseenBugs, misses)}. The list was committed first. Then the nearest suites and ten minutes of \`ktck fuzz\` ran once on each release.
-For KAFKA-16709 only the symptom was matched: the failure may have another cause.
+For KAFKA-16709 only the symptom was matched: the failure may have another cause. The causes of misses describe the cases at the time of that run.
 
 ${tableOf(unseenBugs, misses)}
 
