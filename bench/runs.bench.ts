@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- runs`: the times of whole runs of ktck, from their reports, and that of `npm start`.
  *
- * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay.
+ * Shape   a run lasts from the first answer of its subject to its last result. Rows of earlier calls stay, except with --replace.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -17,9 +17,14 @@ Subjects whose runs mostly wait may run side by side: name their reports in one 
   npm run bench -- runs .ktck/apache-kafka-4.3.1             prints the row of this report
   npm run bench -- runs --start                              measures npm start
   npm run bench -- runs --write --start REPORT REPORT        also puts these rows into docs/generated/bench.md
+  npm run bench -- runs --replace --start REPORT REPORT      the same, and removes the rows of earlier calls
 `;
 const { values: flags, positionals: paths } = flagsOf(help, {
-  options: { start: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
+  options: {
+    start: { type: 'boolean', default: false },
+    write: { type: 'boolean', default: false },
+    replace: { type: 'boolean', default: false },
+  },
   allowPositionals: true,
 });
 if (paths.length === 0 && !flags.start) refuse(help, 'Name a report, or --start.');
@@ -77,4 +82,8 @@ const text = `\`ktck run\` is timed with all cases and default options, from the
 of its process. Results are those of cases that ran, one for each value of their axes. A report can be older than the commit below.
 
 ${table(['subject (profiles)', 'date', 'results', 'jobs', 'other runs at the same time', 'minutes:seconds'], rows)}`;
-publish('runs', [{ title: 'Whole runs of ktck', text, isPartial: true }], flags.write);
+publish(
+  'runs',
+  [{ title: 'Whole runs of ktck', text, isPartial: !flags.replace }],
+  flags.write || flags.replace,
+);
