@@ -217,3 +217,10 @@ describe('a run of the changed cases', () => {
     expect(renewed).toEqual(withDigests(failing('a/one'), failing('a/two'), passing('a/three')));
   });
 });
+
+test.each(['CreateTopics', 'DeleteTopics'])('the example of a failed %s shows this API', (api) => {
+  const evidence = ['CreateTopics', 'DeleteTopics'].map((label, at) => ({ ...frames[1], label, at }));
+  const check = { checkId: 'topics/lost#unexpected', diag: 'timed-out', message: 'x', exchange: { api } };
+  const { failures } = committed([{ ...result('topics/lost', 'GUA-061', check), evidence }]);
+  expect(failures[0].example.frames).toEqual([`← ${api}`]);
+});

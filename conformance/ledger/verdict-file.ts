@@ -143,6 +143,8 @@ interface Violation {
   readonly action: string;
   readonly clients: readonly string[];
   readonly result: CaseResult;
+  /** Of the exchange that the check is about. */
+  readonly api?: string | undefined;
   /** Whether the case ended with it, and whether it is the last one of the case. */
   readonly isEnd: boolean;
   readonly isLast: boolean;
@@ -171,6 +173,7 @@ function violationsOf(result: CaseResult, senders: Senders): Violation[] {
       action: correction(check),
       clients: senders(result, check),
       result,
+      api: check.exchange?.api,
       isEnd: isCutShort(check),
       isLast: at === violated.length - 1,
     }));
@@ -224,11 +227,11 @@ function framesOf(violation: Violation, read: (path: string) => Uint8Array): str
 }
 
 /** A case ends with the deletion of its topics, which shows no violation of anything else. */
-function framesBeforeCleanup({ result, action }: Violation): Evidence[] {
+function framesBeforeCleanup({ result, api }: Violation): Evidence[] {
   const frames = result.evidence.filter(({ kind }) => kind === 'frame');
   const isDeletion = ({ label = '' }: Evidence): boolean => label.startsWith('DeleteTopics');
   const last = frames.findLastIndex((frame) => !isDeletion(frame));
-  return last === -1 || action.includes('DeleteTopics') ? frames : frames.slice(0, last + 1);
+  return last === -1 || api === 'DeleteTopics' ? frames : frames.slice(0, last + 1);
 }
 
 const connectionOf = (frame: Evidence | undefined): string | undefined =>
