@@ -79,7 +79,7 @@ function introduction({ verdicts }: Product): string {
 
 How this broker differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
 ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The numbers are requirements; the [matrix](../matrix.md) has each of them for all products.
-\`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
+\`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` In a separate measurement, with the cases of that time, ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
 }
 
 /** The commits of the runs, and how many of today's requirements they cover. */
