@@ -34,29 +34,28 @@ test('a run ends with the loss and its command, and keeps the data', limits, () 
   expect(ktck('verify LOG-012', 1)).toContain('not fixed  LOG-012');
 });
 
-test(
-  '--hold leaves the process and the topic as they are until Enter, and writes the output',
-  limits,
-  async () => {
-    const words = ['repro', 'LOG-012', '--subject', 'ktck.subject.yaml', '--hold'];
-    const child = spawn(process.execPath, [ownCommand, ...words], { cwd, stdio: ['pipe', 'ignore', 'pipe'] });
-    onTestFinished(() => void child.kill());
-    const closed = once(child, 'close');
-    let printed = '';
-    child.stderr.on('data', (chunk) => {
-      printed += chunk;
-    });
-    await expect.poll(() => child.exitCode !== null || printed.includes('Press Enter'), limits).toBe(true);
-    expect(printed).toMatch(/quickest failure of LOG-012.*held at the failure of log\/restarted/s);
-    const [, pid, data] = /127\.0\.0\.1:\d+ +(\d+) +running +(.*)/.exec(printed);
-    expect(process.kill(Number(pid), 0)).toBe(true);
-    expect(globSync('ktck-*-0', { cwd: data })).not.toEqual([]);
-    expect(globSync('.ktck/repeat/output/cluster-*.log', { cwd })).not.toEqual([]);
-    child.stdin.write('\n');
-    expect(await closed).toEqual([1, null]);
-    expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');
-  },
-);
+test('--hold leaves the process and the topic as they are until Enter', limits, async () => {
+  // In a replacement, two dollar signs stand for one.
+  editScript(/^(?=exec)/m, 'echo "started as process $$$$"\n');
+  const words = ['repro', 'LOG-012', '--subject', 'ktck.subject.yaml', '--hold'];
+  const child = spawn(process.execPath, [ownCommand, ...words], { cwd, stdio: ['pipe', 'ignore', 'pipe'] });
+  onTestFinished(() => void child.kill());
+  const closed = once(child, 'close');
+  let printed = '';
+  child.stderr.on('data', (chunk) => {
+    printed += chunk;
+  });
+  await expect.poll(() => child.exitCode !== null || printed.includes('Press Enter'), limits).toBe(true);
+  expect(printed).toMatch(/quickest failure of LOG-012.*held at the failure of log\/restarted/s);
+  const [, pid, data] = /127\.0\.0\.1:\d+ +(\d+) +running +(.*)/.exec(printed);
+  expect(process.kill(Number(pid), 0)).toBe(true);
+  expect(globSync('ktck-*-0', { cwd: data })).not.toEqual([]);
+  const outputs = globSync(join(cwd, '.ktck/repeat/output/*.log')).map((path) => readFileSync(path, 'utf8'));
+  expect(outputs.join()).toContain(`started as process ${pid}`);
+  child.stdin.write('\n');
+  expect(await closed).toEqual([1, null]);
+  expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');
+});
 
 test('verify and diff report the fix', limits, () => {
   editScript(bug, '');
