@@ -15,6 +15,7 @@ import { exitCodeOf } from '../../conformance/runner/judging/verdicts.ts';
 import { partitionsOf } from '../../conformance/testkit/cluster/internal-topics.ts';
 import { asReal, withOneError, withOneFailedOperation, withStall } from '../support/disturbed-subject.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
+import { faultyBroker } from '../support/faulty-broker.ts';
 import {
   allProfiles,
   briefSuite,
@@ -252,3 +253,21 @@ test.each(named('groups/generations', 'groups/absent-static-member'))(
     for (const node of [1, 2, 3]) expect((await run(at, node)).failures, again).toEqual([]);
   },
 );
+
+test('a stall at SyncGroup does not excuse an assignment that is always wrong', async () => {
+  const empty = { api: 'SyncGroup', response: () => ({ assignment: new Uint8Array() }) };
+  const run = async (at) => {
+    const { subject, seen } = withStall(await faultyBroker([empty]), at, 1, 3_000);
+    const { results } = await simRun(
+      asReal(subject),
+      named('groups/generations'),
+      {},
+      { skipsRestarts: true },
+    );
+    return { seen, results };
+  };
+  const { results } = await run((await run(-1)).seen.indexOf('SyncGroup'));
+  expect(results, again).toMatchObject([
+    { verdict: 'fail', otherAttempts: [{ ending: { cause: 'stalled' } }] },
+  ]);
+});
