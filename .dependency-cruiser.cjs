@@ -73,7 +73,7 @@ const runnerFolders = [
   'inspect/',
   'testkit/',
   'situations/',
-  'played-clients/',
+  'emulated-clients/',
   'suites/',
   'properties/',
   'library/',
@@ -89,7 +89,7 @@ const runnerFolders = [
   'ledger/',
   'campaigns/',
   'mutants/',
-  'self/',
+  'faulty-brokers/',
 ];
 const runnerLayers = runnerFolders.map((folder, position) => ({
   name: `layer-conformance/${folder}`,
@@ -179,7 +179,7 @@ module.exports = {
       to: {
         path: '^(conformance|reference|cli|tools|bench|docs|tests)/',
         pathNot:
-          '^(conformance/(driver|wire|self|mutants|client/example)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
+          '^(conformance/(driver|wire|faulty-brokers|mutants|client/example)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
       },
     },
     {

@@ -29,7 +29,9 @@ export {
 } from './conformance/case.ts';
 /** The parts of your own cases for a client library. */
 export * as clientKit from './conformance/client/kit.ts';
-export type { Client, Connection } from './conformance/driver/client.ts';
+export type { Client, Connection } from './conformance/driver/client/client.ts';
+/** Sets of the error codes after which a case sends a request again. */
+export * as retriableErrors from './conformance/driver/client/retriable-errors.ts';
 export type {
   LibraryAnswer,
   LibraryArgs,
@@ -49,7 +51,7 @@ export {
   type Subject,
   SubjectUnavailable,
   type Waits,
-} from './conformance/driver/operations.ts';
+} from './conformance/driver/subject/operations.ts';
 export {
   adapterVersion,
   defineAdapter,
@@ -59,9 +61,7 @@ export {
   type LibraryFunctions,
   LibraryUnsupported,
   type PlugIn,
-} from './conformance/driver/plug-in.ts';
-/** Sets of the error codes after which a case sends a request again. */
-export * as retriableErrors from './conformance/driver/retriable-errors.ts';
+} from './conformance/driver/subject/plug-in.ts';
 export { preparation, promised } from './conformance/driver/waits.ts';
 export { Brokers } from './conformance/testkit/cluster/brokers.ts';
 export { createDurableTopic } from './conformance/testkit/cluster/durable-topics.ts';

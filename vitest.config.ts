@@ -10,7 +10,7 @@ const filesOf = (pattern: string, exclude: string[] = []): string[] =>
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
 
 /** Their tests run whole clusters, campaigns or exhaustive searches. */
-const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns,model,self}/**'];
+const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns,model,faulty-brokers}/**'];
 
 const usesProcessesOrSockets = (text: string): boolean =>
   /'node:(child_process|net|tls|worker_threads)'/.test(text);

@@ -1,7 +1,7 @@
 /** `checkModel` on the library of the reference, unchanged and with faults. tests/package runs it in a user's project. */
 import { expect, test } from 'vitest';
 import { referenceLibrary } from '../adapters/reference-library/reference-library.ts';
-import { defineLibrary } from '../conformance/driver/plug-in.ts';
+import { defineLibrary } from '../conformance/driver/subject/plug-in.ts';
 import { modelCases } from '../conformance/library/cases/model-cases.ts';
 import { checkModel } from './check-model.ts';
 

@@ -10,7 +10,7 @@ import { isEnforced } from '../conformance/claims.ts';
 import { chanceOf } from '../conformance/driver/chance.ts';
 import { CaseEnded } from '../conformance/driver/endings.ts';
 import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
-import type { PlugIn } from '../conformance/driver/plug-in.ts';
+import type { PlugIn } from '../conformance/driver/subject/plug-in.ts';
 import { modelCases, savedLibraryCase } from '../conformance/library/cases/model-cases.ts';
 import type { LibraryCase } from '../conformance/library/library-case.ts';
 import { libraryModels } from '../conformance/properties/library/library-models.ts';

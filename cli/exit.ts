@@ -5,7 +5,7 @@
  *         70 bug in ktck · 130 interrupted.
  */
 import { inspect } from 'node:util';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 
 export const exitCodes = { usage: 64, badData: 65, unavailable: 69, kitFault: 70, interrupted: 130 } as const;
 

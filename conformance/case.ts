@@ -1,5 +1,5 @@
 /**
- * The definition of a case. A case uses `cluster`, `client` and `expect`, which perform operations (driver/operations.ts).
+ * The definition of a case. A case uses `cluster`, `client` and `expect`, which perform operations (driver/subject/operations.ts).
  *
  * Shape   `defineCase({...})` as the default export of `suites/<slug>/<name>.case.ts`; the id is this path and never changes.
  * Rules   every `expect` names its requirement; every declared requirement is checked at least once for every axis value; no verdict
@@ -9,13 +9,13 @@
 import type { Trigger } from '../spec/requirements/define.ts';
 import type { RequirementId } from '../spec/requirements/index.ts';
 import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own.ts';
-import { type ControlName, capabilityNamed } from './driver/capability-names.ts';
-import type { Client } from './driver/client.ts';
-import type { Cluster } from './driver/cluster.ts';
-import type { CaseExpect } from './driver/expect.ts';
-import type { Capability } from './driver/operations.ts';
-import type { Security } from './driver/security.ts';
-import type { RecentExchanges } from './driver/transcript.ts';
+import type { CaseExpect } from './driver/checks/expect.ts';
+import type { Client } from './driver/client/client.ts';
+import type { RecentExchanges } from './driver/client/transcript.ts';
+import type { Security } from './driver/security/security.ts';
+import { type ControlName, capabilityNamed } from './driver/subject/capability-names.ts';
+import type { Cluster } from './driver/subject/cluster.ts';
+import type { Capability } from './driver/subject/operations.ts';
 
 /** A list of values, or all common versions of an API. */
 export type Axis =

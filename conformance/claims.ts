@@ -1,7 +1,7 @@
 /** What a subject claims, and which requirements are therefore enforced. */
 import { type FeatureId, isOfFeatures } from '../spec/features/index.ts';
 import type { Mode, Profile, Requirement } from '../spec/requirements/define.ts';
-import { appliesTo } from './driver/releases.ts';
+import { appliesTo } from './driver/subject/releases.ts';
 
 /** The profiles and the release that the subject claims. They decide which requirements are enforced. */
 export interface Claims {

@@ -9,10 +9,10 @@ import type { FeatureId } from '../spec/features/index.ts';
 import type { Level, Mode, Profile, Trigger } from '../spec/requirements/define.ts';
 import type { OwnRequirements } from '../spec/requirements/own.ts';
 import type { ReadBack } from './acknowledged/case-data.ts';
-import type { Difference } from './driver/difference.ts';
+import type { Difference } from './driver/checks/difference.ts';
+import type { Consequence, Excuse } from './driver/checks/meaning.ts';
 import type { Cause } from './driver/endings.ts';
-import type { Consequence, Excuse } from './driver/meaning.ts';
-import { type ClientFeature, clientFeatures } from './played-clients/columns.ts';
+import { type ClientFeature, clientFeatures } from './emulated-clients/columns.ts';
 import type { Account } from './timeline/account.ts';
 
 /** The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not of the subject. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import type { CaseResult, Report } from '../conformance/result.ts';
 import { caseName } from '../conformance/result.ts';

@@ -1,13 +1,13 @@
 /** `npm run limited`: checks the verdicts on limited brokers. The exit code is 1 if one of them has a problem. */
 
 import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
-import { loadSuite } from '../conformance/runner/suite.ts';
 import {
   drawableLimitations,
   drawLimitations,
   limitationForms,
   limitationNamed,
-} from '../conformance/self/limited/catalogue.ts';
+} from '../conformance/faulty-brokers/limited/catalogue.ts';
+import { loadSuite } from '../conformance/runner/suite.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { usesOf } from './mutants/limited/case-uses.ts';

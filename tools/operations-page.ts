@@ -1,7 +1,7 @@
 /**
  * Generates docs/generated/adapter-operations.md and the schema of the lines of `stdio:`, from the definitions of the operations.
  *
- * Shape   the descriptions of a broker's operations are the comments in conformance/driver/operations.ts.
+ * Shape   the descriptions of a broker's operations are the comments in conformance/driver/subject/operations.ts.
  */
 
 import { readFileSync } from 'node:fs';
@@ -89,7 +89,7 @@ function brokerSections(root: string): string[] {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const requests = JSON.parse(read('spec/schemas/operation.schema.json')) as { oneOf: BrokerOperation[] };
   const answers = JSON.parse(read('spec/schemas/answer.schema.json')) as AnswerSchema;
-  const source = read('conformance/driver/operations.ts');
+  const source = read('conformance/driver/subject/operations.ts');
   const comments = new Map(
     [...source.matchAll(/\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*'(\w+\.\w+)':/g)].map(([, text, name]) => [
       name!,

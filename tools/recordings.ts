@@ -15,7 +15,7 @@ import { record } from '../conformance/campaigns/recording/record.ts';
 import { scenarios } from '../conformance/campaigns/recording/scenarios.ts';
 import { type Step, stepsOf } from '../conformance/campaigns/recording/steps.ts';
 import { zkScenarios } from '../conformance/campaigns/recording/zk-scenarios.ts';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { canonical } from '../conformance/runner/canonical.ts';
 import { jsonLines } from '../conformance/wire/json-lines.ts';

@@ -17,7 +17,7 @@ import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { isClaimed } from '../conformance/claims.ts';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,

@@ -10,7 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { type RoundsResult, soakInRounds } from '../conformance/campaigns/soak/rounds.ts';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { type MixedCluster, type Mode, mixedClusters } from './mixed/clusters.ts';
 import { renewed } from './mixed/results-page.ts';

@@ -12,7 +12,7 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
-import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { collectLedger } from '../conformance/ledger/collect.ts';
 import { isApacheKafka, matrixPage } from '../conformance/ledger/matrix.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';

@@ -12,8 +12,8 @@ import {
   type Subject,
   SubjectUnavailable,
   securityCapabilities,
-} from '../../conformance/driver/operations.ts';
-import { appliesTo } from '../../conformance/driver/releases.ts';
+} from '../../conformance/driver/subject/operations.ts';
+import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
 import { asksForTier, directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';

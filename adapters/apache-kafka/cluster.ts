@@ -7,7 +7,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { Links } from '../common/links.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import type { ListenerPorts } from '../common/secured-cluster.ts';

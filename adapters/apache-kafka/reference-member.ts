@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import { freePorts } from '../common/processes.ts';

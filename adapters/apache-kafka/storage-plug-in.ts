@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { appliesTo } from '../../conformance/driver/releases.ts';
+import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { Refused } from '../common/subject.ts';
 import type { Config } from './cluster.ts';
 import { cacheRoot, whyUnresolved } from './toolchain.ts';

@@ -1,6 +1,6 @@
 /** Waits for a condition of a starting cluster. */
 
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { pollInRealTime } from '../../conformance/driver/waits.ts';
 
 const timeoutMs = 120_000;

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { ManagedProcess } from '../common/processes.ts';
 import type { Toolchain } from './toolchain.ts';
 

@@ -8,7 +8,7 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';

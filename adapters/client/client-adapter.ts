@@ -3,7 +3,7 @@
  *
  * Errors  `SubjectUnavailable` if the command does not answer `hello`.
  */
-import { type ClientSubject, clientHello } from '../../conformance/driver/client-adapter.ts';
+import { type ClientSubject, clientHello } from '../../conformance/driver/subject/client-adapter.ts';
 import { StdioCommand } from '../stdio/stdio-command.ts';
 
 export async function openClient(

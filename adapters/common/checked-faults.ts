@@ -7,7 +7,7 @@
  * Errors  `STILL_ANSWERS` and `ANSWERS_AGAIN`, which make the case inconclusive.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { OperationName, Subject } from '../../conformance/driver/operations.ts';
+import type { OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
 
 /** ApiVersions v0 as a whole frame: key 18, version 0, correlation id 1, client id "ktck". */
 const question = Buffer.from('0000000e001200000000000100046b74636b', 'hex').toString('base64');

@@ -1,4 +1,4 @@
-import type { Login } from '../../conformance/driver/access.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
 
 /** Where a connection goes, and how it is secured. */
 export interface Endpoint extends Login {

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
-import type { DiskPath } from '../../conformance/driver/operations.ts';
+import type { DiskPath } from '../../conformance/driver/subject/operations.ts';
 import { type Handlers, Refused } from './subject.ts';
 
 /** The path to which a directory is moved while its disk failure is simulated. */

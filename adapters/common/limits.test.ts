@@ -1,8 +1,8 @@
 /** Tests that a request beyond the limits of a subject is not sent. */
 import { expect, test } from 'vitest';
-import { produceBody } from '../../conformance/driver/data-requests.ts';
-import { toBase64 } from '../../conformance/driver/perform.ts';
-import { framed } from '../../conformance/driver/session.ts';
+import { produceBody } from '../../conformance/driver/client/data-requests.ts';
+import { toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
 import { encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { withLimits } from './limits.ts';

@@ -3,8 +3,8 @@
  *
  * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics names them, so cases delete theirs.
  */
-import { rowsOf } from '../../conformance/driver/destinations.ts';
-import { type Limits, type Subject, topicLimit } from '../../conformance/driver/operations.ts';
+import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import { type Limits, type Subject, topicLimit } from '../../conformance/driver/subject/operations.ts';
 import { decodeRequest, decodeResponse } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';

@@ -9,7 +9,7 @@
  *         closes the connection if the node does not listen.
  */
 import { createServer, type Server, Socket } from 'node:net';
-import type { LinkFrame } from '../../conformance/driver/operations.ts';
+import type { LinkFrame } from '../../conformance/driver/subject/operations.ts';
 import { FrameSplitter } from '../../conformance/wire/frames.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { RequestOf } from '../../conformance/wire/messages.ts';

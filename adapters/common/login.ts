@@ -3,8 +3,7 @@
  *
  * Errors  `Refused` with the code `LOGIN_REFUSED`, `CONNECTION_CLOSED` or `CONNECTION_SLOW`.
  */
-import type { Reply } from '../../conformance/driver/client.ts';
-import type { Operations } from '../../conformance/driver/operations.ts';
+import type { Reply } from '../../conformance/driver/client/client.ts';
 import {
   type LoginConnection,
   type LoginFailure,
@@ -12,8 +11,9 @@ import {
   logIn,
 } from '../../conformance/driver/sasl/log-in.ts';
 import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
-import { withoutSecrets } from '../../conformance/driver/secrets.ts';
-import { framed } from '../../conformance/driver/session.ts';
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
+import type { Operations } from '../../conformance/driver/subject/operations.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

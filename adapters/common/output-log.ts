@@ -8,8 +8,8 @@ import type { ChildProcess } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
-import type { OutputLine } from '../../conformance/driver/operations.ts';
-import { withoutSecrets } from '../../conformance/driver/secrets.ts';
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
+import type { OutputLine } from '../../conformance/driver/subject/operations.ts';
 import type { WholeOutput } from './whole-output.ts';
 
 interface Chunk {

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
-import { type RemoteObject, remoteTierSetting } from '../../conformance/driver/operations.ts';
+import { type RemoteObject, remoteTierSetting } from '../../conformance/driver/subject/operations.ts';
 import { told } from './files.ts';
 import { type Handlers, Refused, Unsupported } from './subject.ts';
 

@@ -7,10 +7,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import type { SecuredProtocol } from '../../conformance/driver/access.ts';
-import type { ListenerChoice, NodeAddress } from '../../conformance/driver/operations.ts';
 import { type Mechanism, mechanismNames } from '../../conformance/driver/sasl/mechanism.ts';
 import { plain } from '../../conformance/driver/sasl/plain.ts';
+import type { SecuredProtocol } from '../../conformance/driver/security/access.ts';
+import type { ListenerChoice, NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { type Authority, makeAuthority } from './certificates.ts';
 import type { Endpoint } from './endpoint.ts';
 import { freePorts } from './processes.ts';

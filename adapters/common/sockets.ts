@@ -8,7 +8,7 @@
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Operations } from '../../conformance/driver/operations.ts';
+import type { Operations } from '../../conformance/driver/subject/operations.ts';
 import type { Endpoint } from './endpoint.ts';
 import { type Channel, Line } from './line.ts';
 import { LoggedInLine } from './logged-in-line.ts';

@@ -9,13 +9,13 @@ import {
   protocolOf,
   type SecuredProtocol,
   type StatedSecurity,
-} from '../../conformance/driver/access.ts';
+} from '../../conformance/driver/security/access.ts';
 import type {
   Capability,
   ListenerChoice,
   NodeAddress,
   Operations,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { type Authority, makeAuthority } from './certificates.ts';
 import type { Endpoint } from './endpoint.ts';
 import { tlsFor } from './secured-cluster.ts';

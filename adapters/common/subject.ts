@@ -12,7 +12,7 @@ import {
   type Operations,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { unknownOperation } from '../../spec/protocol/similar-name.ts';
 import answers from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 

@@ -7,7 +7,7 @@
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { isTransientStatus, retried, TransientError } from '../../reference/hosts/node/retries.ts';
 import { Refused } from './subject.ts';
 

@@ -5,7 +5,7 @@
  * Errors  none: after a failed write the file ends, and `path` is undefined.
  */
 import { appendFileSync } from 'node:fs';
-import { withoutSecrets } from '../../conformance/driver/secrets.ts';
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 
 /** More than a private key has. */
 const heldBack = 16 * 1024;

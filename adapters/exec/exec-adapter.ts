@@ -3,7 +3,7 @@
  *
  * Shape   a shell runs the command, so that it can use $KTCK_LISTEN and $KTCK_DATA_DIR.
  */
-import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { defaultControl, type LaunchOptions, type NodeSettings } from '../launch/launch-options.ts';
 import { openLaunched } from '../launch/launched-subject.ts';
 

@@ -5,7 +5,7 @@
  *         case starts them.
  * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
  */
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { isListening } from '../tcp/discover.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
 import { ClusterMember, type Surroundings } from './cluster-member.ts';

@@ -4,7 +4,7 @@
  * Shape   once in each process, however often the subject is opened.
  * Errors  `SubjectUnavailable` with the last output of the command.
  */
-import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { type AdapterOptions, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { WholeOutput } from '../common/whole-output.ts';
 import type { NodeSettings } from './launch-options.ts';
 import { nodeEnvironment } from './node-environment.ts';

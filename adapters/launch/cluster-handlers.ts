@@ -1,5 +1,5 @@
 /** The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount to. */
-import type { Capability, Subject } from '../../conformance/driver/operations.ts';
+import type { Capability, Subject } from '../../conformance/driver/subject/operations.ts';
 import { fileHandlers } from '../common/files.ts';
 import { remoteHandlers } from '../common/remote-tier.ts';
 import { type Handlers, Unsupported } from '../common/subject.ts';

@@ -7,7 +7,7 @@ import type {
   NodeDescription,
   Operations,
   PowerLoss,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { Refused } from '../common/subject.ts';
 import { WholeOutput } from '../common/whole-output.ts';

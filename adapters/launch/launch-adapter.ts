@@ -4,7 +4,7 @@
  * Shape   with a `tcp:` address the first nodes listen there. Where a broker answers there already, that one is tested as it is.
  * Errors  `SubjectUnavailable` when the first start fails.
  */
-import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { isListening } from '../tcp/discover.ts';
 import { permittedAddresses, tcpAdapter } from '../tcp/tcp-adapter.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';

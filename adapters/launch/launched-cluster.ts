@@ -7,13 +7,13 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
  */
 import { mkdirSync, rmSync } from 'node:fs';
-import type { Login } from '../../conformance/driver/access.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
 import {
   type NodeAddress,
   type Operations,
   type PowerLoss,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { isListening, reachAll } from '../tcp/discover.ts';

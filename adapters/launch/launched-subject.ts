@@ -15,7 +15,7 @@ import {
   type Subject,
   SubjectUnavailable,
   wholeSubject,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf, Unsupported } from '../common/subject.ts';

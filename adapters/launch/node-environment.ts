@@ -1,6 +1,6 @@
 /** The environment of the commands of a subject file. Its secrets are hidden in whatever the commands print. */
 import { existsSync } from 'node:fs';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { ownCommand } from '../common/own-command.ts';
 
 const secretName = /(SECRET|PASSWORD|PASSWD|PASSPHRASE|TOKEN|CREDENTIALS?|APIKEY|_PASS|_KEY)$/i;

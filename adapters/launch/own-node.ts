@@ -1,7 +1,7 @@
 /** One node that the runner starts: a process of its own (node-process.ts), or one that commands control (commanded-node.ts). */
 
 import { causeOfExit } from '../../conformance/driver/endings.ts';
-import { withoutSecrets } from '../../conformance/driver/secrets.ts';
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import type { OutputLog } from '../common/output-log.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
 import type { NodeContract } from './cluster-plan.ts';

@@ -6,14 +6,14 @@
  * Errors  those of the cluster behind the proxy; `START_REFUSED` and `SubjectUnavailable` for a proxy that does not start.
  */
 
-import type { Login } from '../../conformance/driver/access.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
 import {
   type NodeAddress,
   type OperationName,
   type Operations,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { pollInRealTime } from '../../conformance/driver/waits.ts';
 import { Refused, Unsupported } from '../common/subject.ts';

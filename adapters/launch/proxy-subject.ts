@@ -9,7 +9,7 @@ import {
   type NodeOutput,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { StatedAccess } from '../common/stated-security.ts';
 import { type Handlers, Refused, subjectOf, Unsupported } from '../common/subject.ts';

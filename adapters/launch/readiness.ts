@@ -5,8 +5,8 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, with its last output.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Login } from '../../conformance/driver/access.ts';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { Refused } from '../common/subject.ts';
 import { brokersIn, metadataAt, NoMetadata, securityFault } from '../tcp/discover.ts';

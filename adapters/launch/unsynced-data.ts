@@ -9,7 +9,7 @@ import type { Stats } from 'node:fs';
 import { chmod, type FileHandle, lstat, mkdtemp, open, readdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
-import type { LostRange, PowerLoss } from '../../conformance/driver/operations.ts';
+import type { LostRange, PowerLoss } from '../../conformance/driver/subject/operations.ts';
 
 export interface UnsyncedRange extends LostRange {
   /** It was appended to a file without holes, so the size of the file is not on disk either. */

@@ -1,7 +1,13 @@
 /** The cluster behind a proxy: always three brokers, which apply retention and compaction without delay. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Adapter, AdapterOptions, Answer, Subject, Waits } from '../../conformance/driver/operations.ts';
+import type {
+  Adapter,
+  AdapterOptions,
+  Answer,
+  Subject,
+  Waits,
+} from '../../conformance/driver/subject/operations.ts';
 import { thresholds } from '../../conformance/driver/thresholds.ts';
 import { becomesHealthy } from './readiness.ts';
 

@@ -5,7 +5,7 @@
  * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { framed } from '../../conformance/driver/session.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
 import {
   decodeConnected,
   decodeZkReply,

@@ -9,7 +9,7 @@ import {
   type NodeAddress,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { OutputLog } from '../common/output-log.ts';
 import { ManagedProcess } from '../common/processes.ts';
 import { socketOperations } from '../common/sockets.ts';

@@ -2,7 +2,11 @@
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
-import { capabilities, type OperationName, type Subject } from '../../conformance/driver/operations.ts';
+import {
+  capabilities,
+  type OperationName,
+  type Subject,
+} from '../../conformance/driver/subject/operations.ts';
 import { didYouMean, similarName } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 

@@ -13,8 +13,8 @@ import {
   type AdapterOptions,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
-import { adapterVersion, type PlugIn } from '../../conformance/driver/plug-in.ts';
+} from '../../conformance/driver/subject/operations.ts';
+import { adapterVersion, type PlugIn } from '../../conformance/driver/subject/plug-in.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { withDiagnosticsAsOutput } from '../common/diagnostics-output.ts';
 import { withLimits } from '../common/limits.ts';

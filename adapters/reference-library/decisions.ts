@@ -1,6 +1,6 @@
 /** All decisions of the reference as operations. */
 
-import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { controlDecisions } from './control-decisions.ts';
 import { controllerDecisions } from './controller-decisions.ts';
 import { quorumDecisions } from './quorum-decisions.ts';

@@ -1,5 +1,5 @@
 /** The assignors of the reference's group coordinator, and the partition of a group, as operations. */
-import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/plug-in.ts';
+import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/subject/plug-in.ts';
 import { ASSIGNORS } from '../../reference/coordinators/consumer-groups/assignors.ts';
 import { partitionOfKey } from '../../reference/coordinators/log/partition-of-key.ts';
 

@@ -1,5 +1,5 @@
 /** A log of the reference in a real directory as operations. */
-import { LibraryError, type LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { LibraryError, type LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { offset } from '../../reference/core/base/ids.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
 import { nodeDisk } from '../../reference/hosts/node/ports/node-disk.ts';

@@ -1,5 +1,5 @@
 /** The message codec of the reference as operations. */
-import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/plug-in.ts';
+import { type LibraryFunctions, LibraryUnsupported } from '../../conformance/driver/subject/plug-in.ts';
 import { messageCodec } from '../../reference/core/protocol/codec.ts';
 import { int64 } from '../../reference/core/protocol/int64.ts';
 import { planMessage, type StructPlan, type TypePlan } from '../../reference/core/protocol/schema.ts';

@@ -1,6 +1,6 @@
 /** The decisions of a voter and of the leader of the reference's metadata quorum as operations. */
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
-import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { CLUSTER_METADATA_TOPIC } from '../../reference/cluster/metadata/topic-name.ts';
 import { Election } from '../../reference/cluster/quorum/election.ts';
 import { voteHandler } from '../../reference/cluster/quorum/election-requests.ts';

@@ -1,6 +1,6 @@
 /** The record codec of the reference, and its ids, as operations. */
 import type { LibraryArgs } from '../../conformance/driver/library/operations.ts';
-import { LibraryError, type LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { LibraryError, type LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { int64 } from '../../reference/core/protocol/int64.ts';
 import { uuidFromBase64, uuidToBase64 } from '../../reference/core/protocol/uuid.ts';
 import { batchesIn, isIntact } from '../../reference/core/records/batch-cursor.ts';

@@ -5,8 +5,8 @@
  * Errors  an exception of the reference, such as a broken invariant, is the answer `error`.
  */
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter } from '../../conformance/driver/operations.ts';
-import { defineLibrary } from '../../conformance/driver/plug-in.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import { defineLibrary } from '../../conformance/driver/subject/plug-in.ts';
 import { compacted, lookedUp } from './compaction.ts';
 import { decisions } from './decisions.ts';
 import { groupOperations } from './groups.ts';

@@ -1,6 +1,6 @@
 /** The indexes, leader epochs, segments and retention of the reference as operations. */
 import type { LibraryArgs, LibraryOk } from '../../conformance/driver/library/operations.ts';
-import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { leaderEpoch, offset } from '../../reference/core/base/ids.ts';
 import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import * as header from '../../reference/core/records/batch-header.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { perform } from '../../conformance/driver/perform.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 test('a killed broker starts again when its old session has ended', { timeout: 120_000 }, async () => {

@@ -4,14 +4,18 @@
  *
  * Errors  an unknown name is `SubjectUnavailable`.
  */
-import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import {
+  type Adapter,
+  type Subject,
+  SubjectUnavailable,
+} from '../../conformance/driver/subject/operations.ts';
 import {
   drawLimitations,
   limitationForms,
   limitationNamed,
-} from '../../conformance/self/limited/catalogue.ts';
-import type { Limitation } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+} from '../../conformance/faulty-brokers/limited/catalogue.ts';
+import type { Limitation } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { withLimitedListeners } from './limited-listeners.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 import { referenceAddress } from './reference-address.ts';

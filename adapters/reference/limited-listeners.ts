@@ -1,11 +1,11 @@
 /** Puts a loopback proxy before each broker of a cluster on sockets, so that other clients than the runner see its limitations too. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import type { NodeAddress, Subject } from '../../conformance/driver/operations.ts';
-import { fromBase64, perform, toBase64 } from '../../conformance/driver/perform.ts';
-import { framed } from '../../conformance/driver/session.ts';
-import { type Limitation, withNumbers } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import { fromBase64, perform, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
+import { type Limitation, withNumbers } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
 export function withLimitedListeners(

@@ -15,7 +15,7 @@ import {
   type Operations,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import { compiledMutants } from './changed-project.ts';
 import { capabilitiesOf } from './reference-adapter.ts';
 

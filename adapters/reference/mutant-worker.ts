@@ -5,7 +5,7 @@
  * Errors  if the text does not occur exactly once, the thread ends with a message.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Adapter, OperationName, Subject } from '../../conformance/driver/operations.ts';
+import type { Adapter, OperationName, Subject } from '../../conformance/driver/subject/operations.ts';
 import { changedProject } from './changed-project.ts';
 import type { Replacement } from './replace-when-loaded.ts';
 

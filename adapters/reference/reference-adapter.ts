@@ -4,8 +4,8 @@
  * on brokers that are controllers too.
  * All operations and results are converted to JSON and back.
  */
-import type { Adapter, Capability, Subject } from '../../conformance/driver/operations.ts';
-import { knownRelease } from '../../conformance/driver/ranges.ts';
+import type { Adapter, Capability, Subject } from '../../conformance/driver/subject/operations.ts';
+import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
 import { subjectOf } from '../common/subject.ts';
 import { type ReferenceAddress, referenceAddress } from './reference-address.ts';
 import { simHandlers } from './sim-handlers.ts';

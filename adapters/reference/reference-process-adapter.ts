@@ -6,7 +6,7 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import { directoryNames, fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
 import { directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';

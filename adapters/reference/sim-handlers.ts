@@ -7,7 +7,7 @@
  *         a connection to a node that has ended is `CONNECTION_REFUSED`.
  */
 import { setImmediate as breathe } from 'node:timers/promises';
-import type { DiskPath, NodeAddress, Operations } from '../../conformance/driver/operations.ts';
+import type { DiskPath, NodeAddress, Operations } from '../../conformance/driver/subject/operations.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';

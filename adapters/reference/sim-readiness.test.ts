@@ -1,7 +1,7 @@
 /** A simulated cluster is handed to the cases only when its brokers know each other. */
 import { expect, test } from 'vitest';
-import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { Transcript } from '../../conformance/driver/transcript.ts';
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { referenceAdapter } from './reference-adapter.ts';
 

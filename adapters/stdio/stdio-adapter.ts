@@ -11,7 +11,7 @@ import {
 } from '../../conformance/driver/library/operations.ts';
 import { inSchemaOrder } from '../../conformance/driver/library/shapes.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter, AdapterOptions } from '../../conformance/driver/operations.ts';
+import type { Adapter, AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { StdioCommand } from './stdio-command.ts';
 
 /** Starts the command and asks what it offers. */

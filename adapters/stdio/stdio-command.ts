@@ -5,12 +5,12 @@
  */
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import type { clientHello } from '../../conformance/driver/client-adapter.ts';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
 import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
 import type { Shape, ValueOf } from '../../conformance/driver/library/shapes.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import type { clientHello } from '../../conformance/driver/subject/client-adapter.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { allowedValues } from '../../spec/protocol/similar-name.ts';
 import { LineExchange, type Request } from './line-exchange.ts';
 

@@ -6,7 +6,7 @@
  * Source  KIP-35.
  */
 
-import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { featureTexts } from '../../spec/features/features.ts';

@@ -9,7 +9,7 @@ import {
   type NodeAddress,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
 import type { Endpoint } from '../common/endpoint.ts';
 import { type SocketOperations, socketOperations } from '../common/sockets.ts';
 import { type PlacedNode, StatedAccess } from '../common/stated-security.ts';

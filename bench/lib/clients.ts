@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 
 const sources = join(import.meta.dirname, '../clients');
 

@@ -8,7 +8,7 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { coordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
+import { coordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
 import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
 import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';

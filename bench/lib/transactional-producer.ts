@@ -5,8 +5,8 @@
  * Errors  an error code that a client does not retry throws.
  */
 
-import type { Client } from '../../conformance/driver/client.ts';
-import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
+import { busyCoordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';
 import type { Api, Request, ResponseOf } from '../../conformance/wire/messages.ts';
 import type { RawClient } from '../../conformance/wire/raw-client.ts';

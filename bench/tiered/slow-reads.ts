@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
 import { type Clients, raw } from '../lib/clients.ts';

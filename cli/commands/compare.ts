@@ -14,7 +14,7 @@ import type { Finding } from '../../conformance/campaigns/compare/findings.ts';
 import { graceMs } from '../../conformance/campaigns/compare/recorder.ts';
 import { isKnownDifference } from '../../conformance/campaigns/compare/reference-differences.ts';
 import { digest } from '../../conformance/driver/chance.ts';
-import { prefixOf } from '../../conformance/driver/operations.ts';
+import { prefixOf } from '../../conformance/driver/subject/operations.ts';
 import { requests, stepsPerSequence } from '../../conformance/properties/models/requests.ts';
 import { type Lane, lanes } from '../../conformance/properties/requests/lanes.ts';
 import type { RequestStep } from '../../conformance/properties/requests/templates.ts';

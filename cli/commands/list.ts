@@ -3,7 +3,7 @@ import { Argument, Command } from 'commander';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import type { CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
-import { nameOfCapability } from '../../conformance/driver/capability-names.ts';
+import { nameOfCapability } from '../../conformance/driver/subject/capability-names.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

@@ -1,10 +1,10 @@
 /** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
 
 import { Command } from 'commander';
-import type { Adapter } from '../../conformance/driver/operations.ts';
-import type { ClientKey } from '../../conformance/played-clients/clients.ts';
-import { columnCase } from '../../conformance/played-clients/column-case.ts';
-import { clientFeatures, columnOf, columns } from '../../conformance/played-clients/columns.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
+import type { ClientKey } from '../../conformance/emulated-clients/clients.ts';
+import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
+import { clientFeatures, columnOf, columns } from '../../conformance/emulated-clients/columns.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import { clientsText, Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import type { CaseResult, ClientCell } from '../../conformance/result.ts';

@@ -8,7 +8,7 @@ import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
 import { canRestart } from '../../conformance/campaigns/soak/start-cluster.ts';
-import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import { renderTimelinePage } from '../../conformance/reports/html/timeline-page.ts';

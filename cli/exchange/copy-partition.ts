@@ -5,7 +5,7 @@
  *         offsets are copied too. If the writer was killed, the reader's marker of a clean stop is removed.
  * Errors  those of the disk operations.
  */
-import type { NodeDisk } from '../../conformance/driver/cluster.ts';
+import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';
 import {
   checkpointBytes,
   checkpointRows,

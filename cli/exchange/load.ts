@@ -12,8 +12,8 @@ export interface OpenTransaction {
  * Units   timestamps are milliseconds since 1970; sequences count records.
  * Errors  a rejected Produce request throws an error with topic and code.
  */
-import { produceBody } from '../../conformance/driver/data-requests.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import { produceBody } from '../../conformance/driver/client/data-requests.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { createInSmallSegments } from '../../conformance/testkit/files/partition-directory.ts';
 import { type Codec, codecs } from '../../conformance/testkit/records/batches.ts';
 import { buildBatch, type RecordSpec } from '../../conformance/wire/batch.ts';

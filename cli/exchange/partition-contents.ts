@@ -4,7 +4,7 @@
  * Shape   `readContents(client, topic)`; `differences(before, after)` returns messages, none if both are equal.
  * Units   offsets and timestamps are bigint.
  */
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { endOfEpoch } from '../../conformance/testkit/records/list-offsets.ts';
 import type { ParsedBatch } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

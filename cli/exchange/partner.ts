@@ -5,14 +5,15 @@
  * Units   epochs are numbers, offsets bigint.
  * Errors  `SubjectUnavailable` if a toolchain is missing; `OperationFailed` if an operation fails.
  */
-import type { NodeDisk, RemoteObjects } from '../../conformance/driver/cluster.ts';
+
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { makeCluster } from '../../conformance/driver/node-control.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/operations.ts';
-import { perform } from '../../conformance/driver/perform.ts';
-import { openSession, type Session } from '../../conformance/driver/session.ts';
-import { Transcript } from '../../conformance/driver/transcript.ts';
+import type { NodeDisk, RemoteObjects } from '../../conformance/driver/subject/cluster.ts';
+import { makeCluster } from '../../conformance/driver/subject/node-control.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import { perform } from '../../conformance/driver/subject/perform.ts';
+import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
 import { adapterFor } from '../subjects/subjects.ts';
 
 /** How a node ends. */

@@ -6,7 +6,7 @@
  * Errors  a rejected batch or marker throws an error.
  */
 import type { CaseContext } from '../../conformance/case.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Txn, writeMarkers } from '../../conformance/testkit/producers/markers.ts';
 import { errorText } from './error-text.ts';
 import type { Load, OpenTransaction } from './load.ts';

@@ -7,7 +7,7 @@
  *         downgrades.
  */
 import { join } from 'node:path';
-import type { NodeDisk } from '../../conformance/driver/cluster.ts';
+import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { temporaryDirectory } from '../../reference/hosts/node/launch/temporary-directory.ts';

@@ -18,7 +18,7 @@ const cwd = mkdtempSync(join(tmpdir(), 'ktck-text-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const adapter = `
-import { defineAdapter } from '${new URL('../../conformance/driver/plug-in.ts', import.meta.url)}';
+import { defineAdapter } from '${new URL('../../conformance/driver/subject/plug-in.ts', import.meta.url)}';
 import { faultyBroker } from '${new URL('../../tests/support/faulty-broker.ts', import.meta.url)}';
 const fault = { api: 'CreateTopics', response: (row) => 'errorCode' in row && { errorCode: 17, errorMessage: ${json} } };
 export default defineAdapter({

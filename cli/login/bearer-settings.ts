@@ -6,7 +6,7 @@ import { Refused } from '../../adapters/common/subject.ts';
 import { tokensFrom } from '../../adapters/common/token-endpoint.ts';
 import { isPermitted } from '../../adapters/tcp/tcp-address.ts';
 import { unsecuredToken } from '../../conformance/driver/sasl/oauth-bearer.ts';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { ClientSettings } from './client-settings.ts';
 import { tlsOf } from './tls-settings.ts';
 

@@ -8,7 +8,7 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { isProviderSetting, providedValue } from '../../reference/hosts/node/formats/config-providers.ts';
 import {
   asUtf8,

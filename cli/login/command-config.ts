@@ -3,7 +3,7 @@
  *
  * Errors  `CommandError` 65 for a file that cannot be honoured, before any connection is made.
  */
-import type { Login } from '../../conformance/driver/access.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
 import { InvalidSetting } from '../../reference/security/authentication/settings/invalid-setting.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { ClientSettings } from './client-settings.ts';

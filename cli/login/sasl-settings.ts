@@ -1,11 +1,11 @@
 /** The SASL settings of a client configuration as a login. */
 import { randomUUID } from 'node:crypto';
-import type { Login } from '../../conformance/driver/access.ts';
 import { type MechanismName, mechanismNames } from '../../conformance/driver/sasl/mechanism.ts';
 import { oauthBearer } from '../../conformance/driver/sasl/oauth-bearer.ts';
 import { plain } from '../../conformance/driver/sasl/plain.ts';
 import { scram } from '../../conformance/driver/sasl/scram.ts';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import type { Login } from '../../conformance/driver/security/access.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { parseJaas } from '../../reference/security/authentication/settings/jaas.ts';
 import { bearerOf } from './bearer-settings.ts';
 import type { ClientSettings } from './client-settings.ts';

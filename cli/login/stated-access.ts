@@ -10,8 +10,8 @@ import {
   protocolOf,
   type StatedAccount,
   type StatedSecurity,
-} from '../../conformance/driver/access.ts';
-import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/security/access.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { readKeyStore } from '../../reference/hosts/node/formats/key-stores.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readBytes } from '../io/text-input.ts';

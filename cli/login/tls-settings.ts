@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { keepSecret } from '../../conformance/driver/security/secrets.ts';
 import { type OwnKey, readKeyStore, readTrustStore } from '../../reference/hosts/node/formats/key-stores.ts';
 import { asUtf8 } from '../../reference/hosts/node/formats/settings-file.ts';
 import type { ClientSettings } from './client-settings.ts';

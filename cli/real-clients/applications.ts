@@ -13,16 +13,16 @@
  *         admin         creates, describes, extends and deletes topics, and describes settings and a group.
  * Errors  `Broken` if the application fails, does not end in time, or has a wrong result.
  */
-import type { Client } from '../../conformance/driver/client.ts';
-import type { PlayedClient } from '../../conformance/played-clients/clients.ts';
-import type { ClientFeature } from '../../conformance/played-clients/columns.ts';
-import { Broken } from '../../conformance/played-clients/player.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
+import type { PlayedClient } from '../../conformance/emulated-clients/clients.ts';
+import type { ClientFeature } from '../../conformance/emulated-clients/columns.ts';
+import { Broken } from '../../conformance/emulated-clients/player.ts';
 import {
   committedOffset,
   partitionCount,
   prepareTopic,
   storedValues,
-} from '../../conformance/played-clients/preparation.ts';
+} from '../../conformance/emulated-clients/preparation.ts';
 import { batch } from '../../conformance/testkit/records/batches.ts';
 import type { Command } from './libraries.ts';
 import { RunningProgram } from './running-program.ts';

@@ -8,8 +8,8 @@ import { copyFileSync, readdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
-import type { ClientKey } from '../../conformance/played-clients/clients.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
+import type { ClientKey } from '../../conformance/emulated-clients/clients.ts';
 import { cached, runTool } from './tool-cache.ts';
 
 /** Feature, server and topic follow it. */

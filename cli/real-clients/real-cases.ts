@@ -4,21 +4,21 @@
  * Shape   if a real application fails, the emulated one runs too: it can name a missing version or the request that fails.
  */
 import type { CaseContext, CaseDefinition } from '../../conformance/case.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import {
   type ClientKey,
   type PlayedClient,
   playedClients,
-} from '../../conformance/played-clients/clients.ts';
-import { columnCase, reporting } from '../../conformance/played-clients/column-case.ts';
+} from '../../conformance/emulated-clients/clients.ts';
+import { columnCase, reporting } from '../../conformance/emulated-clients/column-case.ts';
 import {
   type ClientFeature,
   clientFeatures,
   columns,
   realLibrary,
-} from '../../conformance/played-clients/columns.ts';
-import { play } from '../../conformance/played-clients/features.ts';
-import { Broken, Player } from '../../conformance/played-clients/player.ts';
+} from '../../conformance/emulated-clients/columns.ts';
+import { play } from '../../conformance/emulated-clients/features.ts';
+import { Broken, Player } from '../../conformance/emulated-clients/player.ts';
 import { runApplication } from './applications.ts';
 import { type Command, commandOf } from './libraries.ts';
 

@@ -7,9 +7,9 @@
 
 import { checkedFrames } from '../../conformance/checks/checked-field.ts';
 import { exchangeOf } from '../../conformance/checks/exchanges.ts';
-import type { Observation } from '../../conformance/driver/expectations.ts';
-import { withoutSecrets } from '../../conformance/driver/secrets.ts';
-import type { TranscriptFrame } from '../../conformance/driver/transcript.ts';
+import type { Observation } from '../../conformance/driver/checks/expectations.ts';
+import type { TranscriptFrame } from '../../conformance/driver/client/transcript.ts';
+import { withoutSecrets } from '../../conformance/driver/security/secrets.ts';
 import type { CaseResult, Evidence, Exchange } from '../../conformance/result.ts';
 import type { FrameStore } from '../../conformance/runner/execution/evidence.ts';
 import type { JudgedRun } from '../../conformance/runner/execution/run-options.ts';

@@ -5,7 +5,7 @@
  *         ends at its first failed check; the run then writes its report without touching the cluster.
  */
 
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { requirementsOf } from '../../conformance/reports/baseline/baseline.ts';
 import { caseName } from '../../conformance/result.ts';
 import type { Debugging } from '../../conformance/runner/execution/case-run.ts';

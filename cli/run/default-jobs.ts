@@ -4,7 +4,7 @@
  * Units   bytes.
  */
 import { availableParallelism } from 'node:os';
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { availableBytes } from './own-load.ts';
 
 /** Memory of one broker that a case may need for itself. */

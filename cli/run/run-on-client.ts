@@ -8,7 +8,7 @@ import { openClient } from '../../adapters/client/client-adapter.ts';
 import { embeddedCluster } from '../../adapters/client/embedded-cluster.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
-import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+import type { AdapterOptions } from '../../conformance/driver/subject/operations.ts';
 import { caseName } from '../../conformance/result.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
 import { prepareCluster } from '../../conformance/runner/execution/prepare-cluster.ts';

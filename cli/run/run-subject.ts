@@ -10,7 +10,7 @@ import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
 import { caseName } from '../../conformance/result.ts';

@@ -5,7 +5,7 @@
  */
 
 import { isViolation } from '../../conformance/checks/checks.ts';
-import { type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { someOf } from '../../conformance/reports/finding-text.ts';
 import type { CaseResult, CheckResult } from '../../conformance/result.ts';
 import { caseName, hasFailed, isGone } from '../../conformance/result.ts';

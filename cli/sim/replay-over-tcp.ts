@@ -8,7 +8,7 @@
 import type { ScriptedFault } from '../../conformance/campaigns/soak/scripted-faults.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import type { SoakResult } from '../../conformance/campaigns/soak/soak-types.ts';
-import type { Cluster } from '../../conformance/driver/cluster.ts';
+import type { Cluster } from '../../conformance/driver/subject/cluster.ts';
 import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { withSubject } from '../subjects/own-subject.ts';

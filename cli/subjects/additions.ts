@@ -6,7 +6,7 @@
  */
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { type Claims, isEnforced } from '../../conformance/claims.ts';
-import type { Capability, Subject, Waits } from '../../conformance/driver/operations.ts';
+import type { Capability, Subject, Waits } from '../../conformance/driver/subject/operations.ts';
 import { isAboutDurability } from '../../conformance/reports/durability.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import type { Profile } from '../../spec/requirements/define.ts';

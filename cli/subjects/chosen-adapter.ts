@@ -7,7 +7,7 @@
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
-import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withAccess } from '../login/with-access.ts';
 import { fileScheme, startingAdapter } from './file-adapter.ts';

@@ -6,8 +6,8 @@
  */
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
-import type { Session } from '../../conformance/driver/session.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Session } from '../../conformance/driver/subject/session.ts';
 import { formFor, lackOf } from '../../conformance/runner/case-needs.ts';
 import { type Feature, features } from '../../spec/features/index.ts';
 import { nextStageText, type Stage, stages } from '../../spec/features/stages.ts';

@@ -3,7 +3,7 @@ import { withLimits } from '../../adapters/common/limits.ts';
 import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { SubjectFile } from './subject-keys.ts';
 
 const apacheSource = 'https://github.com/apache/kafka';

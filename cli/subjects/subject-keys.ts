@@ -6,9 +6,9 @@ import type {
   NodeCommands,
   StatedMembers,
 } from '../../adapters/launch/launch-options.ts';
-import type { StatedSecurity } from '../../conformance/driver/access.ts';
-import type { Limits, RemoteTier, Waits } from '../../conformance/driver/operations.ts';
 import type { MechanismName } from '../../conformance/driver/sasl/mechanism.ts';
+import type { StatedSecurity } from '../../conformance/driver/security/access.ts';
+import type { Limits, RemoteTier, Waits } from '../../conformance/driver/subject/operations.ts';
 import type { FeatureId } from '../../spec/features/index.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 

@@ -8,7 +8,7 @@
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { Adapter, Subject } from '../../conformance/driver/subject/operations.ts';
 import type { OpenReference } from '../../conformance/runner/execution/unusable-answers.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -54,7 +54,10 @@ const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
     /^builtin:limited\/[^?]+(\?(brokers=[1-9](&sockets)?|sockets(&brokers=[1-9])?))?$/,
     async () => (await import('../../adapters/reference/limited-adapter.ts')).limitedAdapter,
   ],
-  [/^builtin:self\//, async () => (await import('../../adapters/self/self-adapter.ts')).selfAdapter],
+  [
+    /^builtin:self\//,
+    async () => (await import('../../adapters/faulty-brokers/faulty-adapter.ts')).faultyAdapter,
+  ],
   [/^tcp:/, async () => (await import('../../adapters/tcp/tcp-adapter.ts')).tcpAdapter],
   [/^exec:/, async () => (await import('../../adapters/exec/exec-adapter.ts')).execAdapter()],
   [

@@ -5,7 +5,7 @@
  * Shape   a view of the journal, which it does not change.
  */
 
-import type { Session } from '../driver/session.ts';
+import type { Session } from '../driver/subject/session.ts';
 import {
   mayLoseCommits,
   mayLoseRecords,

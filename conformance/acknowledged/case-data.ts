@@ -4,7 +4,7 @@
  * Units   milliseconds of the journal.
  */
 
-import { absence, type Session } from '../driver/session.ts';
+import { absence, type Session } from '../driver/subject/session.ts';
 import { thresholds } from '../driver/thresholds.ts';
 import { type AcknowledgedData, acknowledgedData, type Demands } from './acknowledged-data.ts';
 import { endFaults } from './end-faults.ts';

@@ -9,16 +9,16 @@ import {
   NONE,
   OFFSET_OUT_OF_RANGE,
 } from '../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../driver/data-requests.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../driver/client/data-requests.ts';
+import { FailoverClient } from '../driver/client/failover-client.ts';
+import { KafkaClient } from '../driver/client/kafka-client.ts';
+import { Transcript } from '../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
-import { FailoverClient } from '../driver/failover-client.ts';
-import { KafkaClient } from '../driver/kafka-client.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
-import { SubjectUnavailable } from '../driver/operations.ts';
-import { runningNodes, type Session } from '../driver/session.ts';
+import { SubjectUnavailable } from '../driver/subject/operations.ts';
+import { runningNodes, type Session } from '../driver/subject/session.ts';
 import { thresholds } from '../driver/thresholds.ts';
-import { zeroTopicId } from '../driver/topics.ts';
-import { Transcript } from '../driver/transcript.ts';
+import { zeroTopicId } from '../driver/topics/topics.ts';
 import { byName } from '../testkit/cluster/metadata.ts';
 import { offsetsOf, requireStableIn } from '../testkit/groups/commits.ts';
 import { batch } from '../testkit/records/batches.ts';

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions.
  */
-import type { Observation } from '../driver/expectations.ts';
+import type { Observation } from '../driver/checks/expectations.ts';
 import type { AcknowledgedData, Finding } from './acknowledged-data.ts';
 import type { CaseData } from './case-data.ts';
 import { entryOf } from './state/entries.ts';

@@ -3,7 +3,7 @@
  *
  * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every run.
  */
-import { withoutSecrets } from '../driver/secrets.ts';
+import { withoutSecrets } from '../driver/security/secrets.ts';
 
 export const topicPrefix = /ktck-[0-9a-f]{8}-(\d-|b-)*([0-9a-f]{6}-)?/g;
 

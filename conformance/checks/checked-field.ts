@@ -5,11 +5,11 @@
  *         the choice among several fields with this value looks at the label, and only for display.
  */
 import { errorName } from '../../spec/protocol/errors.ts';
-import { writtenVersion } from '../driver/connection.ts';
-import type { Difference } from '../driver/difference.ts';
-import type { Observation } from '../driver/expectations.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
-import { show } from '../driver/values.ts';
+import type { Difference } from '../driver/checks/difference.ts';
+import type { Observation } from '../driver/checks/expectations.ts';
+import { show } from '../driver/checks/values.ts';
+import { writtenVersion } from '../driver/client/connection.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import { type Trace, type TraceNode, traceRequest, traceResponse } from '../wire/trace.ts';
 
 /** A request and its response. */

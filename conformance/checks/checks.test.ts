@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
 import { triggers } from '../../spec/requirements/define.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { consequences, quantities } from '../driver/checks/meaning.ts';
 import { endingCauses } from '../driver/endings.ts';
-import { consequences, quantities } from '../driver/meaning.ts';
-import { checked } from '../self/made-results.ts';
+import { checked } from '../faulty-brokers/made-results.ts';
 
 test('the schema has every cause, consequence and trigger', () => {
   const { cause, consequence, trigger } = resultSchema.$defs;

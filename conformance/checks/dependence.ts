@@ -3,9 +3,10 @@
  *
  * Shape   pure functions of frames. A request depends on a value that it carries, and on one that cases use to prepare its API.
  */
+
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import { isReading } from '../driver/responses/response-checks.ts';
 import type { WrongResponse } from '../driver/responses/wrong-response.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
 import { allFieldsOf, nameOf } from './checked-field.ts';
 
 const ofLogs = [

@@ -3,8 +3,8 @@
  *
  * Shape   it explains why a case could not go on. It is no check of its own: a request that names a topic twice may get one entry.
  */
-import { rowsOf } from '../driver/destinations.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import { rowsOf } from '../driver/client/destinations.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import { decodeRequest, decodeResponse } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';

@@ -4,8 +4,8 @@
  * Shape   pure functions. A check that was not reached neither holds nor fails. The labels of a drawn case
  *         depend on its steps, so its checks are named by their requirements alone.
  */
-import { isAboutData, isHarmless } from '../driver/consequences.ts';
-import { type Consequence, consequences } from '../driver/meaning.ts';
+import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
+import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import type { CaseResult, CheckResult } from '../result.ts';
 import { checkName, requirementIn } from './check-names.ts';
 import { consequenceOfCheck, isCutShort } from './checks.ts';

@@ -7,7 +7,7 @@
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OwnRequirementId } from '../../spec/requirements/own.ts';
 import type { CaseContext, CaseFacts } from '../case.ts';
-import type { ClientFeature, ClientOperation, LibrarySettings } from '../driver/client-adapter.ts';
+import type { ClientFeature, ClientOperation, LibrarySettings } from '../driver/subject/client-adapter.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 import type { RunningClient } from './running-client.ts';
 import type { TestBed } from './test-bed.ts';

@@ -1,6 +1,7 @@
 /** The client under test as a consumer in a group of its own, and the checks that most of its cases end with. */
-import type { ClientArgs } from '../driver/client-adapter.ts';
-import type { Expect } from '../driver/expect.ts';
+
+import type { Expect } from '../driver/checks/expect.ts';
+import type { ClientArgs } from '../driver/subject/client-adapter.ts';
 import { untilCommitted } from '../testkit/groups/classic-member.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone, type Violation, violation } from './expect-none.ts';

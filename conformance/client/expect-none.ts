@@ -1,5 +1,5 @@
-import type { Expect } from '../driver/expect.ts';
-import { type Consequence, consequences, type Meaning } from '../driver/meaning.ts';
+import type { Expect } from '../driver/checks/expect.ts';
+import { type Consequence, consequences, type Meaning } from '../driver/checks/meaning.ts';
 import type { CheckedId } from './client-case.ts';
 import type { Focus } from './running-client.ts';
 

@@ -1,5 +1,5 @@
 /** Compares what a producer has told its application with the log. */
-import type { NewRecord } from '../driver/client-adapter.ts';
+import type { NewRecord } from '../driver/subject/client-adapter.ts';
 import type { Violation } from './expect-none.ts';
 import { batchesIn, textOf } from './proxy/answers.ts';
 import { shown } from './record-texts.ts';

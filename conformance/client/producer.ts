@@ -1,6 +1,7 @@
 /** The client under test as a producer, and the checks that most of its cases end with. */
-import type { ClientArgs, NewRecord } from '../driver/client-adapter.ts';
+
 import { CaseEnded } from '../driver/endings.ts';
+import type { ClientArgs, NewRecord } from '../driver/subject/client-adapter.ts';
 import type { CheckedId, ClientContext } from './client-case.ts';
 import { expectNone, violation } from './expect-none.ts';
 import { faultsOfWrites } from './histories.ts';

@@ -5,6 +5,10 @@
  * Errors  `AdapterFault` for a broken adapter; `unsupported` ends the case as inapplicable.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CaseEnded, type Ending } from '../driver/endings.ts';
+import { requireForm } from '../driver/library/check-answer.ts';
+import { AdapterEnded, AdapterFault } from '../driver/library/subject.ts';
+import { Permits } from '../driver/permits.ts';
 import {
   type AdapterProcess,
   type ClientArgs,
@@ -12,11 +16,7 @@ import {
   type ClientOperation,
   type ClientSubject,
   clientOperations,
-} from '../driver/client-adapter.ts';
-import { CaseEnded, type Ending } from '../driver/endings.ts';
-import { requireForm } from '../driver/library/check-answer.ts';
-import { AdapterEnded, AdapterFault } from '../driver/library/subject.ts';
-import { Permits } from '../driver/permits.ts';
+} from '../driver/subject/client-adapter.ts';
 import { batchesIn, textOf } from './proxy/answers.ts';
 import type { BrokerProxy } from './proxy/proxy.ts';
 import type { Exchange } from './proxy/proxy-connection.ts';

@@ -1,5 +1,5 @@
 /** The settings of a client where its case says nothing else. */
-import type { LibrarySettings } from '../driver/client-adapter.ts';
+import type { LibrarySettings } from '../driver/subject/client-adapter.ts';
 import type { ClientContext } from './client-case.ts';
 import type { Topic } from './topic.ts';
 

@@ -1,8 +1,9 @@
 /** The proxies and the processes of the client that one execution of a case has started. */
-import type { ClientSubject } from '../driver/client-adapter.ts';
-import { KafkaClient } from '../driver/kafka-client.ts';
-import type { Session } from '../driver/session.ts';
-import { Transcript } from '../driver/transcript.ts';
+
+import { KafkaClient } from '../driver/client/kafka-client.ts';
+import { Transcript } from '../driver/client/transcript.ts';
+import type { ClientSubject } from '../driver/subject/client-adapter.ts';
+import type { Session } from '../driver/subject/session.ts';
 import { BrokerProxy } from './proxy/proxy.ts';
 import { RunnerDelay } from './runner-delay.ts';
 import { RunningClient } from './running-client.ts';

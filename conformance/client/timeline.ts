@@ -3,8 +3,9 @@
  *
  * Units   milliseconds since the first line. An event has the time at which the runner collected it.
  */
-import type { ClientEvent } from '../driver/client-adapter.ts';
-import { show } from '../driver/values.ts';
+
+import { show } from '../driver/checks/values.ts';
+import type { ClientEvent } from '../driver/subject/client-adapter.ts';
 import { lastOffset, type ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
 import { batchesOf } from './invariants/told.ts';

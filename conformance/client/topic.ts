@@ -1,6 +1,7 @@
 /** The topic of a case, as the runner writes, reads and moves it behind the proxy. At first one broker leads all partitions. */
-import type { ClientEvent } from '../driver/client-adapter.ts';
+
 import { CaseEnded } from '../driver/endings.ts';
+import type { ClientEvent } from '../driver/subject/client-adapter.ts';
 import { type PartitionState, partitionState, sorted } from '../testkit/cluster/replicas.ts';
 import { batch } from '../testkit/records/batches.ts';
 import { committedIn } from '../testkit/records/read-committed.ts';

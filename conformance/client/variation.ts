@@ -1,6 +1,6 @@
 /** The settings and the workload that a sweep draws for its clients. The seed and the name of the case decide them. */
 import type { Arbitrary } from 'fast-check';
-import type { LibrarySettings, OfferedSettings } from '../driver/client-adapter.ts';
+import type { LibrarySettings, OfferedSettings } from '../driver/subject/client-adapter.ts';
 import type { FastCheck } from '../properties/scenarios/fields.ts';
 import type { ClientContext, Variation } from './client-case.ts';
 

@@ -6,8 +6,8 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Excuse, Meaning } from './meaning.ts';
-import type { OperationError } from './operations.ts';
+import type { Excuse, Meaning } from './checks/meaning.ts';
+import type { OperationError } from './subject/operations.ts';
 
 /** Why a case ended early, by the kind of its ending. Reports and baselines store these codes. */
 export const endingCauses = {

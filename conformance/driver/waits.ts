@@ -9,13 +9,13 @@
 
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OwnRequirementId } from '../../spec/requirements/own.ts';
+import type { Expect } from './checks/expect.ts';
+import type { Meaning } from './checks/meaning.ts';
+import { show } from './checks/values.ts';
 import { CaseEnded, type Ending } from './endings.ts';
-import type { Expect } from './expect.ts';
-import type { Meaning } from './meaning.ts';
-import type { Subject } from './operations.ts';
-import { perform } from './perform.ts';
+import type { Subject } from './subject/operations.ts';
+import { perform } from './subject/perform.ts';
 import { thresholds } from './thresholds.ts';
-import { show } from './values.ts';
 
 /** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
 export interface Awaited {

@@ -3,7 +3,7 @@
  *
  * Units   large files are left out, because a running node preallocates them.
  */
-import type { NodeDisk } from '../driver/cluster.ts';
+import type { NodeDisk } from '../driver/subject/cluster.ts';
 import { type DirectoryTree, joinPath, memoryTree } from './source.ts';
 
 /** Copies the selected files of a stopped node. */

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { requirementIds } from '../../spec/requirements/index.ts';
-import { specifiedRange } from '../driver/ranges.ts';
+import { specifiedRange } from '../driver/subject/ranges.ts';
 import { parsePatterns, selectCases, selectedAxes } from '../runner/plan.ts';
 import { loadSuite } from '../runner/suite.ts';
 

@@ -4,7 +4,7 @@
  * Shape   a vector names the parts of the answer that its requirements determine, as JSON Pointers. All other parts are free.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Expect } from '../driver/expect.ts';
+import type { Expect } from '../driver/checks/expect.ts';
 import type { DecisionName } from '../driver/library/decisions.ts';
 import { specJson } from '../wire/fixtures.ts';
 

@@ -1,6 +1,6 @@
 /** An example for each operation on a library: a request that a case sends, with the answer that it expects. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Expectation } from '../driver/expect.ts';
+import type { Expectation } from '../driver/checks/expect.ts';
 import type { LibraryOperationName } from '../driver/library/operations.ts';
 import type { LibraryCase, LibraryContext } from './library-case.ts';
 

@@ -5,7 +5,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { CaseContext, CaseFacts } from '../case.ts';
-import type { Expect } from '../driver/expect.ts';
+import type { Expect } from '../driver/checks/expect.ts';
 import type { LibraryArgs, LibraryOk, LibraryOperationName } from '../driver/library/operations.ts';
 
 export interface LibraryCase extends CaseFacts {

@@ -4,7 +4,7 @@
  * Shape   only requests that stand alone, with one correct answer. Cases that keep a log, and messages, which have fixtures, are left out.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Expectation } from '../driver/expect.ts';
+import type { Expectation } from '../driver/checks/expect.ts';
 import type { LibraryCase, LibraryContext } from './library-case.ts';
 
 /** One request. `error: true` stands for an answer with any error. */

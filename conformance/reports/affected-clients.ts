@@ -2,17 +2,17 @@
  * Which clients a failure affects: those that would send its request to this broker, in a version that fails.
  *
  * Shape   pure functions. A crash affects every client.
- * Source  spec/protocol/client-usage.json, and played-clients/clients.ts for the lowest versions of the clients that it has.
+ * Source  spec/protocol/client-usage.json, and emulated-clients/clients.ts for the lowest versions of the clients that it has.
  */
 
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isCutShort, triggerOfCheck } from '../checks/checks.ts';
 import { wrongResponse } from '../checks/first-cause.ts';
-import { type VersionRange, withoutTopicIds } from '../driver/ranges.ts';
 import { noTopicId } from '../driver/responses/cluster-view.ts';
-import { isPlayed, negotiated, playedClients } from '../played-clients/clients.ts';
-import { features } from '../played-clients/features.ts';
+import { type VersionRange, withoutTopicIds } from '../driver/subject/ranges.ts';
+import { isPlayed, negotiated, playedClients } from '../emulated-clients/clients.ts';
+import { features } from '../emulated-clients/features.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../result.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 
@@ -98,7 +98,7 @@ function versionsSent(name: string, api: string, offered: VersionRange | undefin
     .filter((each) => each >= offered.min);
 }
 
-/** The played clients that have sent this API in a feature that works, by the names that `Senders` returns. */
+/** The emulated clients that have sent this API in a feature that works, by the names that `Senders` returns. */
 export const servedClients = (cells: readonly ClientCell[], api: string): string[] =>
   playedClients
     .filter((played) =>

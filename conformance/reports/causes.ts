@@ -94,7 +94,7 @@ function ruleOf(requirement: Requirement, clause = 0): string {
   return (clauses[clause - 1] ?? (clauses.join(' ') || requirement.text)).replace(/\.$/, '');
 }
 
-/** What to change about the cause that breaks a played client. */
+/** What to change about the cause that breaks an emulated client. */
 export function remedyOfCell({ diagnosis = 'refused', requirement, clause, exchange }: ClientCell): string {
   const violated = requirements[requirement as RequirementId];
   if (violated) return ruleOf(violated, clause);

@@ -3,15 +3,15 @@
  *
  * Shape   pure functions. Only clients and columns with a result are in the table.
  */
-import { playedClients } from '../played-clients/clients.ts';
+import { playedClients } from '../emulated-clients/clients.ts';
 import {
   type ClientFeature,
   clientFeatures,
   columnOf,
   columns,
   realLibrary,
-} from '../played-clients/columns.ts';
-import { features } from '../played-clients/features.ts';
+} from '../emulated-clients/columns.ts';
+import { features } from '../emulated-clients/features.ts';
 import { type CaseResult, type ClientCell, hasFailed } from '../result.ts';
 
 /** The pattern that selects the case of a cell. */

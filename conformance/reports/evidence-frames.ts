@@ -1,5 +1,5 @@
 /** Reads a frame back from the evidence of a report. */
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Evidence } from '../result.ts';
 
 /** The frame of a piece of evidence, ready to be traced. */

@@ -1,5 +1,5 @@
 /**
- * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the played clients.
+ * The failures of a run, each with its trigger and its consequence: those of the cases, and those of the emulated clients.
  *
  * Shape   one for each requirement that a result violates, with the worst of its checks. Failures with the
  *         same `key` have one cause. Labels and reasons are only shown: nothing here reads them.
@@ -10,10 +10,10 @@ import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../checks/checks.ts';
 import { wrongResponse } from '../checks/first-cause.ts';
-import { isAboutData, isHarmless } from '../driver/consequences.ts';
+import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
+import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import { grouped } from '../driver/grouped.ts';
-import { type Consequence, consequences } from '../driver/meaning.ts';
-import { playedClients } from '../played-clients/clients.ts';
+import { playedClients } from '../emulated-clients/clients.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../result.ts';
 import { isGone } from '../result.ts';
 import { printedCause } from '../timeline/node-output.ts';
@@ -34,7 +34,7 @@ export interface Failure {
   readonly title?: string;
   /** What was seen, where the title of the requirement speaks of something else. */
   readonly heading?: string | undefined;
-  /** `breaks`: a played client fails. */
+  /** `breaks`: an emulated client fails. */
   readonly verdict: Verdict | 'breaks';
   readonly requirement?: string | undefined;
   /** Requirements whose violation would explain it. */

@@ -3,7 +3,7 @@
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { topicPrefix } from '../checks/check-names.ts';
-import type { Consequence } from '../driver/meaning.ts';
+import type { Consequence } from '../driver/checks/meaning.ts';
 import type { ClientCell } from '../result.ts';
 import { asTyped } from '../runner/command-line.ts';
 import type { Finding } from './findings.ts';
@@ -109,7 +109,7 @@ function worstText({ worst }: Finding): string | undefined {
   return `${harmText(worst.trigger, worst.consequence, worst.isAfterFault)}: see ${worst.caseId}.`;
 }
 
-/** For example `3 failures in 2 cases`; empty where only played clients have failed. */
+/** For example `3 failures in 2 cases`; empty where only emulated clients have failed. */
 export function timesText({ failures, cases }: Finding): string {
   if (failures === 0) return '';
   return `${failures} ${failures === 1 ? 'failure' : 'failures'}${cases.length > 1 ? ` in ${cases.length} cases` : ''}`;

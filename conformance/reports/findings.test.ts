@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { playedClients } from '../played-clients/clients.ts';
+import { playedClients } from '../emulated-clients/clients.ts';
+import { checked, ended } from '../faulty-brokers/made-results.ts';
 import type { Header, Summary } from '../result.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
-import { checked, ended } from '../self/made-results.ts';
 import { afterSharedEnd } from '../verdict/crashes.ts';
 import { effectText, linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
@@ -246,7 +246,7 @@ test('crashes with the same exit are one cause', () => {
   ]);
 });
 
-test('what breaks a played client comes first', () => {
+test('what breaks an emulated client comes first', () => {
   const cell = (client, feature, state, ...lacks) => ({
     client,
     feature,

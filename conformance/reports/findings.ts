@@ -1,14 +1,14 @@
 /**
  * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
  *
- * Shape   first lost records, then features whose first test fails, other wrong data and crashes, then what breaks the played clients, then a cause that blocks many cases, then
+ * Shape   first lost records, then features whose first test fails, other wrong data and crashes, then what breaks the emulated clients, then a cause that blocks many cases, then
  *         the rest by trigger and consequence (failures.ts).
  *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients. What the baseline lists comes last.
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { isHarmless } from '../driver/consequences.ts';
+import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { CaseResult, ClientCell, Header, Summary } from '../result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
@@ -66,7 +66,7 @@ export interface Finding
   readonly worst: Failure | undefined;
   /** Its requirement, or else its number in the list. */
   readonly name: string;
-  /** The failure that is best to repeat; absent if only played clients fail. */
+  /** The failure that is best to repeat; absent if only emulated clients fail. */
   readonly sample: (Failure & { readonly result: CaseResult }) | undefined;
   /** Says whether it is fixed. Reports of earlier releases lack it. */
   readonly command: string | undefined;
@@ -151,7 +151,7 @@ function causesFirst(ranked: readonly Unranked[]): Unranked[] {
   return [...new Set(withCauses)];
 }
 
-/** If the played clients get their responses, a request without one is not ordinary. They all play ApiVersions in full. */
+/** If the emulated clients get their responses, a request without one is not ordinary. They all play ApiVersions in full. */
 function agreeingWith(cells: readonly ClientCell[], failure: Failure): Failure {
   const { trigger, consequence, requirement, exchange, endedBy, clients } = failure;
   const api = requirement === 'META-001' ? 'ApiVersions' : exchange?.api;
@@ -293,7 +293,7 @@ const needsFault = ({ trigger }: Failure): number => Number(trigger !== 'ordinar
 /** The first requirement of a case is the one that it is about. */
 const isIncidental = ({ result, requirement }: Failure): number => Number(result?.reqs[0] !== requirement);
 
-/** A played client is simpler than a case, and a case with few requirements simpler than a drawn one. */
+/** An emulated client is simpler than a case, and a case with few requirements simpler than a drawn one. */
 const simplerFirst = (a: Failure, b: Failure): number =>
   needsFault(a) - needsFault(b) ||
   Number(!a.cell) - Number(!b.cell) ||

@@ -8,7 +8,7 @@
 
 import { type Feature, type FeatureId, featureOf, withPrerequisites } from '../../spec/features/index.ts';
 import { changesNothing } from '../checks/dependence.ts';
-import { isAboutData, isHarmless } from '../driver/consequences.ts';
+import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
 import { featureOfResult } from '../runner/first-tests.ts';
 import { type Failure, isLoss, isWrongData, severityOf } from './failures.ts';

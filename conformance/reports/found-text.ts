@@ -2,8 +2,8 @@
 
 import { statementOfQuestion } from '../checks/check-names.ts';
 import { faultOfTheClient } from '../client/expect-none.ts';
-import type { Difference, RecordCounts } from '../driver/difference.ts';
-import { theApplication } from '../played-clients/columns.ts';
+import type { Difference, RecordCounts } from '../driver/checks/difference.ts';
+import { theApplication } from '../emulated-clients/columns.ts';
 import type { CheckResult } from '../result.ts';
 import { isOfChecker } from '../verdict/data.ts';
 

@@ -6,7 +6,7 @@
  */
 
 import type { BackgroundWork, CaseDefinition } from '../case.ts';
-import { remoteTierSetting, type Subject, type Waits } from '../driver/operations.ts';
+import { remoteTierSetting, type Subject, type Waits } from '../driver/subject/operations.ts';
 import { thresholds } from '../driver/thresholds.ts';
 
 type Config = Readonly<Record<string, string>>;

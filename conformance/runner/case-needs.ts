@@ -6,8 +6,8 @@
  */
 
 import type { CaseDefinition, CaseFacts } from '../case.ts';
-import { nameOfCapability } from '../driver/capability-names.ts';
-import type { Capability, Subject } from '../driver/operations.ts';
+import { nameOfCapability } from '../driver/subject/capability-names.ts';
+import type { Capability, Subject } from '../driver/subject/operations.ts';
 import { missingWaits, workOf } from './background-work.ts';
 
 type Lack = (definition: CaseDefinition, subject: Subject) => string | undefined;

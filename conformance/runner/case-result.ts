@@ -4,7 +4,7 @@ import type { CaseFacts } from '../case.ts';
 import { isOwnCase } from '../case.ts';
 import type { Claims } from '../claims.ts';
 import { digest } from '../driver/chance.ts';
-import { withoutSecrets } from '../driver/secrets.ts';
+import { withoutSecrets } from '../driver/security/secrets.ts';
 import { type CaseResult, type CheckResult, caseName, type Evidence } from '../result.ts';
 import type { Judgement } from '../verdict/attempt.ts';
 import { knownFaultOf } from '../verdict/known-faults.ts';

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
-import type { Subject } from '../driver/operations.ts';
+import type { Subject } from '../driver/subject/operations.ts';
 import { recordedDurations } from './durations.ts';
 import {
   BadSelection,

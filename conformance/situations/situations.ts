@@ -4,7 +4,7 @@
  * Shape   a row runs in the case `situations/*` that has its needs, and can be either half of a pair.
  */
 
-import type { Client } from '../driver/client.ts';
+import type { Client } from '../driver/client/client.ts';
 import type { Situation } from './scene.ts';
 import * as fault from './steps/faults.ts';
 import { holdDuring, moveBetweenDirectories, restartVictim } from './steps/late-messages.ts';

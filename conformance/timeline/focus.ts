@@ -8,11 +8,11 @@ import type { Contradiction, TimelineEvent } from '../acknowledged/state/events.
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { outcomeOf, type Reading, type Scope } from '../acknowledged/state/scope.ts';
 import { firstError } from '../acknowledged/state/scopes.ts';
-import { isAboutData } from '../driver/consequences.ts';
-import { rowsOf } from '../driver/destinations.ts';
-import type { Difference } from '../driver/difference.ts';
-import type { Consequence } from '../driver/meaning.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import { isAboutData } from '../driver/checks/consequences.ts';
+import type { Difference } from '../driver/checks/difference.ts';
+import type { Consequence } from '../driver/checks/meaning.ts';
+import { rowsOf } from '../driver/client/destinations.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
 import type { Tree } from '../wire/tree.ts';
 
 /** What is known of a failure. A case that has passed has none of it. */

@@ -9,8 +9,13 @@ import type { TimelineEvent } from '../acknowledged/state/events.ts';
 import type { FaultEvent } from '../acknowledged/state/faults.ts';
 import type { Journal } from '../acknowledged/state/journal.ts';
 import { causeOfExit } from '../driver/endings.ts';
-import { type NodeOutput, type OutputLine, type Subject, wholeSubject } from '../driver/operations.ts';
-import { withoutSecrets } from '../driver/secrets.ts';
+import { withoutSecrets } from '../driver/security/secrets.ts';
+import {
+  type NodeOutput,
+  type OutputLine,
+  type Subject,
+  wholeSubject,
+} from '../driver/subject/operations.ts';
 import { asText } from '../wire/harmless.ts';
 import { secondsText } from './account.ts';
 

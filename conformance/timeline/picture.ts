@@ -6,9 +6,9 @@
 
 import type { EventKind, TimelineEvent } from '../acknowledged/state/events.ts';
 import type { Sighting } from '../acknowledged/state/scope.ts';
-import { withoutCredentials } from '../driver/credentials.ts';
-import { toBase64 } from '../driver/perform.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
+import { withoutCredentials } from '../driver/security/credentials.ts';
+import { toBase64 } from '../driver/subject/perform.ts';
 import { eventText, type Mark, type MarkedEvent } from './account.ts';
 import type { Focus } from './focus.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { ClusterWatch } from '../acknowledged/state/cluster-watch.ts';
 import { Journal } from '../acknowledged/state/journal.ts';
-import type { Subject } from '../driver/operations.ts';
-import { keepSecret } from '../driver/secrets.ts';
-import type { TranscriptFrame } from '../driver/transcript.ts';
+import type { TranscriptFrame } from '../driver/client/transcript.ts';
+import { keepSecret } from '../driver/security/secrets.ts';
+import type { Subject } from '../driver/subject/operations.ts';
 import { buildBatch } from '../wire/batch.ts';
 import { encodeRequest, encodeResponse } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';

@@ -13,10 +13,10 @@ import type { CaseFacts } from '../case.ts';
 import { checksOf, heldNames, showsWrongData, triggerIn } from '../checks/checks.ts';
 import { exchangeOfEnding } from '../checks/exchanges.ts';
 import { type Claims, isEnforced } from '../claims.ts';
+import type { Observation } from '../driver/checks/expectations.ts';
+import type { RecentExchanges } from '../driver/client/transcript.ts';
 import type { Ending, Unexpected } from '../driver/endings.ts';
-import type { Observation } from '../driver/expectations.ts';
 import type { Refusal, WrongResponse } from '../driver/responses/wrong-response.ts';
-import type { RecentExchanges } from '../driver/transcript.ts';
 import type { Awaited } from '../driver/waits.ts';
 import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from '../result.ts';
 

@@ -6,7 +6,7 @@
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
 import { isOwnCase } from '../case.ts';
-import { withoutSecrets } from '../driver/secrets.ts';
+import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
 import { hasFailed, isGone } from '../result.ts';
 import { causes } from './known-faults.ts';

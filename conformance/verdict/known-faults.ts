@@ -6,7 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import recorded from '../../spec/known-faults.json' with { type: 'json' };
-import { appliesTo } from '../driver/releases.ts';
+import { appliesTo } from '../driver/subject/releases.ts';
 import type { CaseResult, CheckResult, KnownFault } from '../result.ts';
 
 export const knownFaults: readonly KnownFault[] = recorded;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { makeExpect } from '../driver/expectations.ts';
+import { makeExpect } from '../driver/checks/expectations.ts';
 import { unmetSetting } from '../runner/execution/unmet-preconditions.ts';
 import { judge } from './attempt.ts';
 import { without } from './preconditions.ts';

@@ -4,10 +4,10 @@
  * Shape   pure functions. Such a check stays in the result, and `excusedBy` names the precondition.
  */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { consequenceOfObservation, isAboutData } from '../driver/consequences.ts';
+import { consequenceOfObservation, isAboutData } from '../driver/checks/consequences.ts';
+import type { Observation } from '../driver/checks/expectations.ts';
+import type { Excuse } from '../driver/checks/meaning.ts';
 import type { Ending, Unexpected } from '../driver/endings.ts';
-import type { Observation } from '../driver/expectations.ts';
-import type { Excuse } from '../driver/meaning.ts';
 import type { Trace } from './attempt.ts';
 import { isCorrupt, isWronglyAccepted } from './rule.ts';
 

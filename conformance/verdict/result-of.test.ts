@@ -3,9 +3,9 @@
  * Method  each kind of answer under each observation, followed by a pass; then sequences of attempts.
  */
 import { describe, expect, test } from 'vitest';
+import { checked, ended } from '../faulty-brokers/made-results.ts';
 import { attemptsOf } from '../result.ts';
 import { RunRecord } from '../runner/scheduling/run-record.ts';
-import { checked, ended } from '../self/made-results.ts';
 import { needsRetry, resultAcrossRuns, resultOf } from './result-of.ts';
 
 const pass = checked((check) => check('LOG-012', 1).equals(1));

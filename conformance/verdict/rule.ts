@@ -3,9 +3,9 @@
  *
  * Shape   pure functions of the response that was checked and of the field that was wrong. The lists below are closed.
  */
-import { isAboutData } from '../driver/consequences.ts';
+import { isAboutData } from '../driver/checks/consequences.ts';
+import { isRetriableName } from '../driver/client/retriable-errors.ts';
 import type { Cause } from '../driver/endings.ts';
-import { isRetriableName } from '../driver/retriable-errors.ts';
 import type { CheckResult } from '../result.ts';
 
 /** The rows of the table. */

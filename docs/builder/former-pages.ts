@@ -58,14 +58,14 @@ const movedModules: Readonly<Record<string, string>> = {
 
 /** Declarations that were renamed, moved or removed, by module. Each redirects to the page of that module. */
 const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
-  'conformance/driver/case-topics': ['leaderTimeoutMs'],
-  'conformance/driver/client': ['Answered', 'Reply', 'RequestOptions'],
-  'conformance/driver/expectations': ['show'],
-  'conformance/driver/operations': ['Hurry', 'tooManyTopics'],
+  'conformance/driver/topics/case-topics': ['leaderTimeoutMs'],
+  'conformance/driver/client/client': ['Answered', 'Reply', 'RequestOptions'],
+  'conformance/driver/checks/expectations': ['show'],
+  'conformance/driver/subject/operations': ['Hurry', 'tooManyTopics'],
   'conformance/driver/pauses': ['Pauses', 'WaitClock', 'clockOf'],
-  'conformance/driver/refusals': ['policyForbids'],
-  'conformance/driver/restrictions': ['throttled'],
-  'conformance/driver/session': ['stoppedServing'],
+  'conformance/driver/security/refusals': ['policyForbids'],
+  'conformance/driver/security/restrictions': ['throttled'],
+  'conformance/driver/subject/session': ['stoppedServing'],
   'conformance/driver/waits': ['hurriedText'],
   'conformance/ledger/collect': ['marksOf', 'readMarks'],
   'conformance/runner/acknowledged/data-checks': ['withUnreadData'],
@@ -109,9 +109,11 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
 
 export type Redirect = readonly [slug: string, target: string];
 
-/** The runner once had no folders for its layers. */
+/** The runner and the driver once had no subfolders. */
 const flat = (path: string): string =>
-  path.replace(/(?<=conformance\/runner\/)(judging|execution|scheduling)\//, '');
+  path
+    .replace(/(?<=conformance\/runner\/)(judging|execution|scheduling)\//, '')
+    .replace(/(?<=conformance\/driver\/)(checks|client|security|subject|topics)\//, '');
 
 const moves: readonly Redirect[] = Object.entries(movedModules).flatMap(([from, to]) =>
   [...new Set([from, flat(from)])].filter((former) => former !== to).map((former): Redirect => [former, to]),
@@ -124,7 +126,7 @@ const codeRedirects: readonly Redirect[] = [
   ]),
   ...Object.entries(formerDeclarations).flatMap(([module, names]) => {
     const to = moves.find(([from]) => from === module)?.[1] ?? module;
-    return names.map((name): Redirect => [`code/${module}/${name}`, `code/${to}.html`]);
+    return names.map((name): Redirect => [`code/${flat(module)}/${name}`, `code/${to}.html`]);
   }),
 ];
 

@@ -1,7 +1,7 @@
 /** The settings of a simulated broker with a SASL listener and an authorizer, and requests and logins on one connection to it. */
 import { authorizerSettings, saslSettings } from '../../adapters/common/secured-cluster.ts';
 import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
-import { framed } from '../../conformance/driver/session.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
 import { codec, type Draft, type Messages } from '../../reference/core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
 import type { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';

@@ -9,9 +9,9 @@
  */
 import { parseArgs } from 'node:util';
 import { claimsOf } from '../../cli/run/run-subject.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
-import { playedClients } from '../../conformance/played-clients/clients.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { playedClients } from '../../conformance/emulated-clients/clients.ts';
 import { type ClientCell, clientFeatures } from '../../conformance/result.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { versionsOf } from '../../conformance/wire/schema.ts';

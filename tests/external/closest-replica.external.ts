@@ -6,7 +6,7 @@
  */
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

@@ -7,7 +7,7 @@
 import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import type { Partner } from '../../cli/exchange/partner.ts';
-import { rowsOf } from '../../conformance/driver/destinations.ts';
+import { rowsOf } from '../../conformance/driver/client/destinations.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';
 import { loggedIn, withSecuredPartner } from '../support/secured-partner.ts';
 

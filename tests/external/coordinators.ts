@@ -8,9 +8,9 @@
  * Source  KIP-98 for the order of a transaction.
  */
 
-import type { Client } from '../../conformance/driver/client.ts';
-import { errorCodeOf } from '../../conformance/driver/response-errors.ts';
-import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
+import { errorCodeOf } from '../../conformance/driver/client/response-errors.ts';
+import { busyCoordinatorErrors } from '../../conformance/driver/client/retriable-errors.ts';
 import { untilDone } from '../../conformance/testkit/cluster/retries.ts';
 import { ClassicRequests, subscription } from '../../conformance/testkit/groups/classic-requests.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';

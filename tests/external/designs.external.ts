@@ -4,11 +4,11 @@
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0, 1, or 69 if a tool is missing.
  */
 import { withLimitedListeners } from '../../adapters/reference/limited-listeners.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/operations.ts';
-import { playedClients } from '../../conformance/played-clients/clients.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import { playedClients } from '../../conformance/emulated-clients/clients.ts';
+import { designs } from '../../conformance/faulty-brokers/limited/designs.ts';
+import { type Limitation, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
-import { designs } from '../../conformance/self/limited/designs.ts';
-import { type Limitation, withRows } from '../../conformance/self/limited/limitation.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { at } from '../real-clients/features/generated-brokers.ts';
 import { tryAt } from '../real-clients/features/real-clients.ts';

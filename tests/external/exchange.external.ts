@@ -8,7 +8,7 @@ import { Exchange, type ExchangeOptions } from '../../cli/exchange/exchange.ts';
 import { findingsOf } from '../../cli/exchange/report.ts';
 import { exchangeWhole } from '../../cli/exchange/whole.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 
 const products = ['reference-process', 'apache-kafka@4.3.1', 'apache-kafka@3.9.2'];
 const options: ExchangeOptions = {

@@ -8,8 +8,8 @@
  */
 
 import type { Partner, Stop } from '../../cli/exchange/partner.ts';
-import { produceBody } from '../../conformance/driver/data-requests.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import { produceBody } from '../../conformance/driver/client/data-requests.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import {
   checkpointRows,

@@ -4,7 +4,7 @@
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1 different, 69 a tool is missing.
  */
 
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { hasKcat } from '../real-clients/kcat.ts';
 import { ages, oldKcatScript } from '../real-clients/old-kcat.ts';
 import type { ClientResult } from '../real-clients/script.ts';

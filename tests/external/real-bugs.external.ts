@@ -11,7 +11,7 @@ import { exitCodes } from '../../cli/exit.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { parsePattern } from '../../conformance/runner/plan.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';

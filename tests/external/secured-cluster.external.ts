@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodes, exitWhenInterrupted } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { flagsOf, refuse } from '../../tools/flags.ts';
 import { withApache } from './secured-cluster/apache.ts';
 import { tryFormats } from './secured-cluster/formats.ts';

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Partner } from '../../cli/exchange/partner.ts';
 import { exitCodes } from '../../cli/exit.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { configDefinitions } from '../../spec/protocol/configs.ts';
 import { boundaryValues, type Setting } from '../bad-input/boundary-values.ts';
 

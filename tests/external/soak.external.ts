@@ -8,7 +8,7 @@
 import { exitCodes } from '../../cli/exit.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
 import { soak } from '../../conformance/campaigns/soak/soak.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 
 const runs = [
   { address: 'reference-process', kills: 20, records: 100_000 },

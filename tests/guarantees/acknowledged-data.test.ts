@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { CaseEnded } from '../../conformance/driver/endings.ts';
+import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { foundIn } from '../../conformance/reports/found-text.ts';
 import { leftOutText } from '../../conformance/reports/not-run.ts';
 import { endedInTime } from '../../conformance/runner/scheduling/left-out.ts';
 import { timeIsUp } from '../../conformance/runner/scheduling/run-record.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
-import { withRows } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { deleteRecords } from '../../conformance/testkit/admin/delete-records.ts';
 import { storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { wallClock } from '../../conformance/testkit/records/appends.ts';

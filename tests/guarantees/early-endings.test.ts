@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { makeExpect } from '../../conformance/driver/expectations.ts';
+import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';

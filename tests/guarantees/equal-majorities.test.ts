@@ -1,8 +1,8 @@
 /** Tests the partitions and the walks through majorities on three equal nodes. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import walks from '../../conformance/properties/majorities.property.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import links from '../../conformance/suites/situations/links.case.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { repeating, seed, simRun } from '../support/sim-run.ts';

@@ -6,11 +6,11 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { isEnforced } from '../../conformance/claims.ts';
+import { drawableLimitations, limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
+import { smallFaults } from '../../conformance/faulty-brokers/limited/faults.ts';
+import { withNumbers } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { drawableLimitations, limitationNamed } from '../../conformance/self/limited/catalogue.ts';
-import { smallFaults } from '../../conformance/self/limited/faults.ts';
-import { withNumbers } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
 import { isrClaims } from '../support/equal-nodes.ts';

@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { attemptsOf } from '../../conformance/result.ts';

@@ -5,11 +5,11 @@
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
+import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
 import { hasFailed } from '../../conformance/result.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
-import { limitationNamed } from '../../conformance/self/limited/catalogue.ts';
-import { withNumbers, withRows } from '../../conformance/self/limited/limitation.ts';
 import { stateOf } from '../../conformance/verdict/requirement-state.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';

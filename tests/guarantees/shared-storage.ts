@@ -3,9 +3,9 @@
  * replica and the leader of every partition, acknowledges alone, and knows no min.insync.replicas.
  */
 import { type Handlers, Refused, subjectOf } from '../../adapters/common/subject.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/operations.ts';
-import { fromBase64, perform, toBase64 } from '../../conformance/driver/perform.ts';
-import { framed } from '../../conformance/driver/session.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import { fromBase64, perform, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
 import {
   decodeRequest,
   decodeResponse,

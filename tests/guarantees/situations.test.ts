@@ -4,11 +4,11 @@ import { expect, test } from 'vitest';
 import { openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
+import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { replicationMutants } from '../../conformance/mutants/replication.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { withRows } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { situationNames, situations } from '../../conformance/situations/situations.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import {

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { soakSummary } from '../../cli/soak-summary.ts';
 import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
+import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
-import { withRows } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';

@@ -4,13 +4,14 @@
  * Shape   it notes the acknowledgements below the runner, and reads them back 20 seconds after all nodes run again.
  *         It knows no permitted loss, and skips transactions.
  */
+
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import type { NodeAddress, Subject } from '../../conformance/driver/operations.ts';
-import { fromBase64 } from '../../conformance/driver/perform.ts';
-import { apiNameOf } from '../../conformance/driver/ranges.ts';
-import { openSession } from '../../conformance/driver/session.ts';
-import { Transcript } from '../../conformance/driver/transcript.ts';
+import type { NodeAddress, Subject } from '../../conformance/driver/subject/operations.ts';
+import { fromBase64 } from '../../conformance/driver/subject/perform.ts';
+import { apiNameOf } from '../../conformance/driver/subject/ranges.ts';
+import { openSession } from '../../conformance/driver/subject/session.ts';
 import { fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { parseBatches } from '../../conformance/wire/batch.ts';
 import type { RequestOf, ResponseOf } from '../../conformance/wire/messages.ts';

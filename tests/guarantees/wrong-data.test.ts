@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { limitationNamed } from '../../conformance/self/limited/catalogue.ts';
-import { withNumbers, withRows } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
+import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { passesNeeded } from '../../conformance/verdict/comparison.ts';
 import { INVALID_REPLICATION_FACTOR } from '../../spec/protocol/generated/error-codes.ts';
 import { asReal } from '../support/disturbed-subject.ts';

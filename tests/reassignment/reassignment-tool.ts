@@ -9,7 +9,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
 import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';

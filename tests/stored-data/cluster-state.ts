@@ -4,8 +4,8 @@
  *
  * Shape   ZooKeeper mode has no consumer protocol.
  */
-import type { Client } from '../../conformance/driver/client.ts';
-import { produceBody } from '../../conformance/driver/data-requests.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
+import { produceBody } from '../../conformance/driver/client/data-requests.ts';
 import { preparation } from '../../conformance/driver/waits.ts';
 import { bytes, ClassicRequests } from '../../conformance/testkit/groups/classic-requests.ts';
 import { TransactionalProducer } from '../../conformance/testkit/producers/transactional-producer.ts';

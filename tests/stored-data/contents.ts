@@ -6,7 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { type PartitionContents, readContents } from '../../cli/exchange/partition-contents.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
 /** Resource types of DescribeConfigs, and the sources of values that were set explicitly. */

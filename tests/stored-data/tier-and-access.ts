@@ -4,7 +4,7 @@
  * Shape   the topic has a log start inside a remote segment, and an aborted transaction whose record is remote and whose marker is local.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
-import type { Client } from '../../conformance/driver/client.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
 import { AUTHORIZER_CLASSES } from '../../reference/core/config/authorizer-settings.ts';
 import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import { nextOffset, storedCrc } from '../../reference/core/records/batch-header.ts';

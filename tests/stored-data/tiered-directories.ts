@@ -4,7 +4,7 @@
  * Shape   the files are those of spec/fixtures/data-dirs/4.3.1-tiered.tar.gz: below `data/` and `remote/`. A view is JSON, with int64 as text.
  */
 import { Partner, type PartnerOptions } from '../../cli/exchange/partner.ts';
-import type { Client } from '../../conformance/driver/client.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
 import { remoteRoot } from '../../conformance/inspect/names.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { endOfEpoch, special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';

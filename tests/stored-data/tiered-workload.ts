@@ -6,7 +6,7 @@
  * Errors  throws if the tiers do not reach their expected boundary.
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
-import type { Client } from '../../conformance/driver/client.ts';
+import type { Client } from '../../conformance/driver/client/client.ts';
 import { deleteAtLeader } from '../../conformance/testkit/cluster/replicas.ts';
 import { openProducer } from '../../conformance/testkit/producers/transactions.ts';
 import { sizedBatch } from '../../conformance/testkit/records/batches.ts';

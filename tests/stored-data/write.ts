@@ -13,7 +13,7 @@ import { gzipSync } from 'node:zlib';
 import { writeAll } from '../../cli/exchange/exchanged-topic.ts';
 import { createPortable } from '../../cli/exchange/load.ts';
 import { Partner, type Stop } from '../../cli/exchange/partner.ts';
-import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import type { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { contentsOf } from './contents.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
-import { apiNameOf } from '../../conformance/driver/ranges.ts';
+import { apiNameOf } from '../../conformance/driver/subject/ranges.ts';
 import acksZero from '../../conformance/suites/produce/acks-zero-error-closes.case.ts';
 import { allProfiles, simRun } from '../support/sim-run.ts';
 

@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { distinctFaults, faultTable, isErrorOrOutage } from '../../conformance/client/fuzz/fault-table.ts';
-import { clientFeatures } from '../../conformance/driver/client-adapter.ts';
+import { clientFeatures } from '../../conformance/driver/subject/client-adapter.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';

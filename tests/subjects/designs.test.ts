@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
+import { designs } from '../../conformance/faulty-brokers/limited/designs.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
-import { designs } from '../../conformance/self/limited/designs.ts';
 import { NOT_COORDINATOR, REQUEST_TIMED_OUT } from '../../spec/protocol/generated/error-codes.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
 import { everyNth, isThorough, limits, lineOf } from '../support/sim-run.ts';

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
+import { ignoredFeatures } from '../../conformance/faulty-brokers/limited/features.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { renderStatement } from '../../conformance/reports/formats/markdown-statement.ts';
@@ -18,7 +19,6 @@ import { featureResults } from '../../conformance/runner/feature-results.ts';
 import { featureOfResult, isFirstTest } from '../../conformance/runner/first-tests.ts';
 import { selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { ignoredFeatures } from '../../conformance/self/limited/features.ts';
 import { featureOf } from '../../spec/features/index.ts';
 import { everyNth, isThorough, lotOf, repeating } from '../support/sim-run.ts';
 

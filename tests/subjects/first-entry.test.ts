@@ -8,8 +8,8 @@
 
 import { expect, test } from 'vitest';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { columnCase } from '../../conformance/played-clients/column-case.ts';
-import { clientFeatures, columnOf } from '../../conformance/played-clients/columns.ts';
+import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
+import { clientFeatures, columnOf } from '../../conformance/emulated-clients/columns.ts';
 import { cellsOf } from '../../conformance/reports/client-cells.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';

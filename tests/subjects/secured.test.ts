@@ -14,7 +14,7 @@ import { subjectOf } from '../../adapters/common/subject.ts';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { readCommandConfig } from '../../cli/login/command-config.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { probe } from '../../conformance/driver/session.ts';
+import { probe } from '../../conformance/driver/subject/session.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { endAll, start } from '../support/children.ts';

@@ -6,10 +6,10 @@
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
-import { fromBase64, toBase64 } from '../../conformance/driver/perform.ts';
-import { noTopic } from '../../conformance/driver/topics.ts';
+import { fromBase64, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { noTopic } from '../../conformance/driver/topics/topics.ts';
+import { WrongAnswers } from '../../conformance/faulty-brokers/wrong-answers.ts';
 import { unusableAnswers } from '../../conformance/runner/execution/unusable-answers.ts';
-import { WrongAnswers } from '../../conformance/self/wrong-answers.ts';
 import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
 import { decodeRequest, decodeResponse, encodeResponse } from '../../conformance/wire/request.ts';
 import {

@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { defineLibrary, LibraryError, type PlugIn } from '../../conformance/driver/plug-in.ts';
+import { defineLibrary, LibraryError, type PlugIn } from '../../conformance/driver/subject/plug-in.ts';
 import { lastOffset, parseBatches } from '../../conformance/wire/batch.ts';
 
 /** How each design stores the new content of its file. No crash leaves a torn write behind the last two. */

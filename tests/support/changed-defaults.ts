@@ -5,7 +5,6 @@
  *         `attachedWith` gives them to one broker that the run then only talks to. `settingsBehind` splits the settings only for cases that fail.
  */
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
-import { settingWithoutUnit } from '../../conformance/driver/defaults.ts';
 import {
   type Adapter,
   type Answer,
@@ -14,7 +13,8 @@ import {
   type Operations,
   type Subject,
   SubjectUnavailable,
-} from '../../conformance/driver/operations.ts';
+} from '../../conformance/driver/subject/operations.ts';
+import { settingWithoutUnit } from '../../conformance/driver/topics/defaults.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 

@@ -7,7 +7,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { NodeDisk } from '../../conformance/driver/cluster.ts';
+import type { NodeDisk } from '../../conformance/driver/subject/cluster.ts';
 import type { Inspection } from '../../conformance/inspect/check-directory.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { start } from './children.ts';

@@ -1,8 +1,8 @@
 /** Simulated subjects on which something happens that the runner has not asked for. */
 
-import type { Subject } from '../../conformance/driver/operations.ts';
-import { withRows } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { apiName } from '../../spec/protocol/api-keys.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';

@@ -4,7 +4,7 @@
  * Shape   the last line on standard error is the verdict. Exit 0 if `session` returns it, 1 if it throws, 69 if a tool is missing.
  */
 import { exitCodes } from '../../cli/exit.ts';
-import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 
 export async function conclude(session: () => Promise<string>): Promise<void> {
   try {

@@ -1,9 +1,9 @@
 /** A subject, by default the simulated reference, behind a proxy that changes requests and responses. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
-import { fromBase64, toBase64 } from '../../conformance/driver/perform.ts';
-import { framed } from '../../conformance/driver/session.ts';
-import type { DecodedRequest } from '../../conformance/played-clients/forms.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { fromBase64, toBase64 } from '../../conformance/driver/subject/perform.ts';
+import { framed } from '../../conformance/driver/subject/session.ts';
+import type { DecodedRequest } from '../../conformance/emulated-clients/forms.ts';
 import {
   decodeRequest,
   decodeResponse,

@@ -1,11 +1,11 @@
 /** The runner's client on brokers that a test or a benchmark has started itself, so that it can use the test kit. */
 import { socketOperations } from '../../adapters/common/sockets.ts';
 import { subjectOf } from '../../adapters/common/subject.ts';
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
-import { openSession, type Session } from '../../conformance/driver/session.ts';
-import { Transcript } from '../../conformance/driver/transcript.ts';
+import type { NodeAddress } from '../../conformance/driver/subject/operations.ts';
+import { openSession, type Session } from '../../conformance/driver/subject/session.ts';
 
 type LocalBroker = Pick<NodeAddress, 'id' | 'port'>;
 

@@ -1,11 +1,11 @@
 /** Runs one case on a simulated subject, which the runner takes for real processes. */
 
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import type { Limitation } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';
-import type { Limitation } from '../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../conformance/self/limited/limited-subject.ts';
 import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
 import { asReal, nameOfCall } from './disturbed-subject.ts';
 import { isrClaims } from './equal-nodes.ts';

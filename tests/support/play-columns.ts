@@ -1,7 +1,7 @@
 /** Runs the cases of some columns of the table of clients. */
-import type { Subject } from '../../conformance/driver/operations.ts';
-import { columnCase } from '../../conformance/played-clients/column-case.ts';
-import type { ClientFeature } from '../../conformance/played-clients/columns.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
+import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
+import type { ClientFeature } from '../../conformance/emulated-clients/columns.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
 import type { ClientCell } from '../../conformance/result.ts';
 import type { RunOptions } from '../../conformance/runner/execution/run-options.ts';

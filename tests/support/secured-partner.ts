@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { authorizerSettings, saslSettings } from '../../adapters/common/secured-cluster.ts';
 import { Partner } from '../../cli/exchange/partner.ts';
-import type { Connection } from '../../conformance/driver/client.ts';
+import type { Connection } from '../../conformance/driver/client/client.ts';
 import { logIn } from '../../conformance/driver/sasl/log-in.ts';
 import { type ScramLogin, scram } from '../../conformance/driver/sasl/scram.ts';
 

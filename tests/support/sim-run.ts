@@ -4,7 +4,7 @@ import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Claims } from '../../conformance/claims.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';

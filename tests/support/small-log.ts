@@ -1,7 +1,7 @@
 /** A log library with segments in `.log` files, correct or with one ordinary bug. */
 import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineLibrary, LibraryError, type PlugIn } from '../../conformance/driver/plug-in.ts';
+import { defineLibrary, LibraryError, type PlugIn } from '../../conformance/driver/subject/plug-in.ts';
 import { lastOffset, type ParsedBatch, parseBatches } from '../../conformance/wire/batch.ts';
 
 export const logBugs = [

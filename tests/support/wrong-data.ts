@@ -1,8 +1,12 @@
 /** Bugs that give wrong data while `isOn` says so, as changes to the messages of a correct broker. */
 
-import { rowsOf } from '../../conformance/driver/destinations.ts';
-import type { Sent } from '../../conformance/driver/refusals.ts';
-import { type Limitation, withNumbers, withRows } from '../../conformance/self/limited/limitation.ts';
+import { rowsOf } from '../../conformance/driver/client/destinations.ts';
+import type { Sent } from '../../conformance/driver/security/refusals.ts';
+import {
+  type Limitation,
+  withNumbers,
+  withRows,
+} from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { crc32c } from '../../conformance/wire/crc32c.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import * as code from '../../spec/protocol/generated/error-codes.ts';

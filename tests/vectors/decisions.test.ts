@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { makeExpect } from '../../conformance/driver/expectations.ts';
+import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
 import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
 import { decisionVectors, expectDecision } from '../../conformance/library/decision-vectors.ts';
 import { violatedBy } from './play-decisions.ts';

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Replacement } from '../../adapters/reference/replace-when-loaded.ts';
-import { makeExpect } from '../../conformance/driver/expectations.ts';
-import type { LibraryFunctions } from '../../conformance/driver/plug-in.ts';
+import { makeExpect } from '../../conformance/driver/checks/expectations.ts';
+import type { LibraryFunctions } from '../../conformance/driver/subject/plug-in.ts';
 import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
 import type { LibraryContext } from '../../conformance/library/library-case.ts';
 

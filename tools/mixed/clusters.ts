@@ -5,7 +5,7 @@
  */
 
 import { withOpened, withSubject } from '../../cli/subjects/own-subject.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
 import { kraftRelease, openMixed } from './kraft-subject.ts';
 
 export type Mode = 'zk' | 'kraft';

@@ -10,7 +10,7 @@ import { openSubject } from '../../adapters/apache-kafka/apache-kafka-adapter.ts
 import { BrokerJvms } from '../../adapters/apache-kafka/broker-jvm.ts';
 import { ApacheCluster, ClusterNode, type Config } from '../../adapters/apache-kafka/cluster.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
-import type { Subject } from '../../conformance/driver/operations.ts';
+import type { Subject } from '../../conformance/driver/subject/operations.ts';
 
 export const kraftRelease = '4.3.1';
 const launcher = join(import.meta.dirname, 'reference-instead-of-kafka.ts');

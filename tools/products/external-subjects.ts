@@ -10,7 +10,7 @@ import type { RunRequest } from '../../cli/run/run-subject.ts';
 import { adapterOfFile, fileScheme } from '../../cli/subjects/file-adapter.ts';
 import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
 import { adapterFor } from '../../cli/subjects/subjects.ts';
-import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Adapter } from '../../conformance/driver/subject/operations.ts';
 
 /** How a run reaches the product. */
 export type Connection = Pick<RunRequest, 'address' | 'name' | 'version' | 'profiles' | 'release'> & {

@@ -5,7 +5,7 @@
  * Source  spec/known-faults.json and the committed verdicts.
  */
 import { newestRelease } from '../../cli/subjects/releases.ts';
-import { appliesTo } from '../../conformance/driver/releases.ts';
+import { appliesTo } from '../../conformance/driver/subject/releases.ts';
 import { isApacheKafka, isReference } from '../../conformance/ledger/matrix.ts';
 import type { Ledger, Product } from '../../conformance/ledger/model.ts';
 import { anchorOf, productName, productPath } from '../../conformance/ledger/product-page.ts';

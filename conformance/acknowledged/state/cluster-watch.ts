@@ -5,8 +5,14 @@
  * Units   milliseconds of the subject's clock; on a real one those of `performance.now()`.
  */
 
-import type { LostRange, OperationName, Operations, PowerLoss, Subject } from '../../driver/operations.ts';
 import { Permits } from '../../driver/permits.ts';
+import type {
+  LostRange,
+  OperationName,
+  Operations,
+  PowerLoss,
+  Subject,
+} from '../../driver/subject/operations.ts';
 
 export interface ControlCall {
   readonly operation: OperationName;

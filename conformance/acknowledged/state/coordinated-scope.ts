@@ -1,5 +1,5 @@
 /** One group or transactional id: its coordinators, generations, committed offsets, epochs and outcomes. */
-import type { KeyType } from '../../driver/destinations.ts';
+import type { KeyType } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { CommittedOffset } from './committed-offset.ts';
 import { entryOf } from './entries.ts';

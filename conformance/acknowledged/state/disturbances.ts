@@ -3,7 +3,7 @@
  *
  * Shape   a move is another answer of the same node, or a higher leader epoch. Nodes that always disagree show none.
  */
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';

@@ -3,7 +3,7 @@
  *
  * Units   times are milliseconds since the case began. No two exchanges or faults have the same time.
  */
-import type { TranscriptFrame } from '../../driver/transcript.ts';
+import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 
 export type EventKind =
   // The runner disturbs a node, or undoes that.

@@ -4,8 +4,9 @@
  * Shape   exchanges are decoded when something asks for them, or when they exceed 4 MiB. The events of older ones
  *         keep their frames only if they show a contradiction.
  */
-import type { Session } from '../../driver/session.ts';
-import type { ExchangeObserver, TranscriptFrame } from '../../driver/transcript.ts';
+
+import type { ExchangeObserver, TranscriptFrame } from '../../driver/client/transcript.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { isZkWrite } from '../../wire/zookeeper.ts';
 import type { ClusterWatch, ControlCall } from './cluster-watch.ts';
 import type { Reading } from './scope.ts';

@@ -1,6 +1,6 @@
 /** The records of a Produce request or a Fetch response, each reduced to a short text that tells it from others. */
-import { rowsOf } from '../../driver/destinations.ts';
-import { bytesWithoutSecrets } from '../../driver/secrets.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
+import { bytesWithoutSecrets } from '../../driver/security/secrets.ts';
 import { type ParsedBatch, type ParsedRecord, readBatches } from '../../wire/batch.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

@@ -4,7 +4,7 @@
  * Shape   bounded: old events are condensed, then dropped. The first contradictions and their events stay.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
-import type { TranscriptFrame } from '../../driver/transcript.ts';
+import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { byTime, type Contradiction, condensed, type TimelineEvent } from './events.ts';
 

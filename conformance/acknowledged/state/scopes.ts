@@ -4,11 +4,11 @@
  * Errors  a request that cannot be decoded causes no event.
  */
 
-import { writtenVersion } from '../../driver/connection.ts';
-import { apisWithCredentials } from '../../driver/credentials.ts';
-import { rowsOf } from '../../driver/destinations.ts';
-import { noNode } from '../../driver/foreign-changes.ts';
-import type { TranscriptFrame } from '../../driver/transcript.ts';
+import { writtenVersion } from '../../driver/client/connection.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
+import type { TranscriptFrame } from '../../driver/client/transcript.ts';
+import { apisWithCredentials } from '../../driver/security/credentials.ts';
+import { noNode } from '../../driver/security/foreign-changes.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import type { ControlCall } from './cluster-watch.ts';

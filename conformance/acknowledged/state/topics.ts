@@ -5,7 +5,7 @@ import {
   UNKNOWN_TOPIC_ID,
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { entryOf } from './entries.ts';
 import { PartitionScope } from './partition-scope.ts';

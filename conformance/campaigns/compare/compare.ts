@@ -4,8 +4,8 @@
  * Shape   a difference counts once it has been repeated. No verdict is given: either subject may be right, or both.
  */
 import { chanceOf } from '../../driver/chance.ts';
-import { commonRange } from '../../driver/ranges.ts';
-import type { Session } from '../../driver/session.ts';
+import { commonRange } from '../../driver/subject/ranges.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { drawSequence, requests } from '../../properties/models/requests.ts';
 import type { Lane } from '../../properties/requests/lanes.ts';
 import {

@@ -4,7 +4,7 @@
  * Shape   the first epoch of a group or a producer id stays a number. So do the negative ones, which are no epochs.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Recorded } from '../../properties/requests/sequence.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 

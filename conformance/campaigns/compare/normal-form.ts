@@ -6,8 +6,8 @@
 import { whyFree } from '../../../spec/free-fields.ts';
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { digest } from '../../driver/chance.ts';
-import type { Sent } from '../../driver/refusals.ts';
-import { zeroTopicId } from '../../driver/topics.ts';
+import type { Sent } from '../../driver/security/refusals.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { recordAgeMs } from '../../properties/requests/sender.ts';
 import { controlTypeOf, type ParsedBatch, type ParsedRecord, parseBatches } from '../../wire/batch.ts';
 import { defaultOf, type Field, messageOf } from '../../wire/schema.ts';

@@ -5,15 +5,13 @@
  */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-
-import { deleteTopics } from '../../driver/delete-topics.ts';
-
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import type { Subject } from '../../driver/operations.ts';
-import { removeSecurityChanges } from '../../driver/remove-security-changes.ts';
-import { probeAll, type Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
+import { removeSecurityChanges } from '../../driver/security/remove-security-changes.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
+import { probeAll, type Session } from '../../driver/subject/session.ts';
+import { deleteTopics } from '../../driver/topics/delete-topics.ts';
 import { step } from '../../properties/requests/fixtures.ts';
 import { MetadataBarrier } from '../../properties/requests/metadata-barrier.ts';
 import { removeAll } from '../../properties/requests/removal.ts';

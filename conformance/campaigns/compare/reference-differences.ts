@@ -4,7 +4,7 @@
  * Shape   a comparison with the reference accepts these, so that a broker that answers as Apache Kafka shows no difference.
  */
 
-import { appliesTo } from '../../driver/releases.ts';
+import { appliesTo } from '../../driver/subject/releases.ts';
 import { settingsIn } from '../../properties/requests/descriptions.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import type { Difference } from './differences.ts';

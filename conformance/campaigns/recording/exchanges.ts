@@ -6,7 +6,7 @@
  * Units   milliseconds since the start of the recording.
  * Errors  a frame that cannot be read throws `WireError`: nodes send each other only what the specification describes.
  */
-import type { LinkFrame } from '../../driver/operations.ts';
+import type { LinkFrame } from '../../driver/subject/operations.ts';
 import { decodeRequest, decodeResponse } from '../../wire/request.ts';
 import type { Exchange } from './exchange.ts';
 import { ZooKeeperExchanges } from './zookeeper-exchanges.ts';

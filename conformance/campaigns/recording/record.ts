@@ -4,17 +4,17 @@
  * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of cases.
  */
 
-import { nameOfCapability } from '../../driver/capability-names.ts';
-import type { Client } from '../../driver/client.ts';
-import type { Cluster } from '../../driver/cluster.ts';
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import { makeCluster } from '../../driver/node-control.ts';
-import { type Capability, type Subject, SubjectUnavailable } from '../../driver/operations.ts';
-import { perform } from '../../driver/perform.ts';
-import type { Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
+import { nameOfCapability } from '../../driver/subject/capability-names.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
+import { makeCluster } from '../../driver/subject/node-control.ts';
+import { type Capability, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import { perform } from '../../driver/subject/perform.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { preparation } from '../../driver/waits.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { startCluster } from '../../runner/execution/cluster-host.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';

@@ -1,6 +1,6 @@
 /** Tests that recorded frames become one line for each request, with its response, and one for requests that repeat without news. */
 import { expect, test } from 'vitest';
-import type { LinkFrame } from '../../driver/operations.ts';
+import type { LinkFrame } from '../../driver/subject/operations.ts';
 import { encodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { encodeZkRequest, type ZkRequest } from '../../wire/zookeeper.ts';

@@ -4,8 +4,8 @@
  * Shape   `run` happens during the recording. `step` says what the scenario does next, `note` what it sees.
  */
 
-import type { Client } from '../../driver/client.ts';
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Client } from '../../driver/client/client.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { deleteAtLeader, untilInSync, untilListed, untilPartition } from '../../testkit/cluster/replicas.ts';

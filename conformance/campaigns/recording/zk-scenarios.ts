@@ -4,8 +4,9 @@
  * Shape   those that need nothing from the controller are the same as in scenarios.ts. Where a new controller is elected, answers of ZooKeeper
  *         reach broker 2 late, so that broker 1 wins and recordings can be compared.
  */
+
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';

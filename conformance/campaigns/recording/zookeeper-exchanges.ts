@@ -3,7 +3,7 @@
  *
  * Shape   the API is the name of ZooKeeper's operation; data is text. The event of a watch is a request from ZooKeeper to the broker.
  */
-import type { LinkFrame } from '../../driver/operations.ts';
+import type { LinkFrame } from '../../driver/subject/operations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import {
   decodeZkEvent,

@@ -3,7 +3,7 @@
  *
  * Errors  `Stalled` if no controller, or none of the wanted ones, becomes active.
  */
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type EnduringClient, Stalled } from './enduring-client.ts';
 

@@ -1,5 +1,5 @@
 /** Compares the log files of all replicas of a running cluster with each other, and with what was acknowledged. */
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import { storedBatches } from './log-files.ts';
 import { logProblems } from './replica-logs.ts';

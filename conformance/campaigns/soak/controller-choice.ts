@@ -4,11 +4,12 @@
  * Shape   the others are paused while `/controller` is deleted, so that only the wanted ones take part in the election.
  * Errors  `Stalled` if none of them becomes the controller.
  */
-import type { Cluster } from '../../driver/cluster.ts';
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import type { Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
 const path = '/controller';

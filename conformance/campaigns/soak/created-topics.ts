@@ -4,7 +4,7 @@
  * Units   milliseconds before scaling.
  * Errors  `Stalled` if the cluster creates no topic any more.
  */
-import type { Limits } from '../../driver/operations.ts';
+import type { Limits } from '../../driver/subject/operations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 

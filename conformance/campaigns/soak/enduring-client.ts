@@ -6,16 +6,16 @@
  */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { WireConnection } from '../../driver/connection.ts';
-import type { KeyType } from '../../driver/destinations.ts';
+import { WireConnection } from '../../driver/client/connection.ts';
+import type { KeyType } from '../../driver/client/destinations.ts';
+import { FailoverClient } from '../../driver/client/failover-client.ts';
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { type RecentExchanges, Transcript } from '../../driver/client/transcript.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
-import { FailoverClient } from '../../driver/failover-client.ts';
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import { perform } from '../../driver/perform.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { Restrictions } from '../../driver/restrictions.ts';
-import { runningNodes, type Session } from '../../driver/session.ts';
-import { type RecentExchanges, Transcript } from '../../driver/transcript.ts';
+import { Restrictions } from '../../driver/security/restrictions.ts';
+import { perform } from '../../driver/subject/perform.ts';
+import { runningNodes, type Session } from '../../driver/subject/session.ts';
 import { poll } from '../../driver/waits.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions. If there are several controllers, every second kill hits the active one.
  */
-import type { Capability } from '../../driver/operations.ts';
+import type { Capability } from '../../driver/subject/operations.ts';
 import type { SituationName } from '../../situations/situations.ts';
 
 /** Besides the situations: a kill that loses unflushed bytes, a move of a leader of the load, and only load. */

@@ -5,7 +5,7 @@
  */
 
 import type { ClusterWatch } from '../../acknowledged/state/cluster-watch.ts';
-import type { OperationName } from '../../driver/operations.ts';
+import type { OperationName } from '../../driver/subject/operations.ts';
 import type { Situation } from '../../situations/scene.ts';
 import { situations } from '../../situations/situations.ts';
 import type { EnduringClient } from './enduring-client.ts';

@@ -7,8 +7,8 @@
  */
 
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';

@@ -1,5 +1,5 @@
 /** The log files of a partition on one node: read them, and take away what a power failure would take. */
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 
 const checkpointFile = 'recovery-point-offset-checkpoint';

@@ -4,7 +4,7 @@
  * Shape   logs may begin and end at different offsets. `ktck check` compares each snapshot with the log before it, so that with equal logs
  *         an equal metadata offset means equal metadata.
  */
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import { metadataTopic } from '../../inspect/names.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { storedBatches } from './log-files.ts';

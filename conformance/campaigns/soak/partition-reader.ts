@@ -1,6 +1,6 @@
 /** Reads one partition from its start as a consumer does, and records each poll in the history. */
 import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import type { Poll } from '../../history/operations.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -5,8 +5,8 @@
  *         first round with a problem is the last one.
  */
 import { CaseEnded } from '../../driver/endings.ts';
-import { makeCluster } from '../../driver/node-control.ts';
-import type { Subject } from '../../driver/operations.ts';
+import { makeCluster } from '../../driver/subject/node-control.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
 import { soakCluster } from './soak.ts';
 import type { SoakResult } from './soak-types.ts';
 import { type StartOptions, startForSoak } from './start-cluster.ts';

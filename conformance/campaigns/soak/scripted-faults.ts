@@ -6,7 +6,7 @@
  * Shape   one step after the other: a node that starts slowly delays what follows. A node has one fault at a time; another one is left out.
  * Units   real milliseconds since the call.
  */
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 
 interface Span {
   readonly fromMs: number;

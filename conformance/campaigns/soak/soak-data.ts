@@ -2,7 +2,7 @@
 import { CaseData } from '../../acknowledged/case-data.ts';
 import type { Journal } from '../../acknowledged/state/journal.ts';
 import { dataVerdict } from '../../acknowledged/verdict.ts';
-import type { Session } from '../../driver/session.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { finalReadMs } from './enduring-client.ts';
 import type { FinalRead, Finding } from './history.ts';
 

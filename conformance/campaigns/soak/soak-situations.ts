@@ -7,11 +7,11 @@
 
 import { requirements } from '../../../spec/requirements/index.ts';
 import { type Claims, isEnforced } from '../../claims.ts';
-import type { Connection } from '../../driver/client.ts';
+import { show } from '../../driver/checks/values.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import type { CaseEnded } from '../../driver/endings.ts';
-import { makeCluster } from '../../driver/node-control.ts';
-import type { Session } from '../../driver/session.ts';
-import { show } from '../../driver/values.ts';
+import { makeCluster } from '../../driver/subject/node-control.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { comparing } from '../../properties/scenarios/play-steps.ts';
 import { isHealthy, play, type Questions } from '../../situations/play.ts';
 import { readBack } from '../../situations/questions/audit.ts';

@@ -6,8 +6,8 @@
  * Errors  `SubjectUnavailable` if the cluster refuses every form of the topic.
  */
 import { errorCodes, errorName, errorRow } from '../../../spec/protocol/errors.ts';
-import { SubjectUnavailable } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
+import { SubjectUnavailable } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 

@@ -1,7 +1,7 @@
 /** The options and the result of a soak. */
 
 import type { Profile } from '../../../spec/requirements/define.ts';
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { FaultCounts } from './fault-plan.ts';

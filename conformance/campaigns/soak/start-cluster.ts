@@ -4,8 +4,8 @@
  * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start.
  */
 
-import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { startCluster } from '../../runner/execution/cluster-host.ts';
 import { unservedLines, VersionProbe } from '../../runner/execution/version-probe.ts';
 

@@ -1,6 +1,6 @@
 /** Tests that the examination of a stopped cluster finds a lost record and a damaged file, each on one of two brokers. */
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../driver/cluster.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import { imageFiles } from '../../inspect/archive.ts';
 import { memoryTree } from '../../inspect/source.ts';
 import { buildBatch } from '../../wire/batch.ts';

@@ -6,7 +6,7 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { readProduce } from '../../driver/data-requests.ts';
+import { readProduce } from '../../driver/client/data-requests.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import type { Api, Request } from '../../wire/messages.ts';

@@ -1,8 +1,8 @@
 /** Cases on the parts of a record, from the log to the application and from the application to the log. */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { ClientArgs, ClientFeature } from '../../driver/client-adapter.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import type { ClientArgs, ClientFeature } from '../../driver/subject/client-adapter.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';
 import { expectNone, violation } from '../expect-none.ts';

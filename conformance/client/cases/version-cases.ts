@@ -1,6 +1,6 @@
 /** Cases on the versions that brokers advertise. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { apiNameOf, specifiedRange } from '../../driver/ranges.ts';
+import { apiNameOf, specifiedRange } from '../../driver/subject/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type ClientCase, type ClientContext, consumerCase, producerCase } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';

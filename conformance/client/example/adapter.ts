@@ -3,7 +3,7 @@
  * requirement of the chapter on clients, so that each mutant of it breaks one.
  */
 import { createInterface } from 'node:readline';
-import { type ClientEvent, clientFeatures } from '../../driver/client-adapter.ts';
+import { type ClientEvent, clientFeatures } from '../../driver/subject/client-adapter.ts';
 import { ExampleConsumer } from './consumer.ts';
 import { ExampleProducer } from './producer.ts';
 

@@ -1,7 +1,7 @@
 /** A connection of the example client to one broker, with the versions of this broker. One request at a time. */
 
-import { writtenVersion } from '../../driver/connection.ts';
-import { apiNameOf } from '../../driver/ranges.ts';
+import { writtenVersion } from '../../driver/client/connection.ts';
+import { apiNameOf } from '../../driver/subject/ranges.ts';
 import { RawClient } from '../../wire/raw-client.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,6 +1,6 @@
 /** The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClientArgs, ClientEvent } from '../../driver/client-adapter.ts';
+import type { ClientArgs, ClientEvent } from '../../driver/subject/client-adapter.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../proxy/answers.ts';
 import { Cluster } from './cluster.ts';

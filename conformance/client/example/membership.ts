@@ -1,5 +1,5 @@
 /** The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads and commits offsets. */
-import type { ClientArgs } from '../../driver/client-adapter.ts';
+import type { ClientArgs } from '../../driver/subject/client-adapter.ts';
 import { subscription } from '../../testkit/groups/classic-member.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../wire/codec.ts';

@@ -1,5 +1,5 @@
 /** The producer id, the epoch, the sequences and the open transaction of the example client. */
-import type { ClientArgs } from '../../driver/client-adapter.ts';
+import type { ClientArgs } from '../../driver/subject/client-adapter.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../proxy/answers.ts';

@@ -1,5 +1,5 @@
 /** The producer of the example client: one request at a time, in the order of the calls. */
-import type { ClientArgs, ClientEvent, NewRecord } from '../../driver/client-adapter.ts';
+import type { ClientArgs, ClientEvent, NewRecord } from '../../driver/subject/client-adapter.ts';
 import { buildBatch, type RecordSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../proxy/answers.ts';

@@ -1,6 +1,6 @@
 /** Shrinks a scenario that has failed, and keeps the wrong records, offsets and crashes that any attempt has shown. */
 import { requirements } from '../../../spec/requirements/index.ts';
-import { isAboutData } from '../../driver/consequences.ts';
+import { isAboutData } from '../../driver/checks/consequences.ts';
 import { shrink } from '../../properties/shrink.ts';
 import { worstFirst } from '../expect-none.ts';
 import type { Finding } from '../invariants/invariants.ts';

@@ -1,6 +1,5 @@
 /** The steps of a scenario for a client: how they are drawn, saved and shown. */
 import type { Arbitrary } from 'fast-check';
-import { settingValue } from '../../driver/client-adapter.ts';
 import {
   anyOf,
   flag,
@@ -12,6 +11,7 @@ import {
   type ValueOf,
   whole,
 } from '../../driver/library/shapes.ts';
+import { settingValue } from '../../driver/subject/client-adapter.ts';
 import type { FastCheck } from '../../properties/scenarios/fields.ts';
 import type { ClientContext } from '../client-case.ts';
 import { drawn, librarySettings, metadataAges } from '../variation.ts';

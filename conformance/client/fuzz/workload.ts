@@ -1,6 +1,6 @@
 /** The producers and the group of one scenario, each client in a process of its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CreatedTopic } from '../../driver/client.ts';
+import type { CreatedTopic } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ClientContext, Variation } from '../client-case.ts';
 import { Consumer } from '../consumer.ts';

@@ -4,10 +4,10 @@
  * Shape   clients that share a proxy are checked together. A case that declares one of these requirements also gives it a pass.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseExpect, Expect } from '../../driver/checks/expect.ts';
+import type { Consequence } from '../../driver/checks/meaning.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import type { CaseExpect, Expect } from '../../driver/expect.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { Consequence } from '../../driver/meaning.ts';
 import type { CheckedId, ClientCase, ClientContext } from '../client-case.ts';
 import { expectNone, type Violation } from '../expect-none.ts';
 import { errorsIn } from '../proxy/answers.ts';

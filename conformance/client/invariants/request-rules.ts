@@ -4,7 +4,7 @@
  * Shape   pure. Each rule yields what is wrong with one request. The chapter on clients has the same table.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { ClientArgs, ClientOperation } from '../../driver/client-adapter.ts';
+import type { ClientArgs, ClientOperation } from '../../driver/subject/client-adapter.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { assignedPartitions } from '../other-members.ts';
 import { partitionsIn, rowsOf } from '../proxy/answers.ts';

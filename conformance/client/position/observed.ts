@@ -1,5 +1,5 @@
 /** Gives the model of the position what the adapter and the proxy have seen of a consumer. */
-import type { ClientArgs } from '../../driver/client-adapter.ts';
+import type { ClientArgs } from '../../driver/subject/client-adapter.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Violation } from '../expect-none.ts';

@@ -4,9 +4,9 @@
  * Units   times are those of `performance.now()`.
  */
 import type { Socket } from 'node:net';
-import { writtenVersion } from '../../driver/connection.ts';
-import type { NodeAddress } from '../../driver/operations.ts';
-import { framed } from '../../driver/session.ts';
+import { writtenVersion } from '../../driver/client/connection.ts';
+import type { NodeAddress } from '../../driver/subject/operations.ts';
+import { framed } from '../../driver/subject/session.ts';
 import { FrameSplitter } from '../../wire/frames.ts';
 import { RawClient } from '../../wire/raw-client.ts';
 import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../wire/request.ts';

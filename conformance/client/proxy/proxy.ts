@@ -6,7 +6,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { NodeAddress } from '../../driver/operations.ts';
+import type { NodeAddress } from '../../driver/subject/operations.ts';
 import type { RunnerDelay } from '../runner-delay.ts';
 import { Fault, type FaultOptions } from './fault.ts';
 import { Gate } from './gate.ts';

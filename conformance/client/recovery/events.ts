@@ -3,7 +3,7 @@
  *
  * Units   real milliseconds.
  */
-import type { ClientArgs, ClientOperation } from '../../driver/client-adapter.ts';
+import type { ClientArgs, ClientOperation } from '../../driver/subject/client-adapter.ts';
 import { moveCoordinator } from '../coordinator-at.ts';
 import { OtherMembers } from '../other-members.ts';
 import type { Scene } from './application.ts';

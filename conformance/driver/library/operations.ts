@@ -4,7 +4,7 @@
  * Shape   `noun.verb`. docs/generated/adapter-operations.md lists them with their JSON Schemas.
  * Errors  an answer is `ok`, `error {code, message}` or `unsupported {feature, reason}`.
  */
-import type { OperationError } from '../operations.ts';
+import type { OperationError } from '../subject/operations.ts';
 import { decisionOperations } from './decisions.ts';
 import { operation } from './operation.ts';
 import {

@@ -1,7 +1,7 @@
 /** The kinds of requests that the subject has accepted from one case. */
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
+import { rowsOf } from '../client/destinations.ts';
 import { batchHeaders } from './batch-headers.ts';
 import type { Exchange } from './wrong-response.ts';
 

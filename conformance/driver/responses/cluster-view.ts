@@ -1,8 +1,8 @@
 /** Checks Metadata and FindCoordinator: each response in itself, and against what CreateTopics and Metadata have returned. */
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import { zeroTopicId } from '../topics.ts';
-import { show } from '../values.ts';
+import { show } from '../checks/values.ts';
+import { rowsOf } from '../client/destinations.ts';
+import { zeroTopicId } from '../topics/topics.ts';
 import {
   detail,
   type Exchange,

@@ -8,8 +8,8 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import { show } from '../values.ts';
+import { show } from '../checks/values.ts';
+import { rowsOf } from '../client/destinations.ts';
 import { type BatchHeader, batchHeaders } from './batch-headers.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type Exchange, firstErrorOf, type Report, reporterOf, type SentRequest } from './wrong-response.ts';

@@ -1,7 +1,7 @@
 /** Checks that a response has an entry for each topic, partition, group or member of its request, under the same name. */
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import { show } from '../values.ts';
+import { show } from '../checks/values.ts';
+import { rowsOf } from '../client/destinations.ts';
 import { detail, type Exchange, type Report } from './wrong-response.ts';
 
 /** A list of the request, and the list of the response that answers it. */

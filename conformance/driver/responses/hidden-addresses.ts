@@ -1,8 +1,8 @@
 /** Behind a proxy: a response with the address of a broker that the proxy hides ends its case, whatever the case is about. */
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
+import { rowsOf } from '../client/destinations.ts';
 import { CaseEnded } from '../endings.ts';
-import type { NodeAddress } from '../operations.ts';
+import type { NodeAddress } from '../subject/operations.ts';
 
 /** The rows with a port, at any depth, each with its path. */
 const addressesIn = (row: Tree, path: string): (readonly [path: string, row: Tree])[] =>

@@ -2,9 +2,9 @@
 
 import { MEMBER_ID_REQUIRED } from '../../../spec/protocol/generated/error-codes.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import { zeroTopicId } from '../topics.ts';
-import { show } from '../values.ts';
+import { show } from '../checks/values.ts';
+import { rowsOf } from '../client/destinations.ts';
+import { zeroTopicId } from '../topics/topics.ts';
 import { type Exchange, type Report, reporterOf } from './wrong-response.ts';
 
 const stall = { consequence: 'stall', reach: 'state' } as const;

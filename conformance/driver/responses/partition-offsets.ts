@@ -3,8 +3,8 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { controlTypeOf, parseBatches, readBatches } from '../../wire/batch.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import type { TranscriptFrame } from '../transcript.ts';
+import { rowsOf } from '../client/destinations.ts';
+import type { TranscriptFrame } from '../client/transcript.ts';
 import { batchHeaders } from './batch-headers.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { LogEnd } from './log-end.ts';

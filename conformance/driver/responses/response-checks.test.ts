@@ -1,7 +1,7 @@
 /** Tests that the checks below the cases blame only the field that disagrees, and no state of a correct cluster. */
 import { expect, test } from 'vitest';
 import { buildBatch } from '../../wire/batch.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../data-requests.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../client/data-requests.ts';
 import { ResponseChecks } from './response-checks.ts';
 
 const place = { topic: 't', id: '', partition: 0 };

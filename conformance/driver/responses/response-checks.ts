@@ -8,8 +8,8 @@
 
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Transcript, type TranscriptFrame } from '../transcript.ts';
-import { show } from '../values.ts';
+import { show } from '../checks/values.ts';
+import { Transcript, type TranscriptFrame } from '../client/transcript.ts';
 import { type Accepted, noteAccepted } from './accepted-requests.ts';
 import { ClusterView } from './cluster-view.ts';
 import { CoordinatedState } from './coordinated-state.ts';

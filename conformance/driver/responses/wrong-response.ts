@@ -4,9 +4,9 @@ import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { Trigger } from '../../../spec/requirements/define.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { rowsOf } from '../destinations.ts';
-import type { Consequence } from '../meaning.ts';
-import type { TranscriptFrame } from '../transcript.ts';
+import type { Consequence } from '../checks/meaning.ts';
+import { rowsOf } from '../client/destinations.ts';
+import type { TranscriptFrame } from '../client/transcript.ts';
 
 export interface SentRequest {
   readonly api: string;

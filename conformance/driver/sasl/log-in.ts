@@ -5,7 +5,7 @@
  * Errors  every outcome is a value.
  * Source  KIP-43, KIP-152 (SaslAuthenticate), KIP-368 (session lifetime).
  */
-import type { Connection } from '../client.ts';
+import type { Connection } from '../client/client.ts';
 import type { Mechanism } from './mechanism.ts';
 
 export type LoginConnection = Pick<Connection, 'tryRequest' | 'sendFrame' | 'receiveFrame'>;

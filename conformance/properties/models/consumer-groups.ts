@@ -6,7 +6,7 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';

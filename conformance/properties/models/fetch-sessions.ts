@@ -3,7 +3,7 @@
  *
  * Units   a place in a partition is thousandths of its records; each batch has one record.
  */
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';

@@ -1,8 +1,8 @@
 /** Two idempotent producers write to two partitions with several batches in flight, send them again, leave gaps, and change their epochs. */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';

@@ -7,7 +7,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { type Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';

@@ -8,7 +8,7 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { fetchBody, produceBody } from '../../driver/data-requests.ts';
+import { fetchBody, produceBody } from '../../driver/client/data-requests.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,

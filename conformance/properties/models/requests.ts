@@ -4,8 +4,8 @@
  * Shape   the model does not say which requests a broker accepts. `ktck compare` saves its steps as scenarios of this model.
  */
 import { NONE, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
-import { hasError } from '../../driver/destinations.ts';
-import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
+import { hasError } from '../../driver/client/destinations.ts';
+import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { type Change, changesOf } from '../requests/changes.ts';
 import { generatedApis, type Lane } from '../requests/lanes.ts';
 import { MetadataBarrier } from '../requests/metadata-barrier.ts';

@@ -6,8 +6,8 @@
  */
 
 import { CONCURRENT_TRANSACTIONS, NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { isRetriable, transactionErrors } from '../../driver/retriable-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { isRetriable, transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import type { CommittedTopics } from '../../testkit/groups/commits.ts';
 import { classic, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';

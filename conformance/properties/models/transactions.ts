@@ -10,8 +10,8 @@ import {
   PRODUCER_FENCED,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { readProduce } from '../../driver/data-requests.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { readProduce } from '../../driver/client/data-requests.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';

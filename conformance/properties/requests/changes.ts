@@ -1,7 +1,7 @@
 /** The values that an administrative request would set, each with the way to read it. */
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
-import { rowsOf } from '../../driver/destinations.ts';
-import type { Sent } from '../../driver/refusals.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
+import type { Sent } from '../../driver/security/refusals.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { describePartitions, describeSettings } from './descriptions.ts';
 import { step } from './fixtures.ts';

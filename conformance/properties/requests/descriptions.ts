@@ -1,5 +1,5 @@
 /** For each API that changes something, the requests that describe what it may have changed. */
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';
 import { resourceKindOf } from './references.ts';

@@ -4,7 +4,7 @@
  * Shape   a subject on which the setting does not show gets a fixed pause.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client, Connection } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 
 const pauseMs = 50;

@@ -3,7 +3,7 @@
  *
  * Shape   a reference may have a distance, as in `$epoch-1`.
  */
-import { zeroTopicId } from '../../driver/topics.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { type BatchSpec, buildBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { encodeMessage } from '../../wire/codec.ts';

@@ -1,5 +1,5 @@
 /** Removes the topics, groups, tokens, fetch session and settings of a sequence. */
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { deleteTopics, step } from './fixtures.ts';
 import type { Sender } from './sender.ts';
 import type { RequestStep } from './templates.ts';

@@ -4,10 +4,10 @@
  * Errors  a request without a response has an `Outcome` that says why. Only a broker that has ended throws.
  */
 import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client, Reply } from '../../driver/client.ts';
-import { destinationOf, hasError, rowsOf } from '../../driver/destinations.ts';
+import type { Client, Reply } from '../../driver/client/client.ts';
+import { destinationOf, hasError, rowsOf } from '../../driver/client/destinations.ts';
+import { startingCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { startingCoordinatorErrors } from '../../driver/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { KnownIds } from './known-ids.ts';

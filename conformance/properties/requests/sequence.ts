@@ -5,8 +5,8 @@
  *         state. A group has one member at a time, so that no JoinGroup or SyncGroup is held.
  */
 import { MEMBER_ID_REQUIRED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { hasError, rowsOf } from '../../driver/destinations.ts';
-import { leaderErrors } from '../../driver/retriable-errors.ts';
+import { hasError, rowsOf } from '../../driver/client/destinations.ts';
+import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
 import {

@@ -4,7 +4,7 @@
  * Shape   names and values are written into the steps, so that a saved scenario does not depend on its subjects.
  */
 import { configDefinition, parseChoices } from '../../../spec/protocol/configs.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { step } from './fixtures.ts';
 import { resourceKindOf } from './references.ts';

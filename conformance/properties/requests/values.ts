@@ -4,7 +4,7 @@
  * Shape   a row applies to `field`, `parent.field` or `Api.field`; the most specific one counts. `@name` gets the prefix of the sequence,
  *         and `$name` is one of references.ts. A step that leaves out a field has its first value, so saved scenarios depend on that.
  */
-import { noNode } from '../../driver/foreign-changes.ts';
+import { noNode } from '../../driver/security/foreign-changes.ts';
 import type { Field } from '../../wire/schema.ts';
 
 export type Scalar = string | number | boolean | null;

@@ -1,5 +1,5 @@
 /** Sends several requests before any of them is answered. */
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Stage } from './model.ts';

@@ -8,7 +8,7 @@
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext, CaseDefinition } from '../../case.ts';
-import type { Compared, Meaning } from '../../driver/meaning.ts';
+import type { Compared, Meaning } from '../../driver/checks/meaning.ts';
 import type { Check } from '../../situations/workload/judge.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 

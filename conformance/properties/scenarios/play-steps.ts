@@ -11,11 +11,11 @@ import * as code from '../../../spec/protocol/generated/error-codes.ts';
 import { splitClause, type WithClause } from '../../../spec/requirements/clauses.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { consequenceOf, isAboutData } from '../../driver/consequences.ts';
-import { type Difference, differenceOf } from '../../driver/difference.ts';
+import { consequenceOf, isAboutData } from '../../driver/checks/consequences.ts';
+import { type Difference, differenceOf } from '../../driver/checks/difference.ts';
+import { type Consequence, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
+import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { type Consequence, type Meaning, meaningOf } from '../../driver/meaning.ts';
-import type { RecentExchanges } from '../../driver/transcript.ts';
 import {
   type AnyModel,
   type Checks,

@@ -2,9 +2,9 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { isAboutData } from '../../driver/consequences.ts';
+import { isAboutData } from '../../driver/checks/consequences.ts';
+import type { Expect } from '../../driver/checks/expect.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import type { Expect } from '../../driver/expect.ts';
 import { shrinkSteps } from './draw.ts';
 import { type AnyModel, type Step, scenarioOf, stepsText } from './model.ts';
 import { causeOf, type Failure, type Play, type Played, Violation } from './play-steps.ts';

@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { checked, ended } from '../../faulty-brokers/made-results.ts';
 import type { CaseResult, Verdict } from '../../result.ts';
-import { checked, ended } from '../../self/made-results.ts';
 import { exitCodeOf } from '../../verdict/exit-code.ts';
 import { resultOf } from '../../verdict/result-of.ts';
 import { undecided } from '../../verdict/undecided.ts';

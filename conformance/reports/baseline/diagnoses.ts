@@ -9,7 +9,7 @@ import { errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
 import { topicPrefix } from '../../checks/check-names.ts';
 import { isCutShort } from '../../checks/checks.ts';
 import { type FailedChecks, failedChecksOf, isEarlyEnd } from '../../checks/named-checks.ts';
-import { isAboutData } from '../../driver/consequences.ts';
+import { isAboutData } from '../../driver/checks/consequences.ts';
 import { endingCauses } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
 import type { CaseResult, CheckResult, Exchange, Verdict } from '../../result.ts';

@@ -4,7 +4,7 @@
  * Shape   pure functions. They are derived from the result of the nearest remaining version, so that only one shard has them.
  */
 import type { CaseDefinition } from '../../case.ts';
-import { commonRange, specifiedRange, type VersionRange } from '../../driver/ranges.ts';
+import { commonRange, specifiedRange, type VersionRange } from '../../driver/subject/ranges.ts';
 import type { CaseResult } from '../../result.ts';
 
 /** As in the header of a report: `{ Produce: '3-9' }`. */

@@ -1,6 +1,6 @@
 /** The page about the run itself: the subject, the tool, the machine, and the versions that the subject advertises. */
 import type { VNode } from 'preact';
-import { nameOfCapability } from '../../driver/capability-names.ts';
+import { nameOfCapability } from '../../driver/subject/capability-names.ts';
 import type { Report } from '../../result.ts';
 import { wholeRunCommand } from '../../runner/command-line.ts';
 import { h } from './element.ts';

@@ -1,6 +1,6 @@
 /** The page of a failed soak: its problems, what happened, and the output of the nodes. */
 import { digest } from '../../driver/chance.ts';
-import { withoutSecrets } from '../../driver/secrets.ts';
+import { withoutSecrets } from '../../driver/security/secrets.ts';
 import type { FrameStore } from '../../runner/execution/evidence.ts';
 import { storedTimeline } from '../../runner/execution/timeline-evidence.ts';
 import type { Timeline } from '../../timeline/timeline.ts';

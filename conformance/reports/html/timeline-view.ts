@@ -1,6 +1,6 @@
 /** What happened in a failed case: the picture, the account with its frames, the records, and the nodes' output. */
 import type { VNode } from 'preact';
-import { fromBase64 } from '../../driver/perform.ts';
+import { fromBase64 } from '../../driver/subject/perform.ts';
 import type { Evidence } from '../../result.ts';
 import { labelOf } from '../../runner/execution/evidence.ts';
 import { type Account, accountText, markTexts, secondsText } from '../../timeline/account.ts';

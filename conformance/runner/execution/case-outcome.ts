@@ -8,8 +8,8 @@
 import { performance } from 'node:perf_hooks';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
-import { SubjectUnavailable } from '../../driver/operations.ts';
-import { absence, goneEnding, probeAll } from '../../driver/session.ts';
+import { SubjectUnavailable } from '../../driver/subject/operations.ts';
+import { absence, goneEnding, probeAll } from '../../driver/subject/session.ts';
 import type { Trace } from '../../verdict/attempt.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import type { CaseRun } from './case-run.ts';

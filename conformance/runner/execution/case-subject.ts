@@ -5,7 +5,7 @@
  * Errors  after `close()` every operation throws `CaseEnded`, so that a case that exceeded its time limit cannot disturb the next one.
  */
 import { CaseEnded, type Ending } from '../../driver/endings.ts';
-import type { Subject } from '../../driver/operations.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
 
 const disturbances: readonly string[] = [
   'node.stop',

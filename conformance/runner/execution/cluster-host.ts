@@ -10,16 +10,16 @@ import type { Claims } from '../../claims.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
 import { CaseEnded, type Ending, OperationFailed } from '../../driver/endings.ts';
 import { AdapterFault } from '../../driver/library/subject.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
-import { perform } from '../../driver/perform.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import { perform } from '../../driver/subject/perform.ts';
 import {
   answersMetadata,
   measureRoundTrip,
   openSession,
   outage,
   type Session,
-} from '../../driver/session.ts';
-import { stallAt } from '../../driver/stalls.ts';
+} from '../../driver/subject/session.ts';
+import { stallAt } from '../../driver/subject/stalls.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';

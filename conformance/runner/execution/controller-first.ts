@@ -2,10 +2,10 @@
  * Makes the controller of a cluster in ZooKeeper mode its first node. Cases place partitions there and cut off the other brokers: the leader
  * could not change its ISR if one of those were the controller.
  */
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import type { NodeAddress } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
+import type { NodeAddress } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 
 export async function withControllerFirst(session: Session): Promise<Session> {
   const client = new KafkaClient(session, new Transcript());

@@ -7,8 +7,8 @@
 
 import { checkedField, checkedFrames } from '../../checks/checked-field.ts';
 import { failedObservations } from '../../checks/first-cause.ts';
-import { withoutCredentials } from '../../driver/credentials.ts';
-import type { TranscriptFrame } from '../../driver/transcript.ts';
+import type { TranscriptFrame } from '../../driver/client/transcript.ts';
+import { withoutCredentials } from '../../driver/security/credentials.ts';
 import type { Evidence } from '../../result.ts';
 import type { Judgement } from '../../verdict/attempt.ts';
 import type { TraceNode } from '../../wire/trace.ts';

@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
 import { deadlinesOf } from '../../driver/deadlines.ts';
-import { type Answer, type Subject, SubjectUnavailable } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
+import { type Answer, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { judge, type Trace } from '../../verdict/attempt.ts';
 import { execute } from './execute.ts';
 

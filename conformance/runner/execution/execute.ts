@@ -1,12 +1,12 @@
 /** Runs a case once, with one combination of axis values, collects its observations, and cleans up. */
 
-import { deleteTopics } from '../../driver/delete-topics.ts';
-import type { KafkaClient } from '../../driver/kafka-client.ts';
-import { describeTopics } from '../../driver/leaders.ts';
-import { type Learnt, Preconditions } from '../../driver/preconditions.ts';
-import { removeSecurityChanges } from '../../driver/remove-security-changes.ts';
-import type { Session } from '../../driver/session.ts';
-import type { Transcript, TranscriptFrame } from '../../driver/transcript.ts';
+import type { KafkaClient } from '../../driver/client/kafka-client.ts';
+import type { Transcript, TranscriptFrame } from '../../driver/client/transcript.ts';
+import { removeSecurityChanges } from '../../driver/security/remove-security-changes.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { deleteTopics } from '../../driver/topics/delete-topics.ts';
+import { describeTopics } from '../../driver/topics/leaders.ts';
+import { type Learnt, Preconditions } from '../../driver/topics/preconditions.ts';
 import type { EndedWait } from '../../driver/waits.ts';
 import type { Trace } from '../../verdict/attempt.ts';
 import { without } from '../../verdict/preconditions.ts';
@@ -33,7 +33,7 @@ export interface Executed {
   readonly scenarios?: readonly { readonly model: string }[];
 }
 
-/** Runs the case, and again if it has found another way to set up its topics (driver/preconditions.ts). Never throws. */
+/** Runs the case, and again if it has found another way to set up its topics (driver/topics/preconditions.ts). Never throws. */
 export async function execute(execution: Execution): Promise<Executed> {
   const { session } = execution;
   const leftovers: string[] = [];

@@ -5,7 +5,7 @@ import { ownRequirements } from '../../../spec/requirements/own.ts';
 import type { CaseFacts } from '../../case.ts';
 import type { Claims } from '../../claims.ts';
 import { digest } from '../../driver/chance.ts';
-import type { Session } from '../../driver/session.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { Header } from '../../result.ts';
 import { canonical } from '../canonical.ts';
 import { caseDigest } from '../case-result.ts';

@@ -1,8 +1,8 @@
 /** Tells a broker that promptly returns a retriable error until a deadline from one that is only slow. */
 
 import { exchangeOf } from '../../checks/exchanges.ts';
+import { isRetriableName } from '../../driver/client/retriable-errors.ts';
 import type { Cause, Ending } from '../../driver/endings.ts';
-import { isRetriableName } from '../../driver/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { CaseRun } from './case-run.ts';
 

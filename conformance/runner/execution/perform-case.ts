@@ -4,8 +4,8 @@
  * Errors  a broken adapter is a `harness-fault`, an unexpected exception a `kit-fault`; neither counts against the library.
  */
 
+import { makeExpect, type Observation } from '../../driver/checks/expectations.ts';
 import { CaseEnded, unexpected } from '../../driver/endings.ts';
-import { makeExpect, type Observation } from '../../driver/expectations.ts';
 import { checkedAnswer, shown } from '../../driver/library/check-answer.ts';
 import type {
   LibraryAnswer,

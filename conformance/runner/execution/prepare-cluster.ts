@@ -1,8 +1,8 @@
 /** Starts the three brokers behind the proxy, and their coordinators, so that no case waits for an internal topic. */
-import { KafkaClient } from '../../driver/kafka-client.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
-import { Transcript } from '../../driver/transcript.ts';
+import { KafkaClient } from '../../driver/client/kafka-client.ts';
+import { Transcript } from '../../driver/client/transcript.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { startCluster } from './cluster-host.ts';
 
 const brokers = 3;

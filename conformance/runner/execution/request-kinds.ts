@@ -4,7 +4,7 @@
  *
  * Shape   a kind is an API and its version; bytes that are no known request are a kind of their own, which is never answered.
  */
-import type { TranscriptFrame } from '../../driver/transcript.ts';
+import type { TranscriptFrame } from '../../driver/client/transcript.ts';
 
 const lastShown = 6;
 

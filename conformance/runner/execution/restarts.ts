@@ -11,7 +11,7 @@ import { endFaults } from '../../acknowledged/end-faults.ts';
 import { withoutResult } from '../../acknowledged/reader.ts';
 import type { CaseDefinition } from '../../case.ts';
 import { Permits } from '../../driver/permits.ts';
-import type { Session } from '../../driver/session.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { isSecured } from '../plan.ts';
 import type { ClusterHost } from './cluster-host.ts';

@@ -6,8 +6,8 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import type { Claims } from '../../claims.ts';
-import type { Subject } from '../../driver/operations.ts';
-import type { Session } from '../../driver/session.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult, Evidence } from '../../result.ts';
 import type { Observed } from '../../timeline/timeline.ts';
 import type { Judgement } from '../../verdict/attempt.ts';

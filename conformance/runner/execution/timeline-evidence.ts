@@ -3,10 +3,10 @@
 import { checkedFrames } from '../../checks/checked-field.ts';
 import { isCutShort } from '../../checks/checks.ts';
 import { failedObservations, wrongResponse } from '../../checks/first-cause.ts';
-import { consequenceOfObservation } from '../../driver/consequences.ts';
-import type { Observation } from '../../driver/expectations.ts';
+import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
+import type { Observation } from '../../driver/checks/expectations.ts';
+import { consequences } from '../../driver/checks/meaning.ts';
 import { grouped } from '../../driver/grouped.ts';
-import { consequences } from '../../driver/meaning.ts';
 import type { Evidence, Verdict } from '../../result.ts';
 import type { Suspicion } from '../../timeline/focus.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';

@@ -5,12 +5,12 @@
  */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { consequenceOfObservation } from '../../driver/consequences.ts';
+import { consequenceOfObservation } from '../../driver/checks/consequences.ts';
 import type { Ending } from '../../driver/endings.ts';
-import type { UnmetSetting } from '../../driver/preconditions.ts';
-import { outage } from '../../driver/session.ts';
-import { stallOf } from '../../driver/stalls.ts';
-import { auxiliarySettings } from '../../driver/topic-settings.ts';
+import { outage } from '../../driver/subject/session.ts';
+import { stallOf } from '../../driver/subject/stalls.ts';
+import type { UnmetSetting } from '../../driver/topics/preconditions.ts';
+import { auxiliarySettings } from '../../driver/topics/topic-settings.ts';
 import { requireWork } from '../../testkit/records/control-topics.ts';
 import type { Trace } from '../../verdict/attempt.ts';
 import { isAboutSetting, type UnmetPrecondition } from '../../verdict/preconditions.ts';

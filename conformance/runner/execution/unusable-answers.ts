@@ -9,7 +9,7 @@ import type { CaseDefinition } from '../../case.ts';
 import { missingEntry } from '../../checks/missing-entries.ts';
 import type { Claims } from '../../claims.ts';
 import type { Ending } from '../../driver/endings.ts';
-import { type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { type Judgement, judge } from '../../verdict/attempt.ts';
 import { type AxisValues, isSecured } from '../plan.ts';

@@ -7,11 +7,11 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
-import { prefixOf } from '../../driver/operations.ts';
-import type { Learnt } from '../../driver/preconditions.ts';
-import { type UnservedVersions, usableRange } from '../../driver/ranges.ts';
-import type { Session } from '../../driver/session.ts';
+import { prefixOf } from '../../driver/subject/operations.ts';
+import { type UnservedVersions, usableRange } from '../../driver/subject/ranges.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import { thresholds } from '../../driver/thresholds.ts';
+import type { Learnt } from '../../driver/topics/preconditions.ts';
 import type { AxisValues } from '../plan.ts';
 import { loadCases } from '../suite.ts';
 import { execute } from './execute.ts';

@@ -2,8 +2,8 @@
 import type { CaseDefinition } from '../../case.ts';
 import { showsWrongData } from '../../checks/checks.ts';
 import type { Ending } from '../../driver/endings.ts';
-import type { Session } from '../../driver/session.ts';
-import { answeredKinds } from '../../driver/stalls.ts';
+import type { Session } from '../../driver/subject/session.ts';
+import { answeredKinds } from '../../driver/subject/stalls.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { isOutage, type Suspected } from '../../verdict/crashes.ts';

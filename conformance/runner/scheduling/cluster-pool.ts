@@ -6,7 +6,7 @@
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Subject } from '../../driver/operations.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
 import { ClusterHost } from '../execution/cluster-host.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 

@@ -5,8 +5,8 @@
  * Units   real milliseconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Subject } from '../../driver/operations.ts';
 import { Permits } from '../../driver/permits.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
 
 const sampleMs = 100;
 const samplesOfWaiting = 3;

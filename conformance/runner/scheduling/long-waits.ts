@@ -5,7 +5,7 @@
  * Units   real milliseconds, scaled like the deadlines.
  */
 import type { CaseDefinition } from '../../case.ts';
-import type { Session } from '../../driver/session.ts';
+import type { Session } from '../../driver/subject/session.ts';
 import type { CaseResult, Verdict } from '../../result.ts';
 import type { AxisValues } from '../plan.ts';
 

@@ -9,7 +9,7 @@
 
 import type { CaseDefinition } from '../../case.ts';
 import { isViolation } from '../../checks/checks.ts';
-import type { Waits } from '../../driver/operations.ts';
+import type { Waits } from '../../driver/subject/operations.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { EndedWait, Overdue } from '../../driver/waits.ts';
 import type { CaseResult } from '../../result.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../case.ts';
-import { crashingSubject } from '../../self/crashing.ts';
+import { crashingSubject } from '../../faulty-brokers/crashing.ts';
 import { durationsIn, recordedDurations } from '../durations.ts';
 import { groupCases, parsePattern, wantsAxis } from '../plan.ts';
 import { loadSuite } from '../suite.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Axis, CaseDefinition, CaseFacts } from '../../case.ts';
-import { specifiedRange } from '../../driver/ranges.ts';
+import { specifiedRange } from '../../driver/subject/ranges.ts';
 import type { Durations } from '../durations.ts';
 import type { Pass } from '../execution/run-options.ts';
 import { isFirstTest } from '../first-tests.ts';

@@ -9,7 +9,7 @@
 import type { ClientCase } from '../../client/client-case.ts';
 import { faultOfTheClient, sentenceIn } from '../../client/expect-none.ts';
 import { plainUsesFor } from '../../client/plain-use.ts';
-import type { ClientSubject } from '../../driver/client-adapter.ts';
+import type { ClientSubject } from '../../driver/subject/client-adapter.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { CaseResult, CheckResult } from '../../result.ts';
 import { caseName } from '../../result.ts';

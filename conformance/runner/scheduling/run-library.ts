@@ -12,7 +12,7 @@ import { isViolation } from '../../checks/checks.ts';
 import { isEnforced } from '../../claims.ts';
 import { chanceOf } from '../../driver/chance.ts';
 import type { LibrarySubject } from '../../driver/library/subject.ts';
-import { appliesTo } from '../../driver/releases.ts';
+import { appliesTo } from '../../driver/subject/releases.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { LibraryCase } from '../../library/library-case.ts';
 import type { CaseResult, Evidence } from '../../result.ts';

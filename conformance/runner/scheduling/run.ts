@@ -8,7 +8,7 @@
 import type { CaseDefinition } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import { grouped } from '../../driver/grouped.ts';
-import { prefixOf } from '../../driver/operations.ts';
+import { prefixOf } from '../../driver/subject/operations.ts';
 import type { CaseResult, ClientCell, LeftOut, NotRun } from '../../result.ts';
 import { caseName } from '../../result.ts';
 import { formFor } from '../case-needs.ts';

@@ -7,7 +7,7 @@
  */
 import { CaseEnded } from '../../driver/endings.ts';
 import { grouped } from '../../driver/grouped.ts';
-import type { OperationName, Subject } from '../../driver/operations.ts';
+import type { OperationName, Subject } from '../../driver/subject/operations.ts';
 
 /** Operations that every case on the cluster would notice, each with the one that undoes it. */
 const repairs: Partial<Record<OperationName, OperationName>> = {

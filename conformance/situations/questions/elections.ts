@@ -1,5 +1,5 @@
 /** A tool that balances leaders asks for elections at any time: while a broker is away, and before it has caught up. */
-import { controllerErrors } from '../../driver/retriable-errors.ts';
+import { controllerErrors } from '../../driver/client/retriable-errors.ts';
 import type { Moments, Scene } from '../scene.ts';
 import { requestElections } from '../steps/moves.ts';
 import { describe, logsWhere } from '../workload/requests.ts';

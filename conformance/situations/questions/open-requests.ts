@@ -4,8 +4,8 @@
  * Units   milliseconds.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import type { Connection } from '../../driver/client.ts';
-import type { Meaning } from '../../driver/meaning.ts';
+import type { Meaning } from '../../driver/checks/meaning.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { batchesOf, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { Moments, Scene } from '../scene.ts';
 import type { Judge } from '../workload/judge.ts';

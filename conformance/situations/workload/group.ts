@@ -1,6 +1,6 @@
 /** The consumer group of the workload: one member that commits offsets for all partitions. Without JoinGroup it commits as no member. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';

@@ -2,7 +2,7 @@
 import type { WithClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Compared, Meaning } from '../../driver/meaning.ts';
+import type { Compared, Meaning } from '../../driver/checks/meaning.ts';
 
 export type Check = (
   requirement: WithClause<RequirementId>,

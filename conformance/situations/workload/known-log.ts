@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { type Compared, type Meaning, meaningOf } from '../../driver/meaning.ts';
+import { type Compared, type Meaning, meaningOf } from '../../driver/checks/meaning.ts';
 import { batchesOf, type FetchedRow, type Partition } from '../../testkit/cluster/partition-requests.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 import { type Content, contents } from '../../testkit/records/batches.ts';

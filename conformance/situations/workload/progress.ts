@@ -1,6 +1,6 @@
 /** What the clients do before a situation and while it is held, so that a broker has something to lose or to miss. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { KnownLog } from './known-log.ts';
 import type { Logs } from './requests.ts';

@@ -4,7 +4,12 @@
  * Shape   each returns the rows of the response by their logs. A log without a row, or without a response, is absent.
  */
 
-import { type FetchAsked, fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
+import {
+  type FetchAsked,
+  fetchBody,
+  listOffsetsBody,
+  produceBody,
+} from '../../driver/client/data-requests.ts';
 import { type Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { type PartitionView, partitionView } from '../../testkit/cluster/durable-topics.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';

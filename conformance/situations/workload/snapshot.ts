@@ -1,6 +1,6 @@
 /** Reads a whole partition from its leader. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { listOffsetsBody } from '../../driver/data-requests.ts';
+import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { batchesOf, type FetchedRow, succeeded } from '../../testkit/cluster/partition-requests.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';

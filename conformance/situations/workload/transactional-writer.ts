@@ -2,9 +2,9 @@
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';

@@ -7,7 +7,7 @@
 
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { coordinatorFailoverErrors, partitionErrors } from '../../driver/retriable-errors.ts';
+import { coordinatorFailoverErrors, partitionErrors } from '../../driver/client/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';

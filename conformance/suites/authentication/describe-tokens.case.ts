@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Account } from '../../driver/operations.ts';
+import type { Account } from '../../driver/subject/operations.ts';
 import { principalOf, tokenApis, tokenOf } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Account } from '../../driver/operations.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
+import type { Account } from '../../driver/subject/operations.ts';
 import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Account } from '../../driver/operations.ts';
+import type { Account } from '../../driver/subject/operations.ts';
 import type { Token } from '../../testkit/security/delegation-tokens.ts';
 import {
   entriesFor,

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Account } from '../../driver/operations.ts';
 import type { ScramName } from '../../driver/sasl/scram.ts';
+import type { Account } from '../../driver/subject/operations.ts';
 import { accepted, attempt, refused, saslApis, scramNames } from '../../testkit/security/logins.ts';
 
 export default defineCase({

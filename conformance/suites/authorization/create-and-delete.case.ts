@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import {
   Acls,
   aclApis,

@@ -1,6 +1,6 @@
 import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';

@@ -6,7 +6,7 @@
  * Source  observed on Apache Kafka 4.3.1 and 3.9.2
  */
 
-import { noNode } from '../../driver/foreign-changes.ts';
+import { noNode } from '../../driver/security/foreign-changes.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import {

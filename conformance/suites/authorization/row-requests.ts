@@ -1,6 +1,6 @@
 /** Sends the request of one row of the permission table, and finds the refusals in its response. */
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { type ResourceType, refusalCodes, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree, Value } from '../../wire/tree.ts';

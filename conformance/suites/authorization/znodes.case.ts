@@ -1,6 +1,6 @@
 import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 

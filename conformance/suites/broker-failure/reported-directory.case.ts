@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { statePath, storedPartition } from '../../testkit/cluster/zk-topics.ts';

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation } from '../../driver/waits.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { eventualIsr, readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { eventualStored } from '../../testkit/cluster/zk-topics.ts';

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 

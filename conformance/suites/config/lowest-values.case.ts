@@ -1,7 +1,7 @@
 import { configDefinitions } from '../../../spec/protocol/configs.ts';
 import { defineCase } from '../../case.ts';
-import type { Cluster } from '../../driver/cluster.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { fetchStableOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { DELETE, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { readBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';

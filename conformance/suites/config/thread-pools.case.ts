@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { BROKER, type Change, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';

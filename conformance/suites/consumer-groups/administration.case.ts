@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import {
   consumerApis,

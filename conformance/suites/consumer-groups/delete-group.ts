@@ -1,5 +1,5 @@
 /** DeleteGroups for one group. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 /** Returns the error code. */

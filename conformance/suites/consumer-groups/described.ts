@@ -1,5 +1,5 @@
 /** Groups as ConsumerGroupDescribe shows them, with their lists in order. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { byMemberId } from '../../testkit/groups/describe-groups.ts';

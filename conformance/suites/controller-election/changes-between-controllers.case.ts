@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { type Znode, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { type Znode, ZooKeeper } from '../../driver/zookeeper.ts';
 import {
   absentController,
   eventualController,

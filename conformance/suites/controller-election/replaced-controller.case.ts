@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import {
   absentController,
   eventualController,

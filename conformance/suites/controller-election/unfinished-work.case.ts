@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
   anotherThan,
   directoryNumber,

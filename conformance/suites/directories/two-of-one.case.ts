@@ -1,6 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
   directoryNumber,
   placeOf,

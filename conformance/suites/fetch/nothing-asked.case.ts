@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import {

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { fill, offsetsOf } from '../../testkit/records/fetches.ts';
 

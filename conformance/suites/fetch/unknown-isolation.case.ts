@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({

@@ -5,7 +5,7 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { zeroTopicId } from '../../driver/topics.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';

@@ -1,8 +1,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';

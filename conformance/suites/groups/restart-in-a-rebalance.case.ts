@@ -1,7 +1,7 @@
 import { MEMBER_ID_REQUIRED, NONE, UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
 import type { Request } from '../../wire/messages.ts';

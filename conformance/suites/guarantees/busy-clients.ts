@@ -6,9 +6,9 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.ts';
 import type { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';

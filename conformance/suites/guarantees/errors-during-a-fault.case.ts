@@ -2,7 +2,7 @@ import { errorName } from '../../../spec/protocol/errors.ts';
 import { errorsOfLostState, faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { firstErrorOf } from '../../driver/responses/wrong-response.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, isInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';

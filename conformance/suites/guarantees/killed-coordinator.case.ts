@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Outcome } from '../../driver/expect.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { Outcome } from '../../driver/checks/expect.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';

@@ -1,6 +1,6 @@
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';

@@ -1,7 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, type PartitionView } from '../../testkit/cluster/durable-topics.ts';

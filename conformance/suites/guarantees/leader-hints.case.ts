@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { Brokers, onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, producedRow } from '../../testkit/cluster/partition-requests.ts';

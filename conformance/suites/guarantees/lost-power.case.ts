@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { powerLosses } from '../../driver/operations.ts';
+import { powerLosses } from '../../driver/subject/operations.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { controllerOf } from '../../testkit/cluster/controllers.ts';

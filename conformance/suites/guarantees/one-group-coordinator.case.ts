@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';

@@ -1,8 +1,8 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { coordinatorFailoverErrors, partitionErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { coordinatorFailoverErrors, partitionErrors } from '../../driver/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic, isLed, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';

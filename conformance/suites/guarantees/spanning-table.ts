@@ -4,9 +4,9 @@
  * Shape   `prepare` gives an entry a state of its own, so that the result of another entry would show. `result` is the same for
  *         every request, whatever else it lists.
  */
-import type { Client } from '../../driver/client.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
-import { type KeyType, rowsOf } from '../../driver/destinations.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
+import { type KeyType, rowsOf } from '../../driver/client/destinations.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

@@ -1,7 +1,7 @@
 /** Valid requests of producers, consumers and groups that depend on one broker, and that can be sent again and again. */
 import type { faultErrors } from '../../../spec/protocol/fault-errors.ts';
 import type { CaseContext } from '../../case.ts';
-import { fetchBody, listOffsetsBody } from '../../driver/data-requests.ts';
+import { fetchBody, listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { ClassicRequests } from '../../testkit/groups/classic-requests.ts';

@@ -1,3 +1,3 @@
-import { columnCase } from '../../played-clients/column-case.ts';
+import { columnCase } from '../../emulated-clients/column-case.ts';
 
 export default columnCase('idempotence');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { TopicOptions } from '../../driver/client.ts';
+import type { TopicOptions } from '../../driver/client/client.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';

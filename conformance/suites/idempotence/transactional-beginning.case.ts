@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import { busyCoordinatorErrors } from '../../driver/retriable-errors.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { busyCoordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
 import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';

@@ -1,7 +1,7 @@
 /** Stores records with given timestamps, and compares lookups with them. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { batch } from '../../testkit/records/batches.ts';
 
 /** A record, with the base offset of its batch. */

@@ -1,7 +1,7 @@
 import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection, Reply } from '../../driver/client.ts';
-import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import type { Connection, Reply } from '../../driver/client/client.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis, moveLeader, steadyReplicas } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { promised } from '../../driver/waits.ts';
 import { holdBack, requireEffectiveCuts, rolesOf } from '../../testkit/cluster/held-followers.ts';
 import { hasIsr, partitionState, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';

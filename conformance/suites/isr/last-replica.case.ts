@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readProduce } from '../../driver/data-requests.ts';
+import { readProduce } from '../../driver/client/data-requests.ts';
 import { rolesOf } from '../../testkit/cluster/held-followers.ts';
 import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';

@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { listOffsetsBody } from '../../driver/data-requests.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { FetchResult } from '../../driver/client.ts';
+import type { FetchResult } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
 import { valuesOf } from '../../testkit/cluster/replicas.ts';

@@ -1,6 +1,6 @@
 import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import {
   type Roles,
   rolesOf,

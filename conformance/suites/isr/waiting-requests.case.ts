@@ -1,6 +1,6 @@
 import { NOT_ENOUGH_REPLICAS } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, indexesOf, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';

@@ -1,7 +1,7 @@
 import { INELIGIBLE_REPLICA, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { AlterPartitionResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { controllerData, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { FakeZkBroker, goodAnswer, silence } from '../../testkit/peers/fake-zk-broker.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { FetchResult } from '../../driver/client.ts';
+import type { FetchResult } from '../../driver/client/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

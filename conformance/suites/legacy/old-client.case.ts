@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { assignedTo } from '../../driver/leaders.ts';
+import { assignedTo } from '../../driver/topics/leaders.ts';
 import { promised } from '../../driver/waits.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { messageSet, seenOf, three } from '../../testkit/records/legacy-messages.ts';

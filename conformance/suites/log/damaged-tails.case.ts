@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
 import { unexpected } from '../../driver/endings.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { createInSmallSegments, type Segment, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { flipBit } from '../../testkit/records/batches.ts';
 import { fill } from '../../testkit/records/fetches.ts';

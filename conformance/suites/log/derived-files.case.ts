@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import {
   checkpointBytes,
   checkpointRows,

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import type { PowerLoss } from '../../driver/operations.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import type { PowerLoss } from '../../driver/subject/operations.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';

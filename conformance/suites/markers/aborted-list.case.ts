@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';

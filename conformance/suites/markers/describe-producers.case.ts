@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
 import { endsOf, markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
 import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
 import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { nextOffset } from '../../testkit/records/fetches.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { BrokerHeartbeatRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Reply } from '../../driver/client.ts';
+import type { Reply } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';

@@ -1,6 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { apiNameOf } from '../../driver/ranges.ts';
+import { apiNameOf } from '../../driver/subject/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { brokerSetting, requireAutoCreation } from '../../testkit/admin/broker-settings.ts';
 import { listsEveryNode } from '../../testkit/cluster/listed-replicas.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';

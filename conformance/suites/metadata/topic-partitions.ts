@@ -1,6 +1,6 @@
 /** Sends DescribeTopicPartitions and reads its response. */
 import type { DescribeTopicPartitionsResponse } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 

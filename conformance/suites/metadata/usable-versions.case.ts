@@ -1,8 +1,8 @@
 /** The runner also performs this case before all others, which then avoid the versions that it has failed (runner/execution/version-probe.ts). */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
-import { zeroTopicId } from '../../driver/topics.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
+import { zeroTopicId } from '../../driver/topics/topics.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';

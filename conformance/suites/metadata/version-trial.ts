@@ -7,10 +7,10 @@
  */
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection, Reply } from '../../driver/client.ts';
+import type { Connection, Reply } from '../../driver/client/client.ts';
+import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { lowestUsedVersion, specifiedRange } from '../../driver/ranges.ts';
-import type { RecentExchanges } from '../../driver/transcript.ts';
+import { lowestUsedVersion, specifiedRange } from '../../driver/subject/ranges.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 

@@ -1,6 +1,6 @@
 import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { TOPIC } from '../../testkit/admin/configs.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import { assigned } from '../../testkit/admin/topics.ts';

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { ZooKeeper } from '../../driver/zookeeper.ts';
+import type { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { FakeMigratingBroker } from './fake-migrating-broker.ts';
 import {

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';

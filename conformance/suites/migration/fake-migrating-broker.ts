@@ -6,7 +6,7 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';

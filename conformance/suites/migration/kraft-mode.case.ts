@@ -1,7 +1,7 @@
 import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import {
   expectCopied,

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 

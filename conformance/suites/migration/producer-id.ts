@@ -1,6 +1,6 @@
 /** Asks for a producer id, in cases for which getting none is the violation. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The first response to InitProducerId without an error, or else the last one. */

@@ -3,7 +3,7 @@
  *
  * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings is the same as none.
  */
-import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { statePath } from '../../testkit/cluster/zk-topics.ts';

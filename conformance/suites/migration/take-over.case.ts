@@ -1,7 +1,7 @@
 import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
 import { eventualIsr } from '../../testkit/cluster/replicas.ts';

@@ -1,6 +1,6 @@
 import { NONE, OFFSET_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
+import { listOffsetsBody, readListOffset } from '../../driver/client/data-requests.ts';
 import { preparation } from '../../driver/waits.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';

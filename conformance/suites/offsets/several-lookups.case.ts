@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { listOffsetsBody } from '../../driver/data-requests.ts';
+import { listOffsetsBody } from '../../driver/client/data-requests.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import {

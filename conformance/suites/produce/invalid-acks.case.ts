@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { produceBody } from '../../driver/data-requests.ts';
+import { produceBody } from '../../driver/client/data-requests.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

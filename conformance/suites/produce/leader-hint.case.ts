@@ -3,7 +3,7 @@ import {
   UNKNOWN_TOPIC_OR_PARTITION,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { produceBody } from '../../driver/data-requests.ts';
+import { produceBody } from '../../driver/client/data-requests.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

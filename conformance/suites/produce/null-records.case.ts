@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Reply } from '../../driver/client.ts';
+import type { Reply } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 
 export default defineCase({
   id: 'protocol/answers-in-order',

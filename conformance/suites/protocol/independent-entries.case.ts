@@ -1,6 +1,6 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { type Entries, entryLists } from './entry-lists.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, produceBody } from '../../driver/data-requests.ts';
+import { fetchBody, produceBody } from '../../driver/client/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { misplacedTags } from '../../wire/misplaced-tags.ts';

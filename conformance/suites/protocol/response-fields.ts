@@ -9,7 +9,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Requester } from '../../driver/client.ts';
+import type { Requester } from '../../driver/client/client.ts';
 import { type Field, messageOf } from '../../wire/schema.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 

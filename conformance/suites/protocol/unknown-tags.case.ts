@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Reply } from '../../driver/client.ts';
+import type { Reply } from '../../driver/client/client.ts';
 import { settled } from '../../testkit/cluster/metadata.ts';
 
 const tags = [

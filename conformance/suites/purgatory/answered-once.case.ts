@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readFetch } from '../../driver/data-requests.ts';
+import { readFetch } from '../../driver/client/data-requests.ts';
 import { expectFrame } from '../../testkit/records/replies.ts';
 import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 import { decodeResponse } from '../../wire/request.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { readFetch } from '../../driver/data-requests.ts';
+import { readFetch } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import {
   longWaitMs,

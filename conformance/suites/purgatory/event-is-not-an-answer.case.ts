@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readFetch } from '../../driver/data-requests.ts';
+import { readFetch } from '../../driver/client/data-requests.ts';
 import { offsetsOf } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';

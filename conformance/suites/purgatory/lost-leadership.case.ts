@@ -1,7 +1,7 @@
 import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';

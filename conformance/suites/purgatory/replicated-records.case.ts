@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';

@@ -7,7 +7,7 @@ import {
   NONE,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { removalOf } from '../../testkit/admin/voter-administrator.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';

@@ -1,6 +1,6 @@
 /** The topics that exist, as Metadata lists them. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { byName, topicsOf } from '../../testkit/cluster/metadata.ts';
 
 /** Those of the names that exist, in their order. */

@@ -1,7 +1,7 @@
 /** Changes of topics that wait at the real leader of a played quorum until its followers have copied them. */
 
 import type { CaseContext } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';

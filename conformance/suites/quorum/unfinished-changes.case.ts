@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';

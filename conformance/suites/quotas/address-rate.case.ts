@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Reply } from '../../driver/client.ts';
+import type { Reply } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 

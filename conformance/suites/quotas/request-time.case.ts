@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { isThrottled, throttleOf } from '../../testkit/security/quota-traffic.ts';
 import { ofClient, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';

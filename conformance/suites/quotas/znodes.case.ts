@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { rate, Traffic, throttleOf, trafficApis } from '../../testkit/security/quota-traffic.ts';
 import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';

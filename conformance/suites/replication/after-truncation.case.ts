@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { eventualIsr, eventualPartition, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';

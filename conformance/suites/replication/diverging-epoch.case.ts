@@ -2,7 +2,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/data-requests.ts';
+import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/client/data-requests.ts';
 import {
   followerFetchMs,
   rolesOf,

@@ -12,7 +12,7 @@ import type {
   ListOffsetsResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener } from '../../driver/client.ts';
+import type { Listener } from '../../driver/client/client.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Incoming } from '../../testkit/peers/own-requests.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { BROKER, SET } from '../../testkit/admin/configs.ts';
 import { patienceMs } from '../../testkit/records/waiting-fetch.ts';
 

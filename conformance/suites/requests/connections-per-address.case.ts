@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 
 /** The controller has it too, and each broker connects to it several times. */
 const limit = 40;

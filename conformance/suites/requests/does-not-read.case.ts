@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { expectFrame } from '../../testkit/records/replies.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import { joinBytes } from '../../wire/bytes.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
+import { listOffsetsBody, readListOffset } from '../../driver/client/data-requests.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { expectFrame, expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';

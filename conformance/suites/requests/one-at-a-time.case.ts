@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readFetch, readProduce } from '../../driver/data-requests.ts';
+import { readFetch, readProduce } from '../../driver/client/data-requests.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, sendFetch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 

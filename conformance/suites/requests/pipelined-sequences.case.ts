@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readProduce } from '../../driver/data-requests.ts';
+import { readProduce } from '../../driver/client/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';

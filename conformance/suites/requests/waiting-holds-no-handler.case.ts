@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import { readFetch } from '../../driver/data-requests.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { readFetch } from '../../driver/client/data-requests.ts';
 import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 const waiting = 50;

@@ -1,6 +1,6 @@
 import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { PowerLoss } from '../../driver/operations.ts';
+import type { PowerLoss } from '../../driver/subject/operations.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { checkpointOffset, logStarts } from '../../testkit/files/partition-directory.ts';

@@ -1,6 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
 import {
   createAssigned,
   eventualStored,

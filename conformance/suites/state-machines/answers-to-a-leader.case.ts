@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';

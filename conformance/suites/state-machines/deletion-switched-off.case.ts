@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';

@@ -1,8 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
 import {
   createAssigned,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';

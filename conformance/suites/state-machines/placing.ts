@@ -1,5 +1,5 @@
 /** Topics and partitions whose replicas the broker chooses. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 export async function errorOfPlacement(

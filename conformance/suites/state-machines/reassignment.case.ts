@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';

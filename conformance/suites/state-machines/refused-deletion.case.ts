@@ -4,9 +4,9 @@ import {
   STALE_BROKER_EPOCH,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
+import { jsonOf } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { jsonOf } from '../../driver/zookeeper.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 

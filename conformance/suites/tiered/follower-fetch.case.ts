@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 

@@ -1,6 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
 import { boundaryOf, outageMs } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';

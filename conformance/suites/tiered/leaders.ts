@@ -3,7 +3,7 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';

@@ -3,7 +3,7 @@
  *
  * Source  spec/text/45-tiered.md (TIR-048); MurmurHash2 by Austin Appleby, with Kafka's seed.
  */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';

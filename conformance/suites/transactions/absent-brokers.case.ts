@@ -1,6 +1,6 @@
 import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { produceBody } from '../../driver/data-requests.ts';
+import { produceBody } from '../../driver/client/data-requests.ts';
 import { promised } from '../../driver/waits.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';

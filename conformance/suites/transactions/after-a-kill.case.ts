@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
+import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import {
   endedWith,
   findCoordinator,

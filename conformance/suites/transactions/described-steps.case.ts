@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';

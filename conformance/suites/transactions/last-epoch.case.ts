@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';

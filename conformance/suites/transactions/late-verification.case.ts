@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { FetchResult } from '../../driver/client.ts';
-import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
+import type { FetchResult } from '../../driver/client/client.ts';
+import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { transactionErrors } from '../../driver/retriable-errors.ts';
+import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';

@@ -1,6 +1,6 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { endedWith, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({

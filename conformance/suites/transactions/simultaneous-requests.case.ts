@@ -1,6 +1,6 @@
 import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';

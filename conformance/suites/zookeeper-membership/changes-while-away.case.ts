@@ -1,7 +1,7 @@
 import { MESSAGE_TOO_LARGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { NodeRequest } from '../../driver/client.ts';
+import type { NodeRequest } from '../../driver/client/client.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
 export default defineCase({

@@ -1,7 +1,7 @@
 import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';

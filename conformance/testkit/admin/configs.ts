@@ -12,9 +12,9 @@ import type {
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, TopicOptions } from '../../driver/client.ts';
+import type { Client, TopicOptions } from '../../driver/client/client.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
-import { isConfigRefusal } from '../../driver/topics.ts';
+import { isConfigRefusal } from '../../driver/topics/topics.ts';
 import { promised } from '../../driver/waits.ts';
 import { errorOfValidation } from '../records/segments.ts';
 

@@ -9,7 +9,7 @@ import type {
   CreatePartitionsResponse,
   MetadataResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { metadataUntil, topicNamed } from '../cluster/metadata.ts';
 

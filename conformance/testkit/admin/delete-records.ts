@@ -4,7 +4,7 @@
  * Units   offsets are bigint.
  */
 import { UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 
 /** The result for one partition. */
 export interface Deleted {

@@ -1,6 +1,6 @@
 /** Asks the controller to elect a leader for partition 0, and changes which replica is preferred. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { awaitedAs, untilPartition } from '../cluster/replicas.ts';
 import { errorOfReassignment } from './reassignments.ts';
 

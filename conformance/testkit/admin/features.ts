@@ -1,6 +1,6 @@
 /** Features of the cluster that a case needs. */
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 
 /** The level of each feature, by name. */
 export async function finalizedFeatures(client: Client): Promise<Map<string, number>> {

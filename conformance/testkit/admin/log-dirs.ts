@@ -5,9 +5,9 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import type { Cluster, NodeDisk } from '../../driver/cluster.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { OperationFailed } from '../../driver/endings.ts';
+import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
 import { namesIn } from '../files/partition-directory.ts';
 
 /** Three log directories; the first one holds the metadata log. */

@@ -6,7 +6,7 @@
  *     const { controller, offset } = await expectCopied(context, zookeeper);
  */
 import type { CaseContext } from '../../case.ts';
-import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { type StoredController, storedController } from '../cluster/zk-controller.ts';
 
 /** For controllers, and for brokers in ZooKeeper mode. */

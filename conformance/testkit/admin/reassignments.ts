@@ -1,5 +1,5 @@
 /** Starts, cancels and lists reassignments of partition 0. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 
 /** The error code of a reassignment of partition 0; `null` cancels it. */
 export async function errorOfReassignment(

@@ -10,7 +10,7 @@ import type {
   CreateTopicsResponse,
   DeleteTopicsResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Draft, RequestOf } from '../../wire/messages.ts';

@@ -7,10 +7,10 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
-import type { Cluster } from '../../driver/cluster.ts';
-import { FailoverClient } from '../../driver/failover-client.ts';
-import type { PowerLoss } from '../../driver/operations.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { FailoverClient } from '../../driver/client/failover-client.ts';
+import type { Cluster } from '../../driver/subject/cluster.ts';
+import type { PowerLoss } from '../../driver/subject/operations.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 

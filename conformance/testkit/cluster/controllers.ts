@@ -10,9 +10,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection, RequestOptions } from '../../driver/client.ts';
+import type { Client, Connection, RequestOptions } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
-import { apiNameOf, commonRange, specifiedRange } from '../../driver/ranges.ts';
+import { apiNameOf, commonRange, specifiedRange } from '../../driver/subject/ranges.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';

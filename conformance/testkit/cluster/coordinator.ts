@@ -5,9 +5,9 @@
  */
 
 import type { CaseContext } from '../../case.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { coordinatorFailoverErrors } from '../../driver/client/retriable-errors.ts';
 import { untestable } from '../../driver/endings.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
 import { type Awaited, endAfterTimeout, promised } from '../../driver/waits.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { BROKER } from '../admin/configs.ts';

@@ -5,9 +5,9 @@
  */
 
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
+import { controllerErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
-import { controllerErrors } from '../../driver/retriable-errors.ts';
-import { settingsToTry } from '../../driver/topic-settings.ts';
+import { settingsToTry } from '../../driver/topics/topic-settings.ts';
 import { type Awaited, preparation, promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';

@@ -1,5 +1,5 @@
 /** Brokers that are registered but do not serve, as DescribeCluster v2 shows them. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 
 /** The state of one broker in a DescribeCluster response. */
 export async function describedState(

@@ -4,7 +4,7 @@
  * Shape   `partitionsOf` is empty if the subject has no such topic.
  */
 
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { MetadataPartition } from './metadata.ts';
 
 /** The partition of a group or transactional id: its hash as of java.lang.String. */

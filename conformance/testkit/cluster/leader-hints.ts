@@ -2,7 +2,7 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { brokersOf } from './metadata.ts';

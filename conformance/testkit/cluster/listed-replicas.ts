@@ -1,7 +1,7 @@
 /** Recognises a proxy that lists all its nodes as replicas. Its Metadata shows neither a reassignment nor the preferred leader. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { untestable } from '../../driver/endings.ts';
 import { Brokers } from './brokers.ts';
 import { askController, isLed, viewOf } from './durable-topics.ts';

@@ -2,7 +2,7 @@
  * Builds Metadata requests and reads their responses. The order of topics and brokers in a response has no meaning.
  */
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 

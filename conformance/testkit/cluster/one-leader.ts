@@ -1,6 +1,6 @@
 /** Partitions for one request, also on a cluster that places the partitions itself. */
 import type { CaseContext } from '../../case.ts';
-import { leaderErrors } from '../../driver/retriable-errors.ts';
+import { leaderErrors } from '../../driver/client/retriable-errors.ts';
 import { preparation } from '../../driver/waits.ts';
 import { Brokers } from './brokers.ts';
 import { createTopic } from './durable-topics.ts';

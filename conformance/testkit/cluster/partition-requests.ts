@@ -4,9 +4,9 @@
  * Shape   each method returns the partition's row of the response, or `undefined` if there is no response or no such row.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { partitionErrors, type RetriableErrors } from '../../driver/retriable-errors.ts';
+import { fetchBody, listOffsetsBody, produceBody } from '../../driver/client/data-requests.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { partitionErrors, type RetriableErrors } from '../../driver/client/retriable-errors.ts';
 import { type Awaited, promised } from '../../driver/waits.ts';
 import { type ParsedBatch, parseBatches, type RecordSpec } from '../../wire/batch.ts';
 import type { Request, ResponseOf } from '../../wire/messages.ts';

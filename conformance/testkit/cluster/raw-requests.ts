@@ -6,8 +6,8 @@
  * Errors  a closed connection and a timeout are returned as values.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Client, Connection } from '../../driver/client.ts';
-import type { Expect } from '../../driver/expect.ts';
+import type { Expect } from '../../driver/checks/expect.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
 import { encodeRequest, headerVersion, type RequestHeader } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the log of one replica of partition 0, also where followers do not serve consumers. */
 import { NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
 import { partitionState, untilLeader } from './replicas.ts';
 
 /** Whether the in-sync replica behind the connection answers the Fetch of a consumer. */

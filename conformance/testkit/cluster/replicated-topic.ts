@@ -1,6 +1,6 @@
 /** The set-up that cases with followers share. */
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { IdempotentProducer } from '../producers/idempotent-producer.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';

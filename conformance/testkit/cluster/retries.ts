@@ -1,8 +1,8 @@
 /** Requests that prepare a case. Other cases test them, so an error makes the case inconclusive. */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { type RetriableErrors, transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import { type RetriableErrors, transactionErrors } from '../../driver/retriable-errors.ts';
 import type { Waiter } from '../../driver/waits.ts';
 
 export function mustSucceed(api: string, errorCode: unknown): void {

@@ -1,5 +1,5 @@
 import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
-import type { FailoverClient } from '../../driver/failover-client.ts';
+import type { FailoverClient } from '../../driver/client/failover-client.ts';
 import { byName, topicNamed } from './metadata.ts';
 
 /** The partitions that do not exist according to every running broker. One that has just started may not know them yet. */

@@ -2,7 +2,7 @@
  * A few versions of an API instead of all of them, for rules that do not depend on the version: the oldest,
  * the one in daily use, and the newest.
  */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 
 export const fewVersions = ['lowest', 'usual', 'highest'] as const;
 

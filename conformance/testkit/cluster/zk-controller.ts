@@ -1,6 +1,6 @@
 /** The znodes of the controller election. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { jsonOf, type Znode, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { jsonOf, type Znode, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { errorOfCreation, type ZkClients } from './zk-topics.ts';
 
 /** The controller as ZooKeeper has it. */

@@ -1,8 +1,8 @@
 /** Topics of a cluster in ZooKeeper mode: their creation with any replicas, and the znodes of their partitions. */
 
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { promised } from '../../driver/waits.ts';
-import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
 import { partitionState } from './replicas.ts';
 
 export interface ZkClients {

@@ -4,7 +4,7 @@
  * Shape   `MemoryDisk.of(disk)` reads all files once. Copies share the bytes, which are never changed in place.
  * Errors  reading a missing file throws `Unreadable` with its path.
  */
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { type ByteSource, type DirectoryTree, type TreeEntry, Unreadable } from '../../inspect/source.ts';
 
 /** Files by path. Directories exist only as parts of these paths. */

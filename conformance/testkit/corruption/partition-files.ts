@@ -6,8 +6,9 @@
  * Units   `Damage` is a range of byte positions; `to` is exclusive.
  * Errors  those of the disk operations. If the log has fewer segments or batches than an image needs, the case ends as untestable.
  */
-import type { NodeDisk } from '../../driver/cluster.ts';
+
 import { untestable } from '../../driver/endings.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { type Segment, segmentsOf } from '../files/partition-directory.ts';
 

@@ -8,8 +8,8 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
-import type { Cluster, NodeDisk } from '../../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
+import type { Cluster, NodeDisk } from '../../driver/subject/cluster.ts';
 import { byName, topicNamed } from '../cluster/metadata.ts';
 import {
   checkpointBytes,

@@ -1,7 +1,7 @@
 /** Checks all files of topics in the directory of a stopped broker, with the inspector of `ktck check`. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
 

@@ -8,9 +8,9 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { TopicOptions } from '../../driver/client.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import type { TopicOptions } from '../../driver/client/client.ts';
 import { OperationFailed } from '../../driver/endings.ts';
+import type { NodeDisk } from '../../driver/subject/cluster.ts';
 import { preparation } from '../../driver/waits.ts';
 import { offsetEntries as indexEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { readCheckpoint } from '../../inspect/text-files.ts';

@@ -19,11 +19,11 @@ import {
   UNKNOWN_MEMBER_ID,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
+import type { Reply } from '../../driver/client/replies.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
-import type { Reply } from '../../driver/replies.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
-import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { untilDone } from '../cluster/retries.ts';

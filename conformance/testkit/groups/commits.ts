@@ -6,9 +6,9 @@
 
 import { NONE, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Connection } from '../../driver/client.ts';
-import type { CaseExpect, Expect } from '../../driver/expect.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { CaseExpect, Expect } from '../../driver/checks/expect.ts';
+import type { Connection } from '../../driver/client/client.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from '../cluster/brokers.ts';

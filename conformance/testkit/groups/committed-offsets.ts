@@ -5,7 +5,7 @@
  */
 
 import { UNKNOWN_MEMBER_ID, UNSTABLE_OFFSET_COMMIT } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { Group, untilCommitted } from './classic-member.ts';
 import { requireStableIn } from './commits.ts';

@@ -11,7 +11,7 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { findGroup } from './classic-member.ts';
 

@@ -18,7 +18,7 @@ import type {
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { promised } from '../../driver/waits.ts';
 import { lastOffset, parseBatches } from '../../wire/batch.ts';

@@ -9,7 +9,7 @@
  */
 import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Listener, NodeRequest } from '../../driver/client.ts';
+import type { Client, Listener, NodeRequest } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';

@@ -1,6 +1,6 @@
 /** One voter of a `FakeQuorum`: its identity, its listener, and the requests that it has received. */
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { onlyRow } from '../cluster/brokers.ts';
 import { metadataTopic } from '../cluster/controllers.ts';

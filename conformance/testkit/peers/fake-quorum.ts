@@ -14,7 +14,7 @@ import {
   NOT_LEADER_OR_FOLLOWER,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection, Reply } from '../../driver/client.ts';
+import type { Connection, Reply } from '../../driver/client/client.ts';
 import type { Awaited, WaitLimits } from '../../driver/waits.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -15,10 +15,10 @@ import type {
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Listener, NodeRequest } from '../../driver/client.ts';
+import type { Client, Listener, NodeRequest } from '../../driver/client/client.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import type { Awaited } from '../../driver/waits.ts';
 import { promised } from '../../driver/waits.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { sorted } from '../cluster/replicas.ts';

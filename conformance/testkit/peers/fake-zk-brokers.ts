@@ -1,8 +1,8 @@
 /** Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and what the controller stores for them. */
 
 import type { CaseContext } from '../../case.ts';
-import type { Client, NodeRequest } from '../../driver/client.ts';
-import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Client, NodeRequest } from '../../driver/client/client.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/client/zookeeper.ts';
 import { untilListed } from '../cluster/replicas.ts';
 import { storedPartition } from '../cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from './fake-zk-broker.ts';

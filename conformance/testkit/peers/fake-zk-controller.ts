@@ -12,8 +12,8 @@ import type {
   UpdateMetadataRequest,
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
-import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
+import { jsonOf, ZooKeeper } from '../../driver/client/zookeeper.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 

@@ -1,6 +1,6 @@
 /** The requests that arrive at the listener of a fake peer. */
 import type { Requests } from '../../../spec/protocol/generated/message-types.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Listener, NodeRequest } from '../../driver/client/client.ts';
 import type { WaitLimits } from '../../driver/waits.ts';
 import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,5 +1,5 @@
 /** Transactions as DescribeTransactions and the logs of their partitions show them. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
 import { sorted } from '../cluster/replicas.ts';

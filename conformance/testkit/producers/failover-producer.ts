@@ -1,6 +1,6 @@
 /** A transactional producer that follows coordinators and leaders through a failover. Its `try…` methods return the first error that is not retriable. */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { Coordinator } from '../cluster/coordinator.ts';
 import { Partition, produceTimeoutMs } from '../cluster/partition-requests.ts';

@@ -9,9 +9,9 @@
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client, ProduceResult } from '../../driver/client.ts';
+import type { Client, ProduceResult } from '../../driver/client/client.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import { unexpected, untestable } from '../../driver/endings.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, contents, records } from '../records/batches.ts';

@@ -10,7 +10,7 @@
 
 import { errorText } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection, ProduceResult } from '../../driver/client.ts';
+import type { Connection, ProduceResult } from '../../driver/client/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type BatchOptions, IdempotentProducer } from './idempotent-producer.ts';
 

@@ -1,6 +1,6 @@
 /** Producer ids for idempotent producers. */
 
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import type { Request } from '../../wire/messages.ts';
 import type { Brokers } from '../cluster/brokers.ts';

@@ -1,8 +1,8 @@
 /** Offsets of a group inside a transaction, for partition 0 of a topic. */
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client } from '../../driver/client.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import { untilDone } from '../cluster/retries.ts';
 import { offsetsOf } from '../groups/commits.ts';

@@ -10,9 +10,9 @@
  * Shape   `…Request` builds a request, `try…` sends it and returns its error code, and the other methods retry until it succeeds.
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { Client, Connection, ProduceResult } from '../../driver/client/client.ts';
+import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { untilDone } from '../cluster/retries.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import { transactionErrors } from '../../driver/retriable-errors.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { transactionErrors } from '../../driver/client/retriable-errors.ts';
 import { untilDone } from '../cluster/retries.ts';
 import { TransactionalProducer } from './transactional-producer.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { ProduceResult } from '../../driver/client.ts';
+import type { ProduceResult } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 import type { ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { endOffset, wallClock } from '../records/appends.ts';

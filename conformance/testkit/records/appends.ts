@@ -4,7 +4,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, ProduceResult } from '../../driver/client.ts';
+import type { Client, ProduceResult } from '../../driver/client/client.ts';
 
 /** The log end offset, which is the high watermark with one replica. */
 export async function endOffset(client: Client, topic: string, partition = 0): Promise<bigint> {

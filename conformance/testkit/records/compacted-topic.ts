@@ -10,7 +10,7 @@ import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { patienceFor } from '../cluster/patience.ts';

@@ -6,7 +6,7 @@
  *         the work in place of its own.
  */
 import type { CaseContext } from '../../case.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { endAfterTimeout, promised } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from './appends.ts';

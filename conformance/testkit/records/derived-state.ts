@@ -1,7 +1,7 @@
 /** Compares what a broker says about partition 0 with what follows from the batches that its log must have. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection } from '../../driver/client.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { readCommitted } from '../producers/markers.ts';
 import { logStartOf } from './fetches.ts';

@@ -8,8 +8,8 @@
 import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client, Requester } from '../../driver/client.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import type { Client, Requester } from '../../driver/client/client.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Draft, RequestOf } from '../../wire/messages.ts';
 

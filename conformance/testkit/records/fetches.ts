@@ -6,8 +6,8 @@
 
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client, FetchResult } from '../../driver/client.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import type { Client, FetchResult } from '../../driver/client/client.ts';
+import { fetchBody } from '../../driver/client/data-requests.ts';
 import { lastOffset, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import { wallClock } from './appends.ts';

@@ -9,7 +9,7 @@ import type {
   ListOffsetsResponse,
   MetadataResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';

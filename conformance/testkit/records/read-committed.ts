@@ -1,5 +1,5 @@
 /** The records of a partition as a READ_COMMITTED consumer gets them. */
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -1,9 +1,9 @@
 /** Checks that a request was answered. A closed connection or a timeout fails the requirement and ends the case. */
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { Connection, Reply } from '../../driver/client.ts';
+import type { Expect } from '../../driver/checks/expect.ts';
+import type { Connection, Reply } from '../../driver/client/client.ts';
 import { unexpected } from '../../driver/endings.ts';
-import type { Expect } from '../../driver/expect.ts';
 import type { Api, ResponseOf } from '../../wire/messages.ts';
 
 type FrameReply = Awaited<ReturnType<Connection['receiveFrame']>>;

@@ -7,8 +7,8 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 import { promised } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from './appends.ts';

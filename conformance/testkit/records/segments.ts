@@ -8,8 +8,8 @@
 import { INVALID_REPLICATION_FACTOR, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CreateTopicsRequest } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, TopicOptions } from '../../driver/client.ts';
-import { regularSegmentBytes } from '../../driver/topic-settings.ts';
+import type { Client, TopicOptions } from '../../driver/client/client.ts';
+import { regularSegmentBytes } from '../../driver/topics/topic-settings.ts';
 
 type Configs = Readonly<Record<string, string>>;
 

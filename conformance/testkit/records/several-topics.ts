@@ -1,7 +1,7 @@
 /** Two topics with two partitions each, for requests that name several of them. No two partitions have the same number of records. */
 
 import type { CaseContext } from '../../case.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
+import { isRetriable } from '../../driver/client/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
 import { wallClock } from './appends.ts';

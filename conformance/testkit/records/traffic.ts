@@ -10,8 +10,8 @@
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import type { Connection } from '../../driver/client.ts';
-import type { Log, StoredRecord } from '../../driver/expect.ts';
+import type { Log, StoredRecord } from '../../driver/checks/expect.ts';
+import type { Connection } from '../../driver/client/client.ts';
 import { preparation } from '../../driver/waits.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import type { Brokers } from '../cluster/brokers.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
-import { fetchBody, type ProduceAsked, produceBody } from '../../driver/data-requests.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
+import { fetchBody, type ProduceAsked, produceBody } from '../../driver/client/data-requests.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { requireWaiting } from '../cluster/waiting-requests.ts';
 import { wallClock } from './appends.ts';

@@ -20,7 +20,7 @@ import type {
   DescribeAclsResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Requester } from '../../driver/client.ts';
+import type { Client, Requester } from '../../driver/client/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { promised } from '../../driver/waits.ts';
 import type { RequestOf } from '../../wire/messages.ts';

@@ -13,11 +13,11 @@ import type {
   ExpireDelegationTokenResponse,
   RenewDelegationTokenResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
-import type { Connection, Requester } from '../../driver/client.ts';
+import type { Connection, Requester } from '../../driver/client/client.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
-import type { Account } from '../../driver/operations.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { type ScramName, scram } from '../../driver/sasl/scram.ts';
+import type { Account } from '../../driver/subject/operations.ts';
 import type { RequestOf } from '../../wire/messages.ts';
 import { type Context, saslApis } from './logins.ts';
 

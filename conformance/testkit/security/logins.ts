@@ -2,7 +2,7 @@
 import { NONE, SASL_AUTHENTICATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Connection, Reply } from '../../driver/client.ts';
+import type { Connection, Reply } from '../../driver/client/client.ts';
 import { type LoginOutcome, type LoginVersions, logIn } from '../../driver/sasl/log-in.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { promised } from '../../driver/waits.ts';

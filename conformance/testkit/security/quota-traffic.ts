@@ -7,9 +7,9 @@
 
 import type { FetchResponse, ProduceResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client.ts';
-import { type FetchAsked, fetchBody, produceBody } from '../../driver/data-requests.ts';
-import { rowsOf } from '../../driver/destinations.ts';
+import type { Client, Connection } from '../../driver/client/client.ts';
+import { type FetchAsked, fetchBody, produceBody } from '../../driver/client/data-requests.ts';
+import { rowsOf } from '../../driver/client/destinations.ts';
 import { promised } from '../../driver/waits.ts';
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -13,7 +13,7 @@ import type {
   DescribeClientQuotasResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Client, Requester } from '../../driver/client.ts';
+import type { Client, Requester } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
 
 export const quotaApis = { AlterClientQuotas: 0, DescribeClientQuotas: 0 };

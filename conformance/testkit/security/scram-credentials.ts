@@ -4,7 +4,7 @@ import type {
   AlterUserScramCredentialsResponse,
   DescribeUserScramCredentialsResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { untestable } from '../../driver/endings.ts';
 import { type Mechanism, utf8 } from '../../driver/sasl/mechanism.ts';
 import { type ScramName, saltedPassword, scram, scramCodes } from '../../driver/sasl/scram.ts';

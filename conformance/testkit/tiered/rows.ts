@@ -5,7 +5,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Outcome } from '../../driver/expect.ts';
+import type { Outcome } from '../../driver/checks/expect.ts';
 import type { BatchSpec, ParsedBatch } from '../../wire/batch.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 import { batch } from '../records/batches.ts';

@@ -5,11 +5,14 @@
  * Units   offsets are bigint, times real milliseconds.
  * Errors  a request that is refused, or a wait that takes too long, is an error with a sentence.
  */
-import type { ProduceResult } from '../../../conformance/driver/client.ts';
-import { KafkaClient } from '../../../conformance/driver/kafka-client.ts';
-import { busyCoordinatorErrors, partitionErrors } from '../../../conformance/driver/retriable-errors.ts';
-import type { Session } from '../../../conformance/driver/session.ts';
-import { Transcript } from '../../../conformance/driver/transcript.ts';
+import type { ProduceResult } from '../../../conformance/driver/client/client.ts';
+import { KafkaClient } from '../../../conformance/driver/client/kafka-client.ts';
+import {
+  busyCoordinatorErrors,
+  partitionErrors,
+} from '../../../conformance/driver/client/retriable-errors.ts';
+import { Transcript } from '../../../conformance/driver/client/transcript.ts';
+import type { Session } from '../../../conformance/driver/subject/session.ts';
 import { untilDone } from '../../../conformance/testkit/cluster/retries.ts';
 import { TransactionalProducer } from '../../../conformance/testkit/producers/transactional-producer.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';

@@ -16,7 +16,7 @@ import { BrokerJvms, type BrokerRun } from '../../../adapters/apache-kafka/broke
 import { prepareClassArchive } from '../../../adapters/apache-kafka/class-archive.ts';
 import { resolveToolchain } from '../../../adapters/apache-kafka/toolchain.ts';
 import { freePorts } from '../../../adapters/common/processes.ts';
-import type { NodeAddress } from '../../../conformance/driver/operations.ts';
+import type { NodeAddress } from '../../../conformance/driver/subject/operations.ts';
 import { remoteStorage, remoteStorageJar } from './remote-storage.ts';
 
 /** `marker` is a kill as soon as the node has written that it stops cleanly. */

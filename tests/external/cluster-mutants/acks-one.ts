@@ -1,10 +1,10 @@
 /** A plug-in for the example cluster that turns acks=−1 into acks=1, so that records are acknowledged before they are replicated. */
 import { join } from 'node:path';
 import { adapterOfFile } from '../../../cli/subjects/file-adapter.ts';
-import type { Subject } from '../../../conformance/driver/operations.ts';
-import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
-import { defineAdapter } from '../../../conformance/driver/plug-in.ts';
-import { framed } from '../../../conformance/driver/session.ts';
+import type { Subject } from '../../../conformance/driver/subject/operations.ts';
+import { fromBase64, toBase64 } from '../../../conformance/driver/subject/perform.ts';
+import { defineAdapter } from '../../../conformance/driver/subject/plug-in.ts';
+import { framed } from '../../../conformance/driver/subject/session.ts';
 import { decodeRequest, encodeRequest } from '../../../conformance/wire/request.ts';
 
 const address = `file:${join(import.meta.dirname, '../../../examples/cluster/ktck.subject.yaml')}`;

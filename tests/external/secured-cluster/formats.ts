@@ -5,9 +5,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tcpAdapter } from '../../../adapters/tcp/tcp-adapter.ts';
 import { readCommandConfig } from '../../../cli/login/command-config.ts';
-import type { SecuredProtocol } from '../../../conformance/driver/access.ts';
 import { unsecuredToken } from '../../../conformance/driver/sasl/oauth-bearer.ts';
 import { saltedPassword, scramCodes } from '../../../conformance/driver/sasl/scram.ts';
+import type { SecuredProtocol } from '../../../conformance/driver/security/access.ts';
 import { eventually, tokenEndpoint } from '../../support/logins.ts';
 import type { Secured } from './apache.ts';
 

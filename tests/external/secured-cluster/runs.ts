@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { runSubject } from '../../../cli/run/run-subject.ts';
 import { chosenAdapter } from '../../../cli/subjects/chosen-adapter.ts';
 import { choiceOf } from '../../../cli/subjects/subject-flags.ts';
-import { rowsOf } from '../../../conformance/driver/destinations.ts';
+import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
 import { Progress, standardScreen, summaryLine } from '../../../conformance/reports/terminal.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { caseName } from '../../../conformance/result.ts';

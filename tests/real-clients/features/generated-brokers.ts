@@ -2,10 +2,10 @@
 import { loadMutants, type Mutant } from '../../../adapters/reference/mutant-adapter.ts';
 import { adapterFor } from '../../../cli/subjects/subjects.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import { playedClients } from '../../../conformance/played-clients/clients.ts';
-import { features } from '../../../conformance/played-clients/features.ts';
+import { playedClients } from '../../../conformance/emulated-clients/clients.ts';
+import { features } from '../../../conformance/emulated-clients/features.ts';
+import { drawLimitations } from '../../../conformance/faulty-brokers/limited/catalogue.ts';
 import { type ClientFeature, clientFeatures } from '../../../conformance/result.ts';
-import { drawLimitations } from '../../../conformance/self/limited/catalogue.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { ExternalSubject } from '../../../tools/products/external-subjects.ts';
 

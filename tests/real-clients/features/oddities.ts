@@ -3,9 +3,9 @@
  * it affects. recorded/broken-clients.json has the real clients that fail on each.
  */
 
-import { rowsOf } from '../../../conformance/driver/destinations.ts';
-import { zeroTopicId } from '../../../conformance/driver/topics.ts';
-import { errorsIn } from '../../../conformance/played-clients/player.ts';
+import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
+import { zeroTopicId } from '../../../conformance/driver/topics/topics.ts';
+import { errorsIn } from '../../../conformance/emulated-clients/player.ts';
 import type { ClientFeature } from '../../../conformance/result.ts';
 import {
   type BatchSpec,

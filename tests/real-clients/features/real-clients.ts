@@ -1,11 +1,11 @@
 /** Runs an application of a real client on a session, behind a relay. */
 import { runApplication } from '../../../cli/real-clients/applications.ts';
 import { type Command, commandOf } from '../../../cli/real-clients/libraries.ts';
-import { KafkaClient } from '../../../conformance/driver/kafka-client.ts';
-import type { Session } from '../../../conformance/driver/session.ts';
-import { Transcript } from '../../../conformance/driver/transcript.ts';
-import type { ClientKey, PlayedClient } from '../../../conformance/played-clients/clients.ts';
-import type { ClientFeature } from '../../../conformance/played-clients/columns.ts';
+import { KafkaClient } from '../../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../../conformance/driver/client/transcript.ts';
+import type { Session } from '../../../conformance/driver/subject/session.ts';
+import type { ClientKey, PlayedClient } from '../../../conformance/emulated-clients/clients.ts';
+import type { ClientFeature } from '../../../conformance/emulated-clients/columns.ts';
 import { withRelay } from './relay.ts';
 
 const commands = new Map<ClientKey, Command>();

@@ -7,8 +7,8 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { perform, toBase64 } from '../../../conformance/driver/perform.ts';
-import { framed, type Session } from '../../../conformance/driver/session.ts';
+import { perform, toBase64 } from '../../../conformance/driver/subject/perform.ts';
+import { framed, type Session } from '../../../conformance/driver/subject/session.ts';
 import { FrameSplitter } from '../../../conformance/wire/frames.ts';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 

@@ -5,15 +5,19 @@ import { type Mutant, openMutant } from '../../../adapters/reference/mutant-adap
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { Axis, CaseDefinition } from '../../../conformance/case.ts';
 import type { Claims } from '../../../conformance/claims.ts';
-import { commonRange, specifiedRange, type VersionRange } from '../../../conformance/driver/ranges.ts';
+import {
+  commonRange,
+  specifiedRange,
+  type VersionRange,
+} from '../../../conformance/driver/subject/ranges.ts';
+import { designs } from '../../../conformance/faulty-brokers/limited/designs.ts';
+import type { Limitation } from '../../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../../conformance/faulty-brokers/limited/limited-subject.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import type { RunOptions } from '../../../conformance/runner/execution/run-options.ts';
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { Run } from '../../../conformance/runner/scheduling/run.ts';
-import { designs } from '../../../conformance/self/limited/designs.ts';
-import type { Limitation } from '../../../conformance/self/limited/limitation.ts';
-import { withLimitations } from '../../../conformance/self/limited/limited-subject.ts';
 import { silent } from '../silent-listener.ts';
 
 const release = '4.3.1';

@@ -8,13 +8,13 @@
 import type { Mutant } from '../../../adapters/reference/mutant-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import { isAboutData } from '../../../conformance/driver/consequences.ts';
+import { isAboutData } from '../../../conformance/driver/checks/consequences.ts';
+import { smallFaults } from '../../../conformance/faulty-brokers/limited/faults.ts';
 import { changed, compare } from '../../../conformance/reports/baseline/baseline.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { plannedMs, recordedDurations } from '../../../conformance/runner/durations.ts';
-import { smallFaults } from '../../../conformance/self/limited/faults.ts';
 import { briefly, type LimitedBroker, runLimited } from './limited-run.ts';
 import { seriousMutants } from './serious-mutants.ts';
 

@@ -11,7 +11,7 @@ import { openSimulated } from '../../../adapters/reference/reference-adapter.ts'
 import { readSubjectFile } from '../../../cli/subjects/subject-file.ts';
 import { launchOf } from '../../../cli/subjects/subject-settings.ts';
 import type { Claims } from '../../../conformance/claims.ts';
-import type { Capability, Operations, Subject } from '../../../conformance/driver/operations.ts';
+import type { Capability, Operations, Subject } from '../../../conformance/driver/subject/operations.ts';
 
 const folder = join(import.meta.dirname, '../../../examples/cluster');
 const path = join(folder, 'ktck.subject.yaml');

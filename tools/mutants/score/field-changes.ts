@@ -5,8 +5,8 @@
  *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text by one
  *         more letter. A list or bytes lose their last entry; if they are empty they get one, except for lists of structs.
  */
-import type { Subject } from '../../../conformance/driver/operations.ts';
-import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
+import type { Subject } from '../../../conformance/driver/subject/operations.ts';
+import { fromBase64, toBase64 } from '../../../conformance/driver/subject/perform.ts';
 import { decodeResponse, encodeResponse } from '../../../conformance/wire/request.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
 import type { Tree, Value } from '../../../conformance/wire/tree.ts';

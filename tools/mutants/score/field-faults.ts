@@ -3,10 +3,10 @@
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import { errorsIn } from '../../../conformance/checks/exchanges.ts';
 import { chanceOf } from '../../../conformance/driver/chance.ts';
-import type { Sent } from '../../../conformance/driver/refusals.ts';
+import type { Sent } from '../../../conformance/driver/security/refusals.ts';
+import { limitationNamed } from '../../../conformance/faulty-brokers/limited/catalogue.ts';
+import { conditions, wrongValues } from '../../../conformance/faulty-brokers/limited/wrong-responses.ts';
 import { firstOfEachAxis } from '../../../conformance/runner/plan.ts';
-import { limitationNamed } from '../../../conformance/self/limited/catalogue.ts';
-import { conditions, wrongValues } from '../../../conformance/self/limited/wrong-responses.ts';
 import { sameValue, type Tree } from '../../../conformance/wire/tree.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { briefly, claimsOf, runLimited, runnableCases } from '../limited/limited-run.ts';

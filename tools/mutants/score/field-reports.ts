@@ -2,9 +2,9 @@
 
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import { playedClients } from '../../../conformance/played-clients/clients.ts';
-import { columnCase } from '../../../conformance/played-clients/column-case.ts';
-import { clientFeatures } from '../../../conformance/played-clients/columns.ts';
+import { playedClients } from '../../../conformance/emulated-clients/clients.ts';
+import { columnCase } from '../../../conformance/emulated-clients/column-case.ts';
+import { clientFeatures } from '../../../conformance/emulated-clients/columns.ts';
 import { cellsOf } from '../../../conformance/reports/client-cells.ts';
 import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';

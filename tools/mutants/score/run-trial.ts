@@ -2,7 +2,7 @@
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../../conformance/case.ts';
 import type { Claims } from '../../../conformance/claims.ts';
-import { type Subject, SubjectUnavailable } from '../../../conformance/driver/operations.ts';
+import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
 import { Run } from '../../../conformance/runner/scheduling/run.ts';

@@ -1,7 +1,7 @@
 /** The fields of all responses that the reference serves: as broker and as controller, in both releases and both modes. */
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
-import { fromBase64, perform, toBase64 } from '../../../conformance/driver/perform.ts';
-import { apiNameOf } from '../../../conformance/driver/ranges.ts';
+import { fromBase64, perform, toBase64 } from '../../../conformance/driver/subject/perform.ts';
+import { apiNameOf } from '../../../conformance/driver/subject/ranges.ts';
 import { decodeResponse, encodeRequest } from '../../../conformance/wire/request.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
 

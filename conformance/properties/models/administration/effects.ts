@@ -1,6 +1,6 @@
 /** What shows at once whether a topic setting is in effect, whatever DescribeConfigs says. Each probe is one Produce with acks=1. */
 import * as code from '../../../../spec/protocol/generated/error-codes.ts';
-import { isRetriable } from '../../../driver/retriable-errors.ts';
+import { isRetriable } from '../../../driver/client/retriable-errors.ts';
 import type { Partition, ProducedRow } from '../../../testkit/cluster/partition-requests.ts';
 import { batch } from '../../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../../wire/batch.ts';

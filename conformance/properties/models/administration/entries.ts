@@ -4,7 +4,7 @@
  * Shape   a null removes the entry. They name a client, user or node that does not exist.
  */
 import { configDefinitions } from '../../../../spec/protocol/configs.ts';
-import { noNode } from '../../../driver/foreign-changes.ts';
+import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { allow, filterFor } from '../../../testkit/security/acls.ts';
 import { byName, component, set } from '../../../testkit/security/quotas.ts';
 import { deletion, upsertion } from '../../../testkit/security/scram-credentials.ts';

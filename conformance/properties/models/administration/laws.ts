@@ -8,8 +8,8 @@
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../../spec/requirements/index.ts';
-import type { Compared, Meaning } from '../../../driver/meaning.ts';
-import { isRetriable } from '../../../driver/retriable-errors.ts';
+import type { Compared, Meaning } from '../../../driver/checks/meaning.ts';
+import { isRetriable } from '../../../driver/client/retriable-errors.ts';
 import { viewOf } from '../../../testkit/cluster/durable-topics.ts';
 import type { Api } from '../../../wire/messages.ts';
 import { probe } from './effects.ts';

@@ -1,5 +1,5 @@
 /** Moves replicas between brokers and log directories, and leaders between replicas. */
-import { noNode } from '../../../driver/foreign-changes.ts';
+import { noNode } from '../../../driver/security/foreign-changes.ts';
 import { listsEveryNode } from '../../../testkit/cluster/listed-replicas.ts';
 import { between, listOf, oneOf } from '../../scenarios/fields.ts';
 import type { StepKinds } from '../../scenarios/model.ts';

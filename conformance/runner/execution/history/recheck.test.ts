@@ -8,9 +8,9 @@ import { gzipSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../../case.ts';
 import { digest } from '../../../driver/chance.ts';
+import { crashingSubject } from '../../../faulty-brokers/crashing.ts';
 import { historyOf } from '../../../reports/evidence-history.ts';
 import type { CaseResult, Header } from '../../../result.ts';
-import { crashingSubject } from '../../../self/crashing.ts';
 import { Run } from '../../scheduling/run.ts';
 import { recheck } from './recheck.ts';
 

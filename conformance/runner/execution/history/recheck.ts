@@ -7,7 +7,7 @@
 import type { CaseDefinition } from '../../../case.ts';
 import { requirementIn } from '../../../checks/check-names.ts';
 import { isViolation } from '../../../checks/checks.ts';
-import { rememberDefaults } from '../../../driver/defaults.ts';
+import { rememberDefaults } from '../../../driver/topics/defaults.ts';
 import type { CaseResult, CheckResult, Evidence, Header } from '../../../result.ts';
 import { hasFailed, isGone } from '../../../result.ts';
 import { isOfChecker, withDataChecks } from '../../../verdict/data.ts';

@@ -6,13 +6,13 @@
  *         sent or received a credential.
  */
 import { gzipSync } from 'node:zlib';
-import { apisWithCredentials } from '../../../driver/credentials.ts';
-import { foundDefaults } from '../../../driver/defaults.ts';
-import type { Answer, ListenerChoice, OperationName, Subject } from '../../../driver/operations.ts';
-import { fromBase64 } from '../../../driver/perform.ts';
-import { apiNameOf } from '../../../driver/ranges.ts';
-import { bytesWithoutSecrets } from '../../../driver/secrets.ts';
-import type { Session } from '../../../driver/session.ts';
+import { apisWithCredentials } from '../../../driver/security/credentials.ts';
+import { bytesWithoutSecrets } from '../../../driver/security/secrets.ts';
+import type { Answer, ListenerChoice, OperationName, Subject } from '../../../driver/subject/operations.ts';
+import { fromBase64 } from '../../../driver/subject/perform.ts';
+import { apiNameOf } from '../../../driver/subject/ranges.ts';
+import type { Session } from '../../../driver/subject/session.ts';
+import { foundDefaults } from '../../../driver/topics/defaults.ts';
 
 const mostCharacters = 8 * 1024 * 1024;
 

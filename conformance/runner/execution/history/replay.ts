@@ -7,9 +7,9 @@
 import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../../driver/deadlines.ts';
 import { AdapterFault } from '../../../driver/library/subject.ts';
-import type { Capability, OperationName, Subject } from '../../../driver/operations.ts';
-import { usableRange } from '../../../driver/ranges.ts';
-import type { Session } from '../../../driver/session.ts';
+import type { Capability, OperationName, Subject } from '../../../driver/subject/operations.ts';
+import { usableRange } from '../../../driver/subject/ranges.ts';
+import type { Session } from '../../../driver/subject/session.ts';
 import type { RecordedCall, RecordedSession } from './recorder.ts';
 
 /** A record that cannot be read. */

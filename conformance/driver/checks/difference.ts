@@ -1,0 +1,206 @@
+/**
+ * How the value of a failed check differs from the expected one.
+ *
+ * Shape   pure functions. Unless the check says what it compares, the values do: a field `errorCode` or the
+ *         name of an error is an error, objects with an offset and a value are records, and any other bigint
+ *         is an offset.
+ */
+import { errorName, isErrorName } from '../../../spec/protocol/errors.ts';
+import type { Compared, Quantity } from './meaning.ts';
+import { isObject, same, show } from './values.ts';
+
+export interface Difference {
+  /** `reply`: a response, a closed connection or silence came in place of another of these. */
+  readonly kind: Quantity | 'reply';
+  /** The first part of a list or an object that differs, for example `[63].value`. */
+  readonly path?: string;
+  /** The values there. Errors have their names, and replies are `answer`, `closed` or `timeout`. */
+  readonly actual: string;
+  readonly expected: string;
+  /** The errors that would be right. Absent if the check names none. */
+  readonly errors?: readonly string[];
+  /** Of two numbers: whether the actual one is the greater. */
+  readonly isAbove?: boolean;
+  readonly records?: RecordCounts;
+}
+
+/** If all are 0, the same records have other offsets or another order. */
+export interface RecordCounts {
+  readonly missing: number;
+  readonly extra: number;
+  /** Records with the right value, but another key, timestamp or header. */
+  readonly changed: number;
+  /** Those of the extra records that are copies of an expected one. */
+  readonly repeated?: number;
+  /** The first records are there, and nothing else. */
+  readonly isPrefix?: true;
+}
+
+/** The values that a check accepts, or its bound. Without any, `text` describes them. */
+export interface Wanted {
+  readonly values: readonly unknown[];
+  readonly text: string;
+  /** The only value that is wrong. */
+  readonly excluded?: unknown;
+}
+
+interface Part {
+  readonly keys: readonly (string | number)[];
+  readonly actual: unknown;
+  readonly expected: unknown;
+}
+
+const ofRecords: readonly unknown[] = ['log', 'cleaned-log', 'records'] satisfies Quantity[];
+const replies: ReadonlyMap<unknown, string> = new Map([
+  ['answer', 'answer'],
+  ['frame', 'answer'],
+  ['closed', 'closed'],
+  ['timeout', 'timeout'],
+]);
+
+/** `answer`, `closed` or `timeout`, of a reply or of its kind. */
+export const replyOf = (value: unknown): string | undefined =>
+  replies.get(isObject(value) ? value.kind : value);
+
+export function differenceOf(
+  actual: unknown,
+  { values, text, excluded }: Wanted,
+  compares?: Compared,
+): Difference {
+  const whole: Part = { keys: [], actual, expected: values[0] };
+  const stated = compares ?? ([actual, values[0]].flat().some(isRecord) ? 'records' : undefined);
+  const part = tellingPart(whole, stated);
+  const kind = kindOf(part, stated);
+  const textOf = (value: unknown): string =>
+    (kind === 'error' && nameOfError(value)) || (kind === 'reply' && replyOf(value)) || show(value);
+  const isWhole = part.keys.length === 0;
+  const right = isWhole ? values : [part.expected];
+  const isNamed = right.length > 0 && (kind === 'error' || kind === 'reply');
+  const described = excluded === undefined ? text : `anything but ${textOf(excluded)}`;
+  const records = ofRecords.includes(kind) && recordCounts(listOf(part, whole, stated));
+  return {
+    kind,
+    ...(!isWhole && { path: pathOf(part) }),
+    actual: textOf(part.actual),
+    expected: isWhole && !isNamed ? described : right.map(textOf).join(' or '),
+    // A value in place of an error means success.
+    ...(kind === 'error' && isNamed && { errors: right.map((each) => nameOfError(each) ?? 'NONE') }),
+    ...(isNumeric(part.actual) && isNumeric(part.expected) && { isAbove: part.actual > part.expected }),
+    ...(records && { records }),
+  };
+}
+
+const isNumeric = (value: unknown): value is number | bigint =>
+  Number.isFinite(value) || typeof value === 'bigint';
+
+const isRecord = (value: unknown): boolean => isObject(value) && 'offset' in value && 'value' in value;
+
+/** −1 says that there is none. */
+const hasOffset = (value: unknown): boolean =>
+  isObject(value) ? hasOffset(value.offset) : typeof value === 'bigint' && value >= 0n;
+
+const isNameOfError = (value: unknown): value is string => typeof value === 'string' && isErrorName(value);
+
+function nameOfError(value: unknown): string | undefined {
+  if (typeof value === 'number') return errorName(value) ?? `error ${value}`;
+  return isNameOfError(value) ? value : undefined;
+}
+
+const pathOf = ({ keys }: Part): string =>
+  keys.map((key, at) => (typeof key === 'number' ? `[${key}]` : at === 0 ? key : `.${key}`)).join('');
+
+const inner = ({ keys, actual, expected }: Part, key: string | number): Part => ({
+  keys: [...keys, key],
+  actual: (actual as Record<string, unknown>)[key],
+  expected: (expected as Record<string, unknown>)[key],
+});
+
+function* differingParts(part: Part): Generator<Part> {
+  const { actual, expected } = part;
+  if (Array.isArray(actual) && Array.isArray(expected)) {
+    for (let at = 0; at < Math.max(actual.length, expected.length); at++)
+      yield* differingParts(inner(part, at));
+  } else if (isObject(actual) && isObject(expected)) {
+    for (const key of Object.keys({ ...expected, ...actual })) yield* differingParts(inner(part, key));
+  } else if (!same(actual, expected)) yield part;
+}
+
+/** The first part that differs. A detail counts only if nothing else does. */
+function tellingPart(whole: Part, stated: Compared | undefined): Part {
+  let detail: Part | undefined;
+  for (const part of differingParts(whole)) {
+    if (kindOf(part, stated) !== 'detail') return part;
+    detail ??= part;
+  }
+  return detail ?? whole;
+}
+
+function kindOf({ keys, actual, expected }: Part, stated: Compared | undefined): Difference['kind'] {
+  const field = keys.findLast((key) => typeof key === 'string') ?? '';
+  const own = typeof stated === 'string' ? stated : stated?.[Number(keys[0])];
+  const reply = replyOf(actual);
+  if (reply !== undefined && (reply !== 'answer' || own === undefined)) return 'reply';
+  if (own === 'lost-records') return own;
+  const isCode =
+    typeof actual === 'number' && (own === 'error' || /^(\w*[eE]rrorCodes?|codes?)$/.test(field));
+  if (isCode || isNameOfError(actual) || (actual !== undefined && isNameOfError(expected))) return 'error';
+  if (own !== undefined && own !== 'error') return own;
+  if (/[tT]imestamp$|TimeMs$/.test(field)) return 'time';
+  const isOffset = typeof actual === 'bigint' || (actual === undefined && hasOffset(expected));
+  return isOffset && !/(Id|Epoch|Ms|Bytes)$/.test(field) ? 'offset' : 'other';
+}
+
+/** The records of which this part is one: the whole value, or the position that the check names. */
+const listOf = ({ keys: [position] }: Part, whole: Part, stated: Compared | undefined): Part =>
+  typeof stated === 'string' || position === undefined ? whole : inner(whole, position);
+
+function recordCounts({ actual, expected }: Part): RecordCounts | undefined {
+  if (isNumeric(actual) && isNumeric(expected)) {
+    const more = Number(actual) - Number(expected);
+    if (!Number.isSafeInteger(more)) return undefined;
+    return { missing: Math.max(0, -more), extra: Math.max(0, more), changed: 0 };
+  }
+  if (!Array.isArray(actual) || !Array.isArray(expected)) return undefined;
+  const missing = countLacking(actual, expected, recordValue);
+  const isPrefix = actual.length > 0 && same(actual, expected.slice(0, actual.length));
+  const repeated = countRepeated(actual, expected);
+  return {
+    missing,
+    extra: missing + actual.length - expected.length,
+    changed: countLacking(actual, expected, withoutOffset) - missing,
+    ...(repeated > 0 && { repeated }),
+    ...(isPrefix && { isPrefix }),
+  };
+}
+
+const withoutOffset = (record: unknown): unknown => (isObject(record) ? { ...record, offset: 0 } : record);
+
+const recordValue = (record: unknown): unknown =>
+  isObject(record) && 'value' in record ? record.value : withoutOffset(record);
+
+function countRepeated(list: unknown[], wanted: unknown[]): number {
+  const keyOf = (record: unknown): string => JSON.stringify(withoutOffset(record), comparable);
+  const keys = new Set(wanted.map(keyOf));
+  const copies = list.filter((record) => keys.has(keyOf(record)));
+  return countLacking(wanted, copies, withoutOffset);
+}
+
+/** How many of the wanted records the list lacks, if only this part of a record is compared. */
+function countLacking(list: unknown[], wanted: unknown[], partOf: (record: unknown) => unknown): number {
+  const surplus = new Map<string, number>();
+  const add = (record: unknown, amount: number): void => {
+    const key = JSON.stringify(partOf(record), comparable);
+    surplus.set(key, (surplus.get(key) ?? 0) + amount);
+  };
+  for (const record of list) add(record, 1);
+  for (const record of wanted) add(record, -1);
+  return [...surplus.values()].reduce((sum, count) => sum + Math.max(0, -count), 0);
+}
+
+/** A replacer with which equal values have the same JSON. */
+function comparable(this: Record<string, unknown>, key: string): unknown {
+  const value = this[key];
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
+  if (isObject(value)) return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return typeof value === 'bigint' ? `${value}n` : value;
+}

@@ -1,0 +1,83 @@
+/**
+ * The connections of one case: one to each broker that the client shares between its requests, and those that the case has opened itself.
+ *
+ * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next request.
+ */
+
+import { CaseEnded, OperationFailed } from '../endings.ts';
+import { Restrictions } from '../security/restrictions.ts';
+import { runningNodes, type Session } from '../subject/session.ts';
+import { type Opening, WireConnection } from './connection.ts';
+import type { Transcript } from './transcript.ts';
+
+export class Connections {
+  readonly #session: Session;
+  readonly #transcript: Transcript;
+  readonly #open = new Set<WireConnection>();
+  readonly #shared = new Map<number, Promise<WireConnection>>();
+  readonly #opening: Opening;
+  readonly restrictions: Restrictions;
+  beforeEachSend: WireConnection['beforeEachSend'];
+
+  constructor(
+    session: Session,
+    transcript: Transcript,
+    opening: Opening = {},
+    restrictions = new Restrictions(session),
+  ) {
+    this.#session = session;
+    this.#transcript = transcript;
+    this.#opening = opening;
+    this.restrictions = restrictions;
+  }
+
+  /** The first broker that the runner has not stopped, or else the first of all. */
+  get firstRunning(): number {
+    return (runningNodes(this.#session)[0] ?? this.#session.nodes[0]!).id;
+  }
+
+  async open(node: number, opening = this.#opening): Promise<WireConnection> {
+    const connection = await WireConnection.open(this.#session, this.#transcript, node, opening).catch(
+      (error: unknown) => {
+        const { nodes, controllers = [], zookeeper } = this.#session;
+        const isKnown =
+          nodes.some(({ id }) => id === node) || controllers.includes(node) || node === zookeeper;
+        if (isKnown || !(error instanceof OperationFailed)) throw error;
+        throw new CaseEnded({
+          kind: 'inconclusive',
+          cause: 'unusable-answers',
+          reason: `the subject has named broker ${node}, which is not among its brokers`,
+        });
+      },
+    );
+    connection.restrictions = this.restrictions;
+    connection.beforeEachSend = this.beforeEachSend;
+    this.#open.add(connection);
+    return connection;
+  }
+
+  async shared(node = this.firstRunning): Promise<WireConnection> {
+    const known = this.#shared.get(node);
+    if (known && !(await known).isClosed) return await known;
+    const opening = this.open(node);
+    this.#shared.set(node, opening);
+    opening.catch(() => this.#shared.delete(node));
+    return await opening;
+  }
+
+  async drop(node = this.firstRunning): Promise<void> {
+    const known = this.#shared.get(node);
+    this.#shared.delete(node);
+    await (await known)?.close();
+  }
+
+  forget(): void {
+    this.#shared.clear();
+  }
+
+  async closeAll(): Promise<void> {
+    for (const connection of this.#open) await connection.close();
+    this.#open.clear();
+    this.#shared.clear();
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * Sends requests about groups and transactional ids to their coordinators, and again while a coordinator is loading or has moved.
+ *
+ * Shape   a request about several ids is divided among their coordinators; the rows of the responses are joined in the order of the request.
+ *         On one broker FindCoordinator is sent only after an error.
+ * Errors  after `mostAttempts` the case gets the last response with its error, and later requests about that id are not repeated.
+ */
+
+import type { Tree, Value } from '../../wire/tree.ts';
+import { perform } from '../subject/perform.ts';
+import { versionUpTo } from '../subject/ranges.ts';
+import { runningNodes, type Session } from '../subject/session.ts';
+import { thresholds } from '../thresholds.ts';
+import type { Answered, Reply } from './client.ts';
+import type { Connections } from './connections.ts';
+import { type Batch, hasError, type KeyType, keyOf, rowsOf } from './destinations.ts';
+import { coordinatorErrors } from './retriable-errors.ts';
+
+/** Sends a body to one broker; without a node to the first that runs. */
+export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
+
+const betweenMs = 100;
+/** Attempts are counted, not time, so that a busy machine gets more of it. */
+const mostAttempts = thresholds.recoveryMs / betweenMs;
+/** Of ListGroups and ListTransactions, which a broker refuses while it loads any partition. */
+const listsKey = 'lists';
+
+export class Coordinators {
+  readonly #session: Session;
+  readonly #connections: Connections;
+  readonly #known = new Map<string, number>();
+  readonly #waits = new Map<string, number>();
+
+  constructor(session: Session, connections: Connections) {
+    this.#session = session;
+    this.#connections = connections;
+  }
+
+  /** The running broker that FindCoordinator names, once there is one; `undefined` if none comes. */
+  async find(keyType: KeyType, key: string): Promise<number | undefined> {
+    const range = this.#session.common('FindCoordinator');
+    if (!range || (keyType === 'transaction' && range.max < 1)) return undefined;
+    const version = versionUpTo(range, 3);
+    const body = {
+      ...(version >= 4 ? { coordinatorKeys: [key] } : { key }),
+      ...(version >= 1 ? { keyType: keyType === 'group' ? 0 : 1 } : {}),
+    };
+    do {
+      const answer = await (await this.#connections.shared()).call('FindCoordinator', version, body);
+      const { errorCode, nodeId } = rowsOf(answer.coordinators)[0] ?? answer;
+      if (errorCode === 0 && !this.#session.isStopped?.(nodeId as number))
+        return this.#session.nodes.find(({ id }) => id === nodeId)?.id;
+      if (errorCode !== 0 && !coordinatorErrors.has(errorCode)) return undefined;
+    } while (await this.#waited(`${keyType} ${key}`));
+    return undefined;
+  }
+
+  async toCoordinator(keyType: KeyType, key: string, body: Tree, exchange: Exchange): Promise<Reply> {
+    for (;;) {
+      const reply = await exchange(await this.#nodeOf(keyType, key), body);
+      if (reply.kind !== 'answer' || !(await this.#repeats(keyType, key, reply.body))) return reply;
+    }
+  }
+
+  async toCoordinators(batch: Batch, body: Tree, exchange: Exchange): Promise<Reply> {
+    const { keyType, asked, answered } = batch;
+    const entries: readonly Value[] = rowsOf(body[asked]);
+    const rows: Tree[] = [];
+    const replies: Answered[] = [];
+    for (const queue = await this.#divided(keyType, entries); queue.length > 0; ) {
+      const [node, part] = queue.shift()!;
+      const reply = await exchange(node, { ...body, [asked]: part });
+      if (reply.kind !== 'answer') return reply;
+      replies.push(reply);
+      const again = new Set<Value>();
+      for (const row of rowsOf(reply.body[answered])) {
+        const entry = part.find((each) => keyOf(each) === keyOf(row));
+        if (entry !== undefined && (await this.#repeats(keyType, String(keyOf(row)), row))) again.add(entry);
+        else rows.push(row);
+      }
+      if (again.size > 0) queue.push(...(await this.#divided(keyType, [...again])));
+    }
+    const [first, ...others] = replies;
+    if (!first) return await exchange(undefined, body);
+    if (others.length === 0) return first;
+    const place = (row: Tree): number => entries.findIndex((entry) => keyOf(entry) === keyOf(row));
+    const ordered = rows.toSorted((one, other) => place(one) - place(other));
+    return { ...first, body: { ...first.body, [answered]: ordered } };
+  }
+
+  /** Asks every running broker and joins the lists. The first response with an error stands for all. */
+  async toAll(answered: string, body: Tree, exchange: Exchange): Promise<Reply> {
+    const replies: Answered[] = [];
+    for (const { id } of runningNodes(this.#session)) {
+      let reply = await exchange(id, body);
+      while (
+        reply.kind === 'answer' &&
+        coordinatorErrors.has(reply.body.errorCode) &&
+        (await this.#waited(listsKey))
+      )
+        reply = await exchange(id, body);
+      if (reply.kind !== 'answer' || reply.body.errorCode !== 0) return reply;
+      replies.push(reply);
+    }
+    const [first] = replies;
+    if (!first) return await exchange(undefined, body);
+    const rows = replies.flatMap((reply) => rowsOf(reply.body[answered]));
+    return { ...first, body: { ...first.body, [answered]: rows } };
+  }
+
+  /** After a node was stopped or started, any coordinator may be another one. */
+  forget(): void {
+    this.#known.clear();
+    this.#waits.clear();
+  }
+
+  async #nodeOf(keyType: KeyType, key: string): Promise<number | undefined> {
+    const name = `${keyType} ${key}`;
+    if (this.#session.nodes.length === 1 && !this.#waits.has(name)) return undefined;
+    const node = this.#known.get(name) ?? (await this.find(keyType, key));
+    if (node !== undefined) this.#known.set(name, node);
+    return node;
+  }
+
+  async #divided(keyType: KeyType, entries: readonly Value[]): Promise<[number | undefined, Value[]][]> {
+    const parts = new Map<number | undefined, Value[]>();
+    for (const entry of entries) {
+      const node = await this.#nodeOf(keyType, String(keyOf(entry)));
+      if (!parts.has(node)) parts.set(node, []);
+      parts.get(node)!.push(entry);
+    }
+    return [...parts];
+  }
+
+  /** Whether the request has to be sent again after this response. Waits before it says so. */
+  async #repeats(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
+    const name = `${keyType} ${key}`;
+    if (!hasError(answer, coordinatorErrors)) return false;
+    this.#known.delete(name);
+    return await this.#waited(name);
+  }
+
+  /** Waits for a moment, unless the attempts for this name are used up. */
+  async #waited(name: string): Promise<boolean> {
+    const waits = this.#waits.get(name) ?? 0;
+    if (waits === mostAttempts) return false;
+    this.#waits.set(name, waits + 1);
+    await perform(this.#session.subject, 'time.advance', { ms: betweenMs });
+    return true;
+  }
+}

@@ -1,0 +1,61 @@
+/** Finds the end of a log, and reads up to it, without trusting a single field of a response. */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
+import { lastOffset, type ParsedBatch } from '../../wire/batch.ts';
+import { unexpected } from '../endings.ts';
+import type { Client } from './client.ts';
+
+/** A read ends the case after this many consecutive empty responses below the end. */
+const maxEmptyResponses = 10;
+const [latest, earliest] = [-1n, -2n];
+const maxWaitMs = 500;
+
+export async function agreedEnd(client: Client, topic: string, partition: number): Promise<bigint> {
+  const { offset: listed } = await client.listOffset(topic, partition, latest);
+  let fetched = await client.fetch(topic, partition, listed, { maxWaitMs: 0 });
+  const isOutside = fetched.errorCode === OFFSET_OUT_OF_RANGE;
+  if (isOutside) {
+    const { offset: start } = await client.listOffset(topic, partition, earliest);
+    fetched = await client.fetch(topic, partition, start > 0n ? start : 0n, { maxWaitMs: 0 });
+  }
+  const { errorCode, highWatermark } = fetched;
+  if (errorCode !== NONE || highWatermark === listed || highWatermark < 0n) return listed;
+  if (isOutside) return highWatermark;
+  const [lower, higher] = listed < highWatermark ? [listed, highWatermark] : [highWatermark, listed];
+  const atLower = await client.fetch(topic, partition, lower, { maxWaitMs });
+  return atLower.errorCode === NONE && atLower.batches.length === 0 ? lower : higher;
+}
+
+export async function readToEnd(
+  client: Client,
+  topic: string,
+  partition: number,
+  from: bigint,
+): Promise<ParsedBatch[]> {
+  const batches: ParsedBatch[] = [];
+  let next = from;
+  for (let emptyResponses = 0; ; ) {
+    const result = await client.fetch(topic, partition, next, { maxWaitMs });
+    const { errorCode, highWatermark, lastStableOffset } = result;
+    if (errorCode !== NONE)
+      unexpected(
+        'fetch-error',
+        `Fetch at offset ${next} is answered with ${errorName(errorCode) ?? `error ${errorCode}`}`,
+        errorCode === OFFSET_OUT_OF_RANGE ? 'records' : undefined,
+      );
+    batches.push(...result.batches);
+    const last = result.batches.at(-1);
+    if (last && lastOffset(last) < next)
+      unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
+    if (last) next = lastOffset(last) + 1n;
+    // Records beyond the high watermark show that it is not the end.
+    const isConsistent = next <= highWatermark && lastStableOffset <= highWatermark;
+    if (next >= highWatermark && (isConsistent || !last)) return batches;
+    emptyResponses = last ? 0 : emptyResponses + 1;
+    // max_wait_ms can pass before a slow disk has answered; consumers fetch again too.
+    if (emptyResponses < maxEmptyResponses) continue;
+    if ((await client.listOffset(topic, partition, latest)).offset === next && next === lastStableOffset)
+      return batches;
+    unexpected('no-progress', `Fetch at ${next} is below the high watermark but empty`);
+  }
+}

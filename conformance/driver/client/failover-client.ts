@@ -1,0 +1,170 @@
+/**
+ * A client for a cluster in which brokers fail. A request without a response is a value, and the next one uses a new connection.
+ *
+ * Units   milliseconds. A wait counts its pauses and its unanswered requests, not the clock, so that a busy machine gets more time.
+ * Errors  a refused or closed connection and a missing response are `undefined`: during a failover clients see all three.
+ */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { OperationFailed } from '../endings.ts';
+import { firstErrorOf } from '../responses/wrong-response.ts';
+import { thresholds } from '../thresholds.ts';
+import type { Awaited, WaitLimits } from '../waits.ts';
+import type { Client, Connection, Reply } from './client.ts';
+import type { KeyType } from './destinations.ts';
+import { protocolRetriableErrors } from './retriable-errors.ts';
+
+export interface FailoverLimits {
+  readonly responseTimeoutMs: number;
+  /** The timeout of `waitFor` and `eventually`. */
+  readonly recoveryTimeoutMs: number;
+  readonly intervalMs: number;
+}
+
+type Read<Value> = () => Promise<Value | undefined>;
+
+export abstract class FailoverClient {
+  readonly client: Client;
+  readonly #limits: FailoverLimits;
+  readonly #connections = new Map<number, Connection>();
+  #waitedMs = 0;
+  #turn = 0;
+  #lastBody: Tree | undefined;
+
+  constructor(client: Client, limits: FailoverLimits) {
+    this.client = client;
+    this.#limits = limits;
+  }
+
+  /** The brokers that are neither stopped nor paused. */
+  abstract get running(): number[];
+
+  /** One request to one broker. */
+  async ask<Name extends Api>(
+    node: number,
+    api: Name,
+    version: number,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    const connection = this.#connections.get(node) ?? (await this.connect(node));
+    if (connection === undefined) return undefined;
+    this.#connections.set(node, connection);
+    const timeoutMs = this.#limits.responseTimeoutMs;
+    const reply = await connection.tryRequest(api, version, body as Tree, { timeoutMs });
+    if (reply.kind !== 'answer') this.#connections.delete(node);
+    return (await this.#bodyOf(reply, connection, timeoutMs)) as ResponseOf<Name> | undefined;
+  }
+
+  /** One request to a running broker. It stays the same broker until a wait has to read again. */
+  async askAny<Name extends Api>(
+    api: Name,
+    version: number,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name> | undefined> {
+    const { running } = this;
+    const node = running[this.#turn % running.length];
+    return node === undefined ? undefined : await this.ask(node, api, version, body);
+  }
+
+  /** The broker that one FindCoordinator names, if it runs. */
+  async findCoordinator(keyType: KeyType, key: string): Promise<number | undefined> {
+    const version = this.client.version('FindCoordinator', 3);
+    const body = { key, ...(version >= 1 ? { keyType: keyType === 'group' ? 0 : 1 } : {}) };
+    const response = await this.askAny('FindCoordinator', version, body);
+    return this.running.find((node) => response?.errorCode === NONE && node === response.nodeId);
+  }
+
+  /** A connection of the caller's own. */
+  async connect(node: number): Promise<Connection | undefined> {
+    try {
+      return await this.client.connect(node);
+    } catch (error) {
+      if (error instanceof OperationFailed && error.error.code.startsWith('CONNECTION_')) return undefined;
+      throw error;
+    }
+  }
+
+  /** The next response on the connection, which is closed if there is none. */
+  async answerOn(
+    connection: Connection,
+    timeoutMs = this.#limits.responseTimeoutMs,
+  ): Promise<Tree | undefined> {
+    return await this.#bodyOf(await connection.receive(timeoutMs), connection, timeoutMs);
+  }
+
+  /** Like `client.waitFor`, for as long as a recovery may take. */
+  async waitFor<Value>(
+    awaited: Awaited,
+    read: Read<Value>,
+    isDone?: (value: Value) => boolean,
+  ): Promise<Value> {
+    const [next, limits] = this.polling(read);
+    return await this.client.waitFor(awaited, next, isDone, limits);
+  }
+
+  /** Like `client.eventually`: returns the last value that was read. A broker that has crashed meanwhile ends the case. */
+  async eventually<Value>(
+    read: Read<Value>,
+    isDone: (value: Value) => boolean = () => true,
+  ): Promise<Value | undefined> {
+    let last: Value | undefined;
+    const [next, limits] = this.polling(async () => {
+      last = (await read()) ?? last;
+      return last !== undefined && isDone(last);
+    });
+    if (!(await this.client.eventually(next, Boolean, limits))) await this.client.expectAlive();
+    return last;
+  }
+
+  /** For a value that need not come: returns `undefined` after this time. */
+  async within<Value>(timeoutMs: number, read: Read<Value>): Promise<Value | undefined> {
+    const [next, limits] = this.polling(read);
+    return await this.client.within(timeoutMs, next, (value) => value !== undefined, limits);
+  }
+
+  /** For a feature that the subject may lack. A retriable error does not say that it is missing, and gets more time. */
+  async firstUse<Value>(read: Read<Value>): Promise<Value | undefined> {
+    const value = await this.within(thresholds.settleMs, read);
+    const isStarting = protocolRetriableErrors.has(firstErrorOf(this.#lastBody ?? {}));
+    return value ?? (isStarting ? await this.within(thresholds.firstUseMs, read) : undefined);
+  }
+
+  /** Closes the connections to these nodes, by default all. */
+  protected async disconnect(nodes: readonly number[] = [...this.#connections.keys()]): Promise<void> {
+    for (const node of nodes) {
+      await this.#connections.get(node)?.close();
+      this.#connections.delete(node);
+    }
+  }
+
+  protected nextBroker(): void {
+    this.#turn += 1;
+  }
+
+  /** The read and the limits of one wait. Each further read goes to the next broker, and the pauses of nested waits count too. */
+  protected polling<Value>(read: () => Promise<Value>): [() => Promise<Value>, WaitLimits] {
+    const { recoveryTimeoutMs: timeoutMs, intervalMs } = this.#limits;
+    let pauses = 0;
+    let isFirst = true;
+    const next = async (): Promise<Value> => {
+      if (!isFirst) {
+        pauses += 1;
+        this.#waitedMs += intervalMs;
+        this.nextBroker();
+      }
+      isFirst = false;
+      return await read();
+    };
+    return [next, { timeoutMs, intervalMs, spentMs: () => this.#waitedMs - pauses * intervalMs }];
+  }
+
+  async #bodyOf(reply: Reply, connection: Connection, timeoutMs: number): Promise<Tree | undefined> {
+    this.#lastBody = reply.kind === 'answer' ? reply.body : undefined;
+    if (reply.kind === 'answer') return reply.body;
+    if (reply.kind === 'timeout') this.#waitedMs += timeoutMs;
+    await connection.close();
+    return undefined;
+  }
+}

@@ -1,0 +1,380 @@
+/**
+ * Implements `Client` for one run of a case: the helpers, over the connections that router.ts chooses.
+ *
+ * Shape   `dispose()` closes all connections.
+ * Errors  see connection.ts; a missing API ends the case as inapplicable.
+ */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { CaseEnded, untestable } from '../endings.ts';
+import { responsesOf } from '../responses/response-checks.ts';
+import type { Sent } from '../security/refusals.ts';
+import type { Restrictions } from '../security/restrictions.ts';
+import type { ListenerChoice } from '../subject/operations.ts';
+import { perform } from '../subject/perform.ts';
+import { type VersionRange, versionUpTo, withoutTopicIds } from '../subject/ranges.ts';
+import { goneEnding, probe, probeAll, runningNodes, type Session } from '../subject/session.ts';
+import { thresholds } from '../thresholds.ts';
+import { CaseTopics, intervalMs, whenLed } from '../topics/case-topics.ts';
+import { isFailoverOverdue } from '../topics/leaders.ts';
+import { Preconditions } from '../topics/preconditions.ts';
+import { hasZeroTopicId, topicIdOf } from '../topics/topics.ts';
+import { CaseWaits, clockOf, endAfterTimeout, preparation, promised } from '../waits.ts';
+import type {
+  Answered,
+  Client,
+  Connection,
+  CreatedTopic,
+  FetchResult,
+  Listener,
+  ProduceOptions,
+  ProduceResult,
+  Reply,
+  RequestOptions,
+  TopicOptions,
+} from './client.ts';
+import { WireConnection } from './connection.ts';
+import { Connections } from './connections.ts';
+import {
+  fetchBody,
+  listOffsetsBody,
+  produceBody,
+  readFetch,
+  readListOffset,
+  readProduce,
+} from './data-requests.ts';
+import type { KeyType } from './destinations.ts';
+import { agreedEnd, readToEnd } from './end-of-log.ts';
+import { CaseListener } from './listener.ts';
+import { leaderErrors, startingCoordinatorErrors } from './retriable-errors.ts';
+import { Router } from './router.ts';
+import type { RecentExchanges, Transcript } from './transcript.ts';
+import { highestVersion, typedCall } from './typed-calls.ts';
+
+type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
+type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
+type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
+
+const shortWaitMs = 100;
+
+export class KafkaClient implements Client {
+  readonly #session: Session;
+  readonly #transcript: Transcript;
+  readonly #connections: Connections;
+  readonly #router: Router;
+  readonly #listeners: Listener[] = [];
+  readonly #ofAccounts: KafkaClient[] = [];
+  readonly #topics: CaseTopics;
+  /** Set for a case that looks for its partitions in the files of the first broker. */
+  readsFiles = false;
+  preconditions: Preconditions;
+  readonly waits: CaseWaits;
+  readonly call = typedCall(this.request.bind(this), (api) => this.version(api));
+  readonly waitFor: Client['waitFor'] = (...args) => this.waits.waitFor(...args);
+  readonly waitOrReport: Client['waitOrReport'] = (...args) => this.waits.waitOrReport(...args);
+  readonly eventually: Client['eventually'] = (...args) => this.waits.eventually(...args);
+  readonly within: Client['within'] = (...args) => this.waits.within(...args);
+
+  constructor(session: Session, transcript: Transcript, other?: { client: KafkaClient; account: string }) {
+    this.#session = session;
+    this.#transcript = transcript;
+    this.preconditions = other?.client.preconditions ?? new Preconditions(session.learnt);
+    this.#connections = new Connections(
+      session,
+      transcript,
+      other && { account: other.account },
+      other?.client.restrictions,
+    );
+    this.#connections.beforeEachSend = (request) => this.#requireTopicIds(request);
+    this.#router = other ? other.client.#router : new Router(session, this.#connections);
+    this.#topics = new CaseTopics(this, session, this.#connections, this.#router);
+    this.waits = other?.client.waits ?? new CaseWaits(clockOf(session.subject, session.deadlines));
+  }
+
+  get restrictions(): Restrictions {
+    return this.#connections.restrictions;
+  }
+
+  get replicationFactor(): number {
+    return this.#session.limits?.replicationFactor ?? 1;
+  }
+
+  /** A client with connections of its own. It shares the router, because the account may not be allowed to find leaders. */
+  loggedInAs(account: string): KafkaClient {
+    const client = new KafkaClient(this.#session, this.#transcript, { client: this, account });
+    this.#ofAccounts.push(client);
+    return client;
+  }
+
+  async connectTo(listener: ListenerChoice, node = this.#router.usualNode): Promise<Connection> {
+    return await this.#connections.open(node, { listener });
+  }
+
+  /** For requests that any broker takes in KRaft mode, and only the controller in ZooKeeper mode. */
+  async requestToController(api: string, version: number, body: Tree): Promise<Tree> {
+    return await (await this.#connections.shared(await this.administrator())).request(api, version, body);
+  }
+
+  async connect(node?: number): Promise<Connection> {
+    if (node !== undefined) return await this.#connections.open(node);
+    const { usualNode } = this.#router;
+    const connection = await this.#connections.open(usualNode);
+    connection.beforeSend = (api, body) => this.#router.requireOn(usualNode, api, body);
+    return connection;
+  }
+
+  async leaderOf(topic: string, partition = 0): Promise<number> {
+    if (this.#session.nodes.length === 1) return this.#connections.firstRunning;
+    const read = async (): Promise<number | undefined> =>
+      await this.#router.leaderOf([{ topic, partition, isId: false }]);
+    const leader = await this.within(thresholds.recoveryMs, read, (found) => found !== undefined, {
+      intervalMs,
+    });
+    return (
+      leader ??
+      (await this.#withoutFailover('GUA-013', `a leader of ${topic}-${partition}`, topic, partition))
+    );
+  }
+
+  async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
+    const node = await this.#router.coordinators.find(keyType, id);
+    if (node !== undefined) return node;
+    return await (keyType === 'group'
+      ? this.#withoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
+      : this.#withoutFailover('GUA-013', 'a transaction coordinator', '__transaction_state'));
+  }
+
+  /** The only node that serves requests about topics, if there is such a node. */
+  async administrator(): Promise<number | undefined> {
+    return await this.#router.administrator();
+  }
+
+  async listen(): Promise<Listener> {
+    const listener = await CaseListener.open(this.#session.subject, this.#transcript);
+    this.#listeners.push(listener);
+    return listener;
+  }
+
+  versions(api: string): VersionRange | undefined {
+    const range = this.#session.common(api);
+    return this.preconditions.learnt.lacksTopicIds ? withoutTopicIds(api, range) : range;
+  }
+
+  advertised(api: string): VersionRange | undefined {
+    return this.#session.advertised.get(api);
+  }
+
+  version(api: string, atMost?: number): number {
+    return highestVersion({ common: (name) => this.versions(name) }, api, atMost);
+  }
+
+  async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
+    const reply = await this.#router.route(api, body, async (node, part) => {
+      return await (await this.#connections.shared(node)).exchange(api, version, part, options);
+    });
+    return (reply as Answered).body;
+  }
+
+  /** Replaces the shared connection after a close or a timeout, because a late response would be taken for the next one. */
+  async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
+    return await this.#router.route(api, body, async (node, part) => {
+      const reply = await (await this.#connections.shared(node)).tryRequest(api, version, part, options);
+      if (reply.kind !== 'answer') await this.#connections.drop(node);
+      return reply;
+    });
+  }
+
+  async createTopic(name: string, options: TopicOptions = {}): Promise<CreatedTopic> {
+    if (name !== this.#session.existingTopic?.name) responsesOf(this.#transcript)?.creating(name);
+    return await this.#crossChecking(async () => await this.#topics.create(name, options));
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    await this.#topics.delete(name);
+  }
+
+  recentExchanges(): RecentExchanges {
+    return this.#transcript.recent();
+  }
+
+  /** Whether `createTopic` has created the topic, and `deleteTopic` has not deleted it. */
+  hasCreated(name: string): boolean {
+    return this.#topics.has(name);
+  }
+
+  async topicId(name: string): Promise<string> {
+    const { topicIds } = this.#router;
+    const known =
+      topicIds.get(name) ?? (await topicIdOf(this.#session, await this.#connections.shared(), name));
+    topicIds.set(name, known);
+    return known;
+  }
+
+  async produce(
+    topic: string,
+    partition: number,
+    records: Uint8Array | null,
+    options: ProduceOptions = {},
+  ): Promise<ProduceResult> {
+    const version = options.version ?? this.#byNameIfPossible('Produce');
+    const id = version >= 13 ? await this.topicId(topic) : '';
+    const body = produceBody(version, { topic, id, partition, records, ...options });
+    if (options.acks !== 0)
+      return readProduce(await (options.connection ?? this).call('Produce', version, body));
+    const connection = options.connection ?? (await this.#leading(topic, partition));
+    await connection.send('Produce', version, body);
+    return { errorCode: 0, baseOffset: -1n, logAppendTimeMs: -1n, logStartOffset: -1n, partition: {} };
+  }
+
+  async store(
+    topic: string,
+    partition: number,
+    records: Uint8Array,
+    options: ProduceOptions = {},
+  ): Promise<ProduceResult> {
+    return await whenLed(
+      this,
+      'refused',
+      `the records that the case needs were not stored in ${topic}-${partition}`,
+      async () => await this.produce(topic, partition, records, options),
+      leaderErrors,
+    );
+  }
+
+  async fetch(
+    topic: string,
+    partition: number,
+    offset: bigint,
+    options: FetchOptions = {},
+  ): Promise<FetchResult> {
+    const version = options.version ?? this.#byNameIfPossible('Fetch');
+    const id = version >= 13 ? await this.topicId(topic) : '';
+    const body = fetchBody(version, { topic, id, partition, offset, ...options });
+    const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
+    const response = await (options.connection ?? this).call('Fetch', version, body, { timeoutMs });
+    // Some brokers read nothing without a time to wait. `fetch/ends-agree` reports that; other cases go on as a consumer would.
+    if (options.maxWaitMs === 0 && !options.isOnce && !response.errorCode && response.responses.length === 0)
+      return await this.fetch(topic, partition, offset, { ...options, maxWaitMs: shortWaitMs });
+    return readFetch(response);
+  }
+
+  async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
+    return await readToEnd(this, topic, partition, offset);
+  }
+
+  async endOffset(topic: string, partition: number): Promise<bigint> {
+    return await this.#crossChecking(async () => await agreedEnd(this, topic, partition));
+  }
+
+  async listOffset(
+    topic: string,
+    partition: number,
+    timestamp: bigint,
+    options: ListOffsetOptions = {},
+  ): Promise<OffsetAnswer> {
+    const version = options.version ?? this.version('ListOffsets');
+    const body = listOffsetsBody(version, { topic, partition, timestamp, ...options });
+    return readListOffset(await this.call('ListOffsets', version, body), version);
+  }
+
+  async initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }> {
+    const version = this.version('InitProducerId', 5);
+    const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
+    const { errorCode, producerId, producerEpoch } = await this.within(
+      10_000,
+      async () => await this.call('InitProducerId', version, body),
+      (response) => !startingCoordinatorErrors.has(response.errorCode),
+    );
+    if (errorCode === NONE) return { producerId, producerEpoch };
+    throw new CaseEnded({
+      kind: 'inconclusive',
+      cause: 'refused',
+      reason: `InitProducerId returned ${errorName(errorCode) ?? `error ${errorCode}`}`,
+    });
+  }
+
+  /** Uses new connections, because the broker may have closed the shared one. */
+  async expectAlive(): Promise<void> {
+    const node = this.#connections.firstRunning;
+    // Where the case left no node running, the first one counts.
+    const running = runningNodes(this.#session).length > 0;
+    const liveness = running ? await probeAll(this.#session) : await probe(this.#session, node);
+    if (!liveness.alive) {
+      throw new CaseEnded(goneEnding(liveness, `at the end of the case ${liveness.message}`));
+    }
+    const range = this.#session.common('Metadata');
+    if (!range) return;
+    const connection = await WireConnection.open(this.#session, this.#transcript, node);
+    try {
+      await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
+    } finally {
+      await connection.close();
+    }
+  }
+
+  get clock(): 'virtual' | 'real' {
+    return this.#session.subject.clock;
+  }
+
+  async sleep(ms: number): Promise<void> {
+    await perform(this.#session.subject, 'time.advance', { ms });
+  }
+
+  async now(): Promise<{ monotonicMs: number; wallMs: number }> {
+    return await perform(this.#session.subject, 'time.now', {});
+  }
+
+  /** Drops all connections after a node was stopped; the next request opens new ones. */
+  forgetConnections(): void {
+    this.#connections.forget();
+    this.#router.forget();
+    for (const client of this.#ofAccounts) client.forgetConnections();
+  }
+
+  /** Closes all connections of the case. */
+  async dispose(): Promise<void> {
+    for (const listener of this.#listeners.splice(0)) await listener.close();
+    for (const client of this.#ofAccounts) await client.dispose();
+    await this.#connections.closeAll();
+  }
+
+  async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
+    return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
+  }
+
+  /** No client sends the zero id. The case starts again, with the versions that name topics. */
+  #requireTopicIds({ api, version, body }: Sent): void {
+    if (!responsesOf(this.#transcript)?.lacksTopicIds || !hasZeroTopicId(api, version, body)) return;
+    const reason = `${api} v${version} needs a topic id, and Metadata returns the zero id`;
+    if (this.preconditions.learnt.lacksTopicIds) untestable('declined', reason);
+    this.preconditions.learn({ lacksTopicIds: true });
+    this.preconditions.startAgain(reason);
+  }
+
+  /** Versions from 13 on name topics by id. */
+  #byNameIfPossible(api: 'Produce' | 'Fetch'): number {
+    return this.version(api, Math.max(12, this.versions(api)?.min ?? 0));
+  }
+
+  async #leading(topic: string, partition: number): Promise<WireConnection> {
+    return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
+  }
+
+  /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */
+  async #withoutFailover(
+    requirement: RequirementId,
+    what: string,
+    topic: string,
+    partition?: number,
+  ): Promise<never> {
+    const isOverdue = await isFailoverOverdue(this.#session, this, topic, partition);
+    return endAfterTimeout(
+      isOverdue ? promised(requirement, what) : preparation(what),
+      'on a running broker',
+    );
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * A port of the case, to which nodes of the cluster can connect, and the requests that they send there.
+ *
+ * Shape   `take()` is called again and again; nothing happens in between.
+ *         ApiVersions in a version that the runner does not know is answered here, so that a newer node retries with an older one.
+ * Errors  bytes that are not a request throw `WireError`.
+ */
+import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
+import { decodeRequest, encodeResponse } from '../../wire/request.ts';
+import { messageOf, versionsOf } from '../../wire/schema.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { Subject } from '../subject/operations.ts';
+import { fromBase64, perform, toBase64 } from '../subject/perform.ts';
+import { apiNameOf } from '../subject/ranges.ts';
+import { framed } from '../subject/session.ts';
+import type { Listener, NodeRequest } from './client.ts';
+import { rowsOf } from './destinations.ts';
+import type { Transcript } from './transcript.ts';
+
+/** How long `take` waits for a connection if it has nothing else to do. */
+const pauseMs = 20;
+
+const highestVersion = (api: string): number => versionsOf(messageOf(`${api}Request`).validVersions).at(-1)!;
+
+/** A played peer repeats the versions of a real node, but must not offer one that the runner cannot decode. */
+function withKnownVersions(response: Tree): Tree {
+  const apiKeys = rowsOf(response.apiKeys).map((entry) => {
+    const api = apiNameOf(Number(entry.apiKey));
+    return api !== undefined && Number(entry.maxVersion) > highestVersion(api)
+      ? { ...entry, maxVersion: highestVersion(api) }
+      : entry;
+  });
+  return { ...response, apiKeys };
+}
+
+export class CaseListener implements Listener {
+  readonly host: string;
+  readonly port: number;
+  readonly #subject: Subject;
+  readonly #transcript: Transcript;
+  readonly #listener: number;
+  readonly #connections = new Set<number>();
+
+  private constructor(
+    subject: Subject,
+    transcript: Transcript,
+    opened: { readonly listener: number; readonly host: string; readonly port: number },
+  ) {
+    this.#subject = subject;
+    this.#transcript = transcript;
+    this.#listener = opened.listener;
+    this.host = opened.host;
+    this.port = opened.port;
+  }
+
+  static async open(subject: Subject, transcript: Transcript): Promise<CaseListener> {
+    return new CaseListener(subject, transcript, await perform(subject, 'wire.listen', {}));
+  }
+
+  async take(): Promise<NodeRequest[]> {
+    const requests: NodeRequest[] = [];
+    for (const connection of this.#connections) requests.push(...(await this.#arrivedOn(connection)));
+    const timeoutMs = requests.length === 0 ? pauseMs : 0;
+    const accepted = await perform(this.#subject, 'wire.accept', { listener: this.#listener, timeoutMs });
+    if ('connection' in accepted) this.#connections.add(accepted.connection);
+    return requests;
+  }
+
+  async answer({ connection, api, version, correlationId }: NodeRequest, body: Tree): Promise<void> {
+    const sent = api === 'ApiVersions' ? withKnownVersions(body) : body;
+    const bytes = framed(encodeResponse(api, version, sent, { correlationId }));
+    this.#transcript.note({ direction: 'sent', what: 'bytes', bytes, connection });
+    await perform(this.#subject, 'wire.send', { connection, bytes: toBase64(bytes) });
+  }
+
+  async hangUp({ connection }: NodeRequest): Promise<void> {
+    this.#connections.delete(connection);
+    await this.#subject.call('wire.close', { connection });
+  }
+
+  async close(): Promise<void> {
+    for (const connection of [...this.#connections, this.#listener])
+      await this.#subject.call('wire.close', { connection });
+    this.#connections.clear();
+  }
+
+  async #arrivedOn(connection: number): Promise<NodeRequest[]> {
+    const requests: NodeRequest[] = [];
+    for (;;) {
+      const received = await perform(this.#subject, 'wire.receive', { connection, timeoutMs: 0 });
+      if ('closed' in received) this.#connections.delete(connection);
+      if (!('frame' in received)) return requests;
+      const bytes = fromBase64(received.frame);
+      this.#transcript.note({ direction: 'received', what: 'bytes', bytes, connection });
+      if (await this.#rejectNewerApiVersions(connection, bytes)) continue;
+      const { header, body, api, version } = decodeRequest(bytes);
+      const correlationId = header.correlationId as number;
+      requests.push({ connection, api, version, correlationId, clientId: header.clientId as string, body });
+    }
+  }
+
+  /** Returns whether the request was one. The response has version 0, as KIP-511 requires. */
+  async #rejectNewerApiVersions(connection: number, bytes: Uint8Array): Promise<boolean> {
+    const { apiKey } = messageOf('ApiVersionsRequest');
+    const maxVersion = highestVersion('ApiVersions');
+    const header = Buffer.from(bytes.subarray(0, 8));
+    if (header.length < 8 || header.readInt16BE(0) !== apiKey || header.readInt16BE(2) <= maxVersion)
+      return false;
+    await this.answer(
+      {
+        connection,
+        api: 'ApiVersions',
+        version: 0,
+        correlationId: header.readInt32BE(4),
+        clientId: '',
+        body: {},
+      },
+      { errorCode: UNSUPPORTED_VERSION, apiKeys: [{ apiKey, minVersion: 0, maxVersion }] },
+    );
+    return true;
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any number of brokers.
+ *
+ * Shape   a request about partitions without a leader goes to the first running broker.
+ * Errors  the case is untestable if one request, fetch session or connection needs partitions that the subject has put on
+ *         different brokers by its own choice.
+ */
+import { NOT_CONTROLLER, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { untestable } from '../endings.ts';
+import { versionUpTo } from '../subject/ranges.ts';
+import { runningNodes, type Session } from '../subject/session.ts';
+import { runningLeadersOf } from '../topics/leaders.ts';
+import type { Reply } from './client.ts';
+import type { Connections } from './connections.ts';
+import { Coordinators, type Exchange } from './coordinators.ts';
+import { destinationOf, hasError, type NamedPartition } from './destinations.ts';
+
+const notLeader: ReadonlySet<unknown> = new Set([NOT_LEADER_OR_FOLLOWER]);
+const notController: ReadonlySet<unknown> = new Set([NOT_CONTROLLER]);
+const spread = 'the case needs partitions with one leader, and the subject has put them on several brokers';
+
+const isOfSession = ({ sessionId = 0, sessionEpoch = -1 }: Tree): boolean =>
+  sessionId !== 0 || sessionEpoch !== -1;
+
+export class Router {
+  readonly coordinators: Coordinators;
+  /** The ids of topics by name, as far as the case has learnt them. */
+  readonly topicIds = new Map<string, string>();
+  /** The topics whose replicas the case has chosen. */
+  readonly placedByCase = new Set<string>();
+  readonly #session: Session;
+  readonly #connections: Connections;
+  /** The leaders of the other topics when they were created, by partition. */
+  readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
+  readonly #topicsInSessions = new Set<string>();
+  #nodeOfSessions: number | undefined;
+  #wasRefused = false;
+
+  constructor(session: Session, connections: Connections) {
+    this.#session = session;
+    this.#connections = connections;
+    this.coordinators = new Coordinators(session, connections);
+  }
+
+  async route(api: string, body: Tree, exchange: Exchange): Promise<Reply> {
+    const destination = destinationOf(api, body);
+    switch (destination.kind) {
+      case 'any':
+        return await exchange(undefined, body);
+      case 'controller':
+        return await this.#toController(body, exchange);
+      case 'leader':
+        return isOfSession(body)
+          ? await exchange(await this.#sessionNode(destination.partitions), body)
+          : await this.#toLeader(destination.partitions, body, exchange);
+      case 'coordinator':
+        return await this.coordinators.toCoordinator(destination.keyType, destination.key, body, exchange);
+      case 'coordinators':
+        return await this.coordinators.toCoordinators(destination, body, exchange);
+      case 'all':
+        return await this.coordinators.toAll(destination.answered, body, exchange);
+    }
+  }
+
+  /**
+   * The only node that serves requests about topics: the controller in ZooKeeper mode, or after another broker has refused such a request.
+   * Otherwise all of them do, and the controller that Metadata names may be any broker.
+   */
+  async administrator(): Promise<number | undefined> {
+    const { zookeeper, nodes, common } = this.#session;
+    const range = common('Metadata');
+    if ((zookeeper === undefined && !this.#wasRefused) || nodes.length === 1 || !range) return undefined;
+    const connection = await this.#connections.shared();
+    const { controllerId } = await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
+    return nodes.find(({ id }) => id === controllerId)?.id;
+  }
+
+  /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. */
+  async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
+    if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
+    const named = this.#byName(partitions);
+    const found = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    const [first, ...others] = new Set(found.filter((leader) => leader !== undefined));
+    if (others.length === 0 || named.some(({ topic }) => this.placedByCase.has(topic))) return first;
+    return untestable('declined', spread);
+  }
+
+  /** After a node was stopped or started, coordinators and fetch sessions may be elsewhere. */
+  forget(): void {
+    this.coordinators.forget();
+    this.#nodeOfSessions = undefined;
+  }
+
+  /** Remembers where the subject has put a topic whose replicas the case did not choose. */
+  async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
+    const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
+    const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    this.#firstLeaders.set(topic, leaders);
+    if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
+      untestable(
+        'declined',
+        'the case reads the files of the first broker, and the subject has put its topic on another',
+      );
+    if (this.#topicsInSessions.has(topic) && leaders.some((leader) => leader !== this.#nodeOfSessions))
+      untestable('declined', spread);
+  }
+
+  /** The broker of connections for which the case names none: the leader of its first topic, or else the first that runs. */
+  get usualNode(): number {
+    const [[leader] = []] = this.#firstLeaders.values();
+    return runningNodes(this.#session).find(({ id }) => id === leader)?.id ?? this.#connections.firstRunning;
+  }
+
+  /** Ends the case if the request names partitions that the subject has put on another broker than this one. */
+  requireOn(node: number, api: string, body: Tree): void {
+    const destination = destinationOf(api, body);
+    if (destination.kind !== 'leader' || api === 'DescribeConfigs') return;
+    for (const { topic, partition } of this.#byName(destination.partitions))
+      if ((this.#firstLeaders.get(topic)?.[partition] ?? node) !== node) untestable('declined', spread);
+  }
+
+  /** A fetch session exists on one broker, and most of its requests name no partition. */
+  async #sessionNode(partitions: readonly NamedPartition[]): Promise<number> {
+    const leader = await this.leaderOf(partitions);
+    const named = this.#byName(partitions);
+    if (named.some(({ topic }) => this.placedByCase.has(topic))) this.#nodeOfSessions = leader;
+    const node = this.#nodeOfSessions ?? this.usualNode;
+    this.#nodeOfSessions = node;
+    for (const { topic } of named) this.#topicsInSessions.add(topic);
+    return (leader ?? node) === node ? node : untestable('declined', spread);
+  }
+
+  #byName(partitions: readonly NamedPartition[]): NamedPartition[] {
+    const names = new Map([...this.topicIds].map(([name, id]) => [id, name]));
+    return partitions.map((each) =>
+      each.isId && names.has(each.topic) ? { ...each, isId: false, topic: names.get(each.topic)! } : each,
+    );
+  }
+
+  async #toController(body: Tree, exchange: Exchange): Promise<Reply> {
+    const node = await this.administrator();
+    const reply = await exchange(node, body);
+    if (reply.kind !== 'answer' || !hasError(reply.body, notController)) return reply;
+    this.#wasRefused = true;
+    const next = await this.administrator();
+    const isOther = next !== undefined && next !== node && !this.#session.isStopped?.(next);
+    return isOther ? await exchange(next, body) : reply;
+  }
+
+  /** Sends the request a second time if the leader has changed between Metadata and the request. */
+  async #toLeader(partitions: readonly NamedPartition[], body: Tree, exchange: Exchange): Promise<Reply> {
+    const leader = await this.leaderOf(partitions);
+    const reply = await exchange(leader, body);
+    // With several partitions, some of a Produce may have been stored.
+    if (reply.kind !== 'answer' || partitions.length > 1 || !hasError(reply.body, notLeader)) return reply;
+    const next = await this.leaderOf(partitions);
+    return next === undefined || next === leader || this.placedByCase.has(partitions[0]!.topic)
+      ? reply
+      : await exchange(next, body);
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * What a client sends again after a broker has throttled it (KIP-219, KIP-599).
+ *
+ * Shape   pure functions.
+ */
+import type { Tree, Value } from '../../wire/tree.ts';
+import { rowsOf } from './destinations.ts';
+
+const quotaExceeded = 89;
+const resultFields: Readonly<Record<string, string>> = {
+  CreateTopics: 'topics',
+  CreatePartitions: 'results',
+  DeleteTopics: 'responses',
+};
+
+export interface Repetition {
+  readonly request: Tree;
+  /** The first response, with the results of the second in place of those that were refused. */
+  join(second: Tree): Tree;
+}
+
+/** A row of a request or response names its topic by name or, in DeleteTopics, by id. */
+const isSameTopic = (asked: Value, row: Tree): boolean =>
+  typeof asked === 'string'
+    ? asked === row.name
+    : typeof (asked as Tree).name === 'string'
+      ? (asked as Tree).name === row.name
+      : (asked as Tree).topicId === row.topicId;
+
+export function repetitionOf(api: string, request: Tree, response: Tree): Repetition | undefined {
+  if (api === 'Fetch') {
+    // A throttled Fetch has no topics. One in a session cannot be repeated: it has used its epoch.
+    const isEmpty = Number(response.throttleTimeMs) > 0 && rowsOf(response.responses).length === 0;
+    return isEmpty && Number(request.sessionEpoch ?? -1) <= 0
+      ? { request, join: (second) => second }
+      : undefined;
+  }
+  const field = resultFields[api];
+  if (field === undefined) return undefined;
+  const refused = rowsOf(response[field]).filter(({ errorCode }) => errorCode === quotaExceeded);
+  if (refused.length === 0) return undefined;
+  const list = request.topicNames ? 'topicNames' : 'topics';
+  const again = rowsOf(request[list]).filter((asked) => refused.some((row) => isSameTopic(asked, row)));
+  return {
+    request: { ...request, [list]: again },
+    join: (second) => ({
+      ...second,
+      [field]: [...rowsOf(response[field]).filter((row) => !refused.includes(row)), ...rowsOf(second[field])],
+    }),
+  };
+}

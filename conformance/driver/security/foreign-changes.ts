@@ -1,0 +1,168 @@
+/**
+ * Finds in a request a change to something that the run has not created. Such a request is not sent to a cluster that ktck has not started.
+ *
+ * Shape   pure functions. A name that no topic can have belongs to nobody. An API that is neither listed as
+ *         harmless nor examined here counts as a foreign change.
+ */
+import type { ApiName } from '../../../spec/protocol/api-keys.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { rowsOf } from '../client/destinations.ts';
+
+export interface Ownership {
+  /** Of a topic, group or client id. */
+  isOwnName(name: string): boolean;
+  /** By user name or principal. */
+  isOwnUser(name: string): boolean;
+  /** By node id; the empty name means all brokers. */
+  isBroker(name: string): boolean;
+  maySetScram(name: string, mechanism: number): boolean;
+}
+
+/** A node id that no cluster is expected to have. Requests about this node change nothing. */
+export const noNode = 987_654;
+
+const harmlessApis: ReadonlySet<string> = new Set<ApiName>([
+  // They only read.
+  'ApiVersions',
+  'Metadata',
+  'Fetch',
+  'ListOffsets',
+  'OffsetForLeaderEpoch',
+  'OffsetFetch',
+  'FindCoordinator',
+  'ConsumerGroupDescribe',
+  'DescribeAcls',
+  'DescribeClientQuotas',
+  'DescribeCluster',
+  'DescribeConfigs',
+  'DescribeDelegationToken',
+  'DescribeGroups',
+  'DescribeLogDirs',
+  'DescribeProducers',
+  'DescribeQuorum',
+  'DescribeTopicPartitions',
+  'DescribeTransactions',
+  'DescribeUserScramCredentials',
+  'ListConfigResources',
+  'ListGroups',
+  'ListPartitionReassignments',
+  'ListTransactions',
+  'GetTelemetrySubscriptions',
+  // Logins, and tokens, which a request names by their secret.
+  'SaslHandshake',
+  'SaslAuthenticate',
+  'CreateDelegationToken',
+  'RenewDelegationToken',
+  'ExpireDelegationToken',
+  // The requests of any application. Their names are not examined: cases also send invalid and internal ones.
+  'CreateTopics',
+  'Produce',
+  'InitProducerId',
+  'AddPartitionsToTxn',
+  'AddOffsetsToTxn',
+  'TxnOffsetCommit',
+  'EndTxn',
+  'JoinGroup',
+  'SyncGroup',
+  'Heartbeat',
+  'LeaveGroup',
+  'ConsumerGroupHeartbeat',
+  'OffsetCommit',
+]);
+
+const [topicResource, brokerResource, groupResource] = [2, 4, 32];
+const canBeTopic = (name: string): boolean => /^[\w.-]{1,249}$/.test(name) && !/^\.\.?$/.test(name);
+const textIn = (value: Value | undefined): string => (typeof value === 'string' ? value : '');
+
+/** What it would change, such as `the topic orders`. */
+export function foreignChangeIn(api: string, body: Tree, own: Ownership): string | undefined {
+  if (harmlessApis.has(api) || body.validateOnly === true) return undefined;
+  const ofNames = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
+    const found = names.map(textIn).find((name) => canBeTopic(name) && !own.isOwnName(name));
+    return found && `the ${kind} ${found}`;
+  };
+  const isOwn = (name: Value | undefined): boolean =>
+    own.isOwnName(textIn(name)) || own.isOwnUser(textIn(name));
+  const isOwnAcl = (principal: Value | undefined, name: Value | undefined): boolean =>
+    isOwn(principal) || isOwn(textIn(principal).replace(/^User:/, '')) || own.isOwnName(textIn(name));
+  switch (api) {
+    case 'DeleteTopics':
+    case 'DeleteRecords':
+    case 'CreatePartitions':
+    case 'AlterPartitionReassignments':
+      return ofNames('topic', [...rowsOf(body.topicNames), ...rowsOf(body.topics).map(({ name }) => name)]);
+    case 'AlterReplicaLogDirs':
+    case 'WriteTxnMarkers': {
+      const topics = rowsOf(body.dirs ?? body.markers).flatMap((each) => rowsOf(each.topics));
+      return ofNames(
+        'topic',
+        topics.map(({ name }) => name),
+      );
+    }
+    case 'ElectLeaders':
+      if (body.topicPartitions === null) return 'the leaders of all topics';
+      return ofNames(
+        'topic',
+        rowsOf(body.topicPartitions).map(({ topic }) => topic),
+      );
+    case 'DeleteGroups':
+    case 'OffsetDelete':
+      return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
+    case 'AlterConfigs':
+    case 'IncrementalAlterConfigs': {
+      if (
+        rowsOf(body.resources).some(
+          (each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName)),
+        )
+      )
+        return 'the settings of a broker';
+      const named = rowsOf(body.resources).filter(
+        ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,
+      );
+      return ofNames(
+        'settings of',
+        named.map(({ resourceName }) => resourceName),
+      );
+    }
+    case 'UpdateFeatures':
+      return rowsOf(body.featureUpdates).length > 0 ? 'the level of a feature' : undefined;
+    case 'CreateAcls':
+      return rowsOf(body.creations).every((acl) => isOwnAcl(acl.principal, acl.resourceName))
+        ? undefined
+        : 'the ACLs of other users';
+    case 'DeleteAcls':
+      return rowsOf(body.filters).every(isWithin) ? undefined : 'the ACLs of other users';
+    case 'AlterClientQuotas':
+      return rowsOf(body.entries).every(({ entity }) =>
+        rowsOf(entity).some(({ entityName }) => isOwn(entityName)),
+      )
+        ? undefined
+        : 'a quota of other clients';
+    case 'AlterUserScramCredentials':
+      return [...rowsOf(body.upsertions), ...rowsOf(body.deletions)].every(
+        ({ name, mechanism }) =>
+          name === '' || own.isOwnName(textIn(name)) || own.maySetScram(textIn(name), Number(mechanism)),
+      )
+        ? undefined
+        : 'a SCRAM credential';
+    case 'UnregisterBroker':
+    case 'ControlledShutdown':
+    case 'AlterPartition':
+    case 'AllocateProducerIds':
+    case 'AddRaftVoter':
+    case 'RemoveRaftVoter':
+      return (body.brokerId ?? body.voterId) === noNode ? undefined : `the cluster with ${api}`;
+    case 'LeaderAndIsr':
+    case 'StopReplica':
+    case 'UpdateMetadata':
+      // Every broker rejects this epoch as stale.
+      return body.controllerEpoch === -1 ? undefined : `the cluster with ${api}`;
+    default:
+      return `the cluster with ${api}`;
+  }
+
+  /** The pattern type 2, "match", also finds the wildcard and shorter prefixes. */
+  function isWithin({ principalFilter, resourceNameFilter, patternTypeFilter }: Tree): boolean {
+    return isOwnAcl(principalFilter, patternTypeFilter === 2 ? undefined : resourceNameFilter);
+  }
+}

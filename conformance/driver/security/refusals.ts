@@ -1,0 +1,128 @@
+/**
+ * Finds in a response that the account lacks a permission, or that a policy of the operator forbids the request, and names it.
+ *
+ * Shape   pure functions.
+ * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.
+ */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { harmless } from '../../wire/harmless.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { rowsOf } from '../client/destinations.ts';
+import type { Ending, UntestableCause } from '../endings.ts';
+
+type Resource = 'topic' | 'group' | 'transactional id' | 'cluster';
+
+const resources: ReadonlyMap<unknown, Resource> = new Map([
+  [29, 'topic'],
+  [30, 'group'],
+  [31, 'cluster'],
+  [53, 'transactional id'],
+]);
+const policyForbids = 'a policy of the cluster forbids what the case needs';
+const lacks = 'the account lacks the permission';
+const policyViolation = 44;
+/** For DeleteRecords the same code means a compacted topic. */
+const withPolicy = /^(CreateTopics|CreatePartitions|DeleteTopics|(Incremental)?AlterConfigs)$/;
+
+/** The first row that fits names the operation. */
+const operations: readonly (readonly [api: RegExp, operation: string, only?: Resource])[] = [
+  [/^CreateTopics$/, 'Create'],
+  [/^(DeleteTopics|DeleteRecords|DeleteGroups)$/, 'Delete'],
+  [/^OffsetDelete$/, 'Delete', 'group'],
+  [/^(DescribeConfigs|DescribeClientQuotas|ListConfigResources)$/, 'DescribeConfigs'],
+  [/^((Incremental)?AlterConfigs|AlterClientQuotas)$/, 'AlterConfigs'],
+  [/^Metadata$/, 'Describe, or Create for a new one,'],
+  [/^DescribeProducers$/, 'Read'],
+  [/Describe|^List|^(FindCoordinator|OffsetFetch|OffsetForLeaderEpoch)$/, 'Describe'],
+  [/^InitProducerId$/, 'Write on a topic, or IdempotentWrite', 'cluster'],
+  [/^(CreatePartitions|ElectLeaders|UpdateFeatures|UnregisterBroker|.*Acls|.*RaftVoter)$/, 'Alter'],
+  [/^Alter(PartitionReassignments|ReplicaLogDirs|UserScramCredentials)$/, 'Alter'],
+  [/./, 'ClusterAction', 'cluster'],
+  [/./, 'Write', 'transactional id'],
+  [/^(Produce|AddPartitionsToTxn)$/, 'Write'],
+  [/./, 'Read'],
+];
+
+interface Found {
+  readonly row: Tree;
+  readonly code: number;
+  /** Of the row, or of the nearest row above it that has one. */
+  readonly name: Value | undefined;
+}
+
+function find(
+  value: Value | undefined,
+  isWanted: (code: unknown) => boolean,
+  above?: Value,
+): Found | undefined {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
+  const row = value as Tree;
+  const name = row.name ?? row.topic ?? row.topicName ?? row.resourceName ?? row.groupId ?? row.key ?? above;
+  const code = [row.errorCode, row.partitionErrorCode].find(isWanted);
+  if (code !== undefined) return { row, code: code as number, name };
+  for (const inner of Object.values(value)) {
+    const found = find(inner, isWanted, name);
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/** A request as it was sent. */
+export interface Sent {
+  readonly api: string;
+  readonly version: number;
+  readonly body: Tree;
+}
+
+const refusal = (cause: UntestableCause, reason: string): Ending => ({ kind: 'untestable', cause, reason });
+
+export function refusalIn(
+  { api, version, body: request }: Sent,
+  response: Tree,
+  permittedIds?: ReadonlySet<unknown>,
+): Ending | undefined {
+  // These versions have no error code for a refusal.
+  if (api === 'DescribeLogDirs' && version < 3 && rowsOf(response.results).length === 0)
+    return refusal(
+      'permission',
+      `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`,
+    );
+  const found = find(
+    response,
+    (code) => resources.has(code) || (code === policyViolation && withPolicy.test(api)),
+  );
+  if (!found) return undefined;
+  const answered = `${api} answered ${errorName(found.code)}`;
+  const resource = resources.get(found.code);
+  if (resource === undefined)
+    return refusal(
+      'policy',
+      `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${harmless(String(found.row.errorMessage))})` : ''}`,
+    );
+  if (
+    resource === 'transactional id' &&
+    permittedIds?.has(request.transactionalId ?? request.v3AndBelowTransactionalId)
+  )
+    return undefined;
+  // Every account gets this for transactional records without a transactional id.
+  if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
+    return undefined;
+  if (api === 'Fetch' && isOfReplica(request))
+    return refusal('permission', `${lacks} ClusterAction on the cluster: ${answered}`);
+  const [, operation] = operations.find(([form, , only = resource]) => form.test(api) && only === resource)!;
+  const named = {
+    topic: found.name,
+    group: request.groupId ?? found.name,
+    'transactional id': request.transactionalId,
+    cluster: undefined,
+  };
+  const name = named[resource];
+  return refusal(
+    'permission',
+    `${lacks} ${operation} on the ${resource}${typeof name === 'string' ? ` "${name.slice(0, 100)}"` : ''}: ${answered}`,
+  );
+}
+
+const isOfReplica = ({ replicaId, replicaState }: Tree): boolean =>
+  Number(replicaId ?? (replicaState as Tree | undefined)?.replicaId ?? -1) >= 0;

@@ -1,0 +1,75 @@
+/**
+ * Removes the ACLs, quotas and SCRAM credentials of a case, and waits until no broker describes them: the next case may get the same
+ * account.
+ *
+ * Errors  none: a subject that refuses is asked a limited number of times.
+ */
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../client/destinations.ts';
+import type { KafkaClient } from '../client/kafka-client.ts';
+import { runningNodes, type Session } from '../subject/session.ts';
+import type { Removal } from './security-changes.ts';
+
+const [mostQuestions, pauseMs] = [100, 50];
+const [byName, byDefault] = [0, 1];
+
+/** The request that describes what a removal has removed, and whether its response still has it. */
+interface Question extends Removal {
+  isListed(response: Tree): boolean;
+}
+
+export async function removeSecurityChanges(session: Session, client: KafkaClient): Promise<void> {
+  const removals = client.restrictions.changes.removals.filter(({ api }) => client.versions(api));
+  if (removals.length === 0) return;
+  client.forgetConnections();
+  const questions: Question[] = [];
+  for (const removal of removals) {
+    const { api, body } = removal;
+    const question = questionAfter(removal, await client.requestToController(api, client.version(api), body));
+    if (question && client.versions(question.api)) questions.push(question);
+  }
+  for (const { id } of runningNodes(session)) {
+    const connection = await client.connect(id);
+    let asked = 0;
+    for (const { api, body, isListed } of questions)
+      while (isListed(await connection.request(api, client.version(api), body)) && ++asked < mostQuestions)
+        await client.sleep(pauseMs);
+  }
+}
+
+function questionAfter({ api, body }: Removal, response: Tree): Question | undefined {
+  if (api === 'DeleteAcls') {
+    // Brokers learn of the deletions in order, so the last one is enough.
+    const last = rowsOf(response.filterResults).findLastIndex((row) => rowsOf(row.matchingAcls).length > 0);
+    const filter = rowsOf(body.filters)[last];
+    return (
+      filter && { api: 'DescribeAcls', body: filter, isListed: (found) => rowsOf(found.resources).length > 0 }
+    );
+  }
+  if (rowsOf(response.entries ?? response.results)[0]?.errorCode !== 0) return undefined;
+  return api === 'AlterClientQuotas'
+    ? aboutQuota(rowsOf(body.entries)[0]!)
+    : aboutCredential(rowsOf(body.deletions)[0]!);
+}
+
+function aboutQuota({ entity, ops }: Tree): Question {
+  const components = rowsOf(entity).map(({ entityType = '', entityName = null }) => ({
+    entityType,
+    matchType: entityName === null ? byDefault : byName,
+    match: entityName,
+  }));
+  const removed = rowsOf(ops)[0]!.key;
+  return {
+    api: 'DescribeClientQuotas',
+    body: { components, strict: true },
+    isListed: ({ entries }) =>
+      rowsOf(entries).some(({ values }) => rowsOf(values).some(({ key }) => key === removed)),
+  };
+}
+
+const aboutCredential = ({ name = '', mechanism }: Tree): Question => ({
+  api: 'DescribeUserScramCredentials',
+  body: { users: [{ name }] },
+  isListed: ({ results }) =>
+    rowsOf(rowsOf(results)[0]?.credentialInfos).some((info) => info.mechanism === mechanism),
+});

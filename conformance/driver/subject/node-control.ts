@@ -1,0 +1,149 @@
+/**
+ * Implements `Cluster`: stops, starts and pauses nodes, cuts links, and reads and changes files.
+ *
+ * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, or
+ *         if the node still answers or has data after a wipe. A clean stop that hangs is a `timeout` if another one ends in time.
+ */
+
+import { CaseEnded, type Ending, OperationFailed, untestable } from '../endings.ts';
+import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
+import { fromBase64, perform, toBase64 } from './perform.ts';
+import { goneEnding, probe, runningNodes, type Session } from './session.ts';
+
+/**
+ * Creates the `cluster` of one case run. The client has to forget its connections after a node was stopped or paused, and after a start: the
+ * node may have ended by itself.
+ */
+export function makeCluster(session: Session, forgetConnections: () => void): Cluster {
+  const { subject, controllers = [], zookeeper, remoteTier } = session;
+  const disk = (node: number, directory?: number): NodeDisk => nodeDisk(session, node, directory);
+  const stop: Cluster['stop'] = async (node, how, powerLoss) => {
+    if (powerLoss && !subject.capabilities.has('powerLoss'))
+      untestable('capability', 'the subject offers no powerLoss');
+    const answer = await perform(subject, 'node.stop', { node, how, ...(powerLoss && { powerLoss }) }).catch(
+      endIfIneffective,
+    );
+    forgetConnections();
+    if (how === 'kill' && !answer.bySignal) {
+      throw new CaseEnded({
+        kind: 'inconclusive',
+        cause: 'not-reached',
+        reason: `node ${node} should have been killed but ended by itself`,
+      });
+    }
+    if (how === 'clean' && answer.bySignal) throw new CaseEnded(await afterHungStop(session, node));
+    return answer;
+  };
+  const start: Cluster['start'] = async (node, config) => {
+    await perform(subject, 'node.start', config ? { node, config: { ...config } } : { node }).catch(
+      endIfIneffective,
+    );
+    forgetConnections();
+    const isBroker = !controllers.includes(node) && node !== zookeeper;
+    if (isBroker && !mayLackQuorum(session)) await waitUntilAnswering(session, node);
+  };
+  return {
+    nodes: session.nodes.map((node) => node.id),
+    controllers,
+    ...(controllers[0] === undefined ? {} : { controller: controllers[0] }),
+    ...(subject.hasOwnControllers && { hasOwnControllers: true }),
+    ...(session.linksCarryMetadata && { linksCarryMetadata: true }),
+    ...(zookeeper === undefined ? {} : { zookeeper }),
+    waits: subject.waits ?? {},
+    ...(remoteTier && { remoteTier }),
+    remote: remoteObjects(session),
+    stop,
+    start,
+    restart: async (node, how, between) => {
+      await stop(node, how);
+      await between?.(disk(node));
+      await start(node);
+    },
+    pause: async (node) => {
+      await perform(subject, 'node.pause', { node }).catch(endIfIneffective);
+      forgetConnections();
+    },
+    resume: async (node) => void (await perform(subject, 'node.resume', { node })),
+    wipe: async (node) => await perform(subject, 'node.wipe', { node }).catch(endIfIneffective),
+    isolate: async (node) => await isolate(session, node, true),
+    rejoin: async (node) => await isolate(session, node, false),
+    cut: async (from, to) => void (await perform(subject, 'link.set', { from, to, isCut: true })),
+    slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
+    mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),
+    isAlive: async (node) => (await perform(subject, 'node.alive', { node })).alive,
+    disk,
+    failDirectory: async (node, directory) => void (await perform(subject, 'disk.fail', { node, directory })),
+    mendDirectory: async (node, directory) => void (await perform(subject, 'disk.mend', { node, directory })),
+  };
+}
+
+/** A node may rightly wait for others that are away, and on a slow machine no stop ends in time. So another node is stopped, or this one again. */
+async function afterHungStop(session: Session, node: number): Promise<Ending> {
+  const { subject, nodes, controllers = [], zookeeper = node, isStopped } = session;
+  const message = `node ${node} took too long to stop cleanly and was killed`;
+  const undecided: Ending = { kind: 'inconclusive', cause: 'not-reached', reason: message };
+  const others = [...nodes.map(({ id }) => id), ...controllers, zookeeper].filter((id) => id !== node);
+  if (session.mayBeCutOff?.() || others.some((id) => isStopped?.(id))) return undecided;
+  const control = nodes.find(({ id }) => id !== node)?.id ?? node;
+  await perform(subject, 'node.start', { node });
+  const { bySignal } = await perform(subject, 'node.stop', { node: control, how: 'clean' });
+  const comparison =
+    control === node ? 'after a new start it stopped in time' : `node ${control} stopped in time`;
+  return bySignal ? undecided : { kind: 'gone', how: 'timeout', message: `${message}; ${comparison}` };
+}
+
+const ineffective: readonly string[] = ['STILL_ANSWERS', 'ANSWERS_AGAIN', 'STILL_HAS_DATA'];
+
+function endIfIneffective(error: unknown): never {
+  if (!(error instanceof OperationFailed) || !ineffective.includes(error.error.code)) throw error;
+  throw new CaseEnded({ kind: 'inconclusive', cause: 'not-reached', reason: error.error.message });
+}
+
+/** Brokers that keep the metadata themselves need not answer while half of them are away. */
+function mayLackQuorum(session: Session): boolean {
+  const { nodes, controllers = [], zookeeper } = session;
+  return (
+    controllers.length === 0 && zookeeper === undefined && 2 * runningNodes(session).length <= nodes.length
+  );
+}
+
+async function isolate(session: Session, node: number, isCut: boolean): Promise<void> {
+  const { subject, nodes, controllers = [], zookeeper } = session;
+  if (subject.capabilities.has('isolate'))
+    return void (await perform(subject, 'node.isolate', { node, isCut }));
+  const all = [...nodes.map(({ id }) => id), ...controllers, ...(zookeeper === undefined ? [] : [zookeeper])];
+  for (const other of all.filter((id) => id !== node)) {
+    await perform(subject, 'link.set', { from: node, to: other, isCut });
+    await perform(subject, 'link.set', { from: other, to: node, isCut });
+  }
+}
+
+async function waitUntilAnswering(session: Session, node: number): Promise<void> {
+  for (let attempt = 0; attempt < 5; attempt++) {
+    const liveness = await probe(session, node);
+    if (liveness.alive) return;
+    if (attempt === 4) throw new CaseEnded(goneEnding(liveness, `after its restart ${liveness.message}`));
+    await perform(session.subject, 'time.advance', { ms: 200 });
+  }
+}
+
+const remoteObjects = ({ subject }: Session): RemoteObjects => ({
+  list: async (prefix = '') => (await perform(subject, 'remote.list', { prefix })).objects,
+  read: async (key) => fromBase64((await perform(subject, 'remote.read', { key })).bytes),
+  write: async (key, bytes) => void (await perform(subject, 'remote.write', { key, bytes: toBase64(bytes) })),
+  remove: async (key) => void (await perform(subject, 'remote.remove', { key })),
+  setDown: async (isDown) => void (await perform(subject, 'remote.set', { isDown })),
+});
+
+function nodeDisk({ subject }: Session, node: number, directory?: number): NodeDisk {
+  const at = (path: string) => (directory === undefined ? { node, path } : { node, path, directory });
+  return {
+    list: async (path) => (await perform(subject, 'disk.list', at(path))).entries,
+    read: async (path) => fromBase64((await perform(subject, 'disk.read', at(path))).bytes),
+    write: async (path, bytes) =>
+      void (await perform(subject, 'disk.write', { ...at(path), bytes: toBase64(bytes) })),
+    truncate: async (path, sizeBytes) =>
+      void (await perform(subject, 'disk.truncate', { ...at(path), sizeBytes })),
+    remove: async (path) => void (await perform(subject, 'disk.remove', at(path))),
+  };
+}

@@ -1,0 +1,29 @@
+/**
+ * Performs an operation on the subject.
+ *
+ * Errors  `unsupported` ends the case as untestable; `error` throws `OperationFailed`, which the runner turns into a verdict.
+ */
+import { CaseEnded, OperationFailed } from '../endings.ts';
+import { type OperationName, type Operations, type Subject, topicLimit } from './operations.ts';
+
+/** Performs the operation and returns its `ok` part. */
+export async function perform<Name extends OperationName>(
+  subject: Subject,
+  operation: Name,
+  args: Operations[Name]['args'],
+): Promise<Operations[Name]['ok']> {
+  const answer = await subject.call(operation, args);
+  if ('ok' in answer) return answer.ok;
+  if ('unsupported' in answer) {
+    const { feature, reason } = answer.unsupported;
+    const cause = feature === topicLimit ? 'topic-limit' : 'capability';
+    throw new CaseEnded({ kind: 'untestable', cause, reason: `${feature}: ${reason}` });
+  }
+  throw new OperationFailed(operation, answer.error);
+}
+
+/** Bytes as operations carry them. */
+export const toBase64 = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
+
+export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));

@@ -1,0 +1,300 @@
+/**
+ * A running cluster of the subject, as the judge found it: who listens where, and which versions both ends speak.
+ *
+ * Shape   made once per cluster by `openSession`; shared by every case that runs on it.
+ * Errors  no answer to the opening ApiVersions is `SubjectUnavailable`: there is nobody to judge.
+ * Source  KIP-35, KIP-511: ApiVersions v0 is understood by every broker since 0.10.
+ */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { decodeResponse, encodeRequest } from '../../wire/request.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { ExchangeObserver } from '../client/transcript.ts';
+import type { Deadlines } from '../deadlines.ts';
+import { type Ending, OperationFailed } from '../endings.ts';
+import { thresholds } from '../thresholds.ts';
+import type { Learnt, Roles } from '../topics/preconditions.ts';
+import type { Overdue } from '../waits.ts';
+import {
+  type Limits,
+  type NodeAddress,
+  type RemoteTier,
+  type Subject,
+  SubjectUnavailable,
+} from './operations.ts';
+import { fromBase64, perform, toBase64 } from './perform.ts';
+import { apiNameOf, type UnservedVersions, usableRange, type VersionRange, versionUpTo } from './ranges.ts';
+
+/** What is known of the cluster after the opening. */
+export interface Session {
+  readonly subject: Subject;
+  /** The brokers. */
+  readonly nodes: readonly NodeAddress[];
+  /** The nodes that are only controllers. */
+  readonly controllers?: readonly number[];
+  /** ZooKeeper, in ZooKeeper mode. */
+  readonly zookeeper?: number | undefined;
+  /** Whether the runner itself stopped or paused this node. Only the session of a running case knows it. */
+  readonly isStopped?: (node: number) => boolean;
+  /** Whether the running case has cut a link, or has made storage fail. */
+  readonly mayBeCutOff?: () => boolean;
+  /** Only the session of a running case or soak has one. */
+  readonly journal?: ExchangeObserver | undefined;
+  /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
+  readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
+  /** The subject has answered the request of `answersMetadata`, so its silence means that it has stopped serving. */
+  readonly hasServed?: boolean;
+  /** The kinds of requests in stalls.ts that this cluster has answered in earlier cases. */
+  readonly answered?: readonly string[];
+  readonly overdue?: Overdue;
+  /** Shared by the cases on this cluster. */
+  readonly learnt?: Learnt;
+  /** Of a case that has started again with the topic that it had created. */
+  readonly roles?: Roles | undefined;
+  readonly limits?: Limits;
+  readonly remoteTier?: RemoteTier;
+  /** The brokers behind a proxy. */
+  readonly hiddenBrokers?: readonly NodeAddress[];
+  readonly linksCarryMetadata?: boolean;
+  readonly deadlines: Deadlines;
+  readonly release: string;
+  /** What the cases on it configured when it was started. */
+  readonly config?: Readonly<Record<string, string>>;
+  /** By API name; keys that Kafka does not know are named by their number. */
+  readonly advertised: ReadonlyMap<string, VersionRange>;
+  readonly unserved?: UnservedVersions;
+  /** The range that both the specification and the subject claim, without the unserved versions. */
+  common(api: string): VersionRange | undefined;
+}
+
+/** Opens the session: asks the first node for its versions. */
+export async function openSession(
+  subject: Subject,
+  nodes: readonly NodeAddress[],
+  deadlines: Deadlines,
+  release: string,
+  unserved: UnservedVersions = {},
+): Promise<Session> {
+  const first = nodes[0];
+  if (!first) throw new SubjectUnavailable(`${subject.name} has no nodes.`);
+  const body = await openingApiVersions(subject, first, deadlines);
+  const advertised = new Map<string, VersionRange>();
+  for (const entry of body.apiKeys as readonly Tree[]) {
+    const key = entry.apiKey as number;
+    const range = { min: entry.minVersion as number, max: entry.maxVersion as number };
+    // Some brokers list the APIs that they lack, with the versions −1 to −1.
+    if (range.max >= 0) advertised.set(apiNameOf(key) ?? String(key), range);
+  }
+  const common = (api: string): VersionRange | undefined => usableRange(advertised, api, release, unserved);
+  return {
+    subject,
+    nodes,
+    deadlines,
+    release,
+    advertised,
+    unserved,
+    common,
+    learnt: subject.limits?.minSegmentBytes ? { hasLargeSegments: true } : {},
+    ...(subject.limits && { limits: subject.limits }),
+    ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
+    ...(subject.hiddenBrokers && { hiddenBrokers: subject.hiddenBrokers() }),
+    ...(subject.remoteTier && { remoteTier: subject.remoteTier }),
+  };
+}
+
+async function openingApiVersions(subject: Subject, node: NodeAddress, deadlines: Deadlines): Promise<Tree> {
+  const where = `${subject.name} at ${node.host}:${node.port}`;
+  try {
+    const asked = await askOnce(subject, node.id, deadlines.answerMs);
+    if (asked === 'closed') throw new SubjectUnavailable(`${where} closed the connection on ApiVersions v0.`);
+    if (asked === 'timeout') {
+      throw new SubjectUnavailable(`${where} accepts connections but did not answer ApiVersions v0.`);
+    }
+    const { header, body } = decodeResponse('ApiVersions', 0, asked);
+    if (header.correlationId !== 1) {
+      throw new SubjectUnavailable(
+        `${where} answered ApiVersions with correlation id ${header.correlationId}, not 1.`,
+      );
+    }
+    if (body.errorCode !== 0) {
+      throw new SubjectUnavailable(
+        `${where} answered ApiVersions v0 with ${errorName(Number(body.errorCode)) ?? `error ${body.errorCode}`}.`,
+      );
+    }
+    return body;
+  } catch (error) {
+    if (error instanceof SubjectUnavailable) throw error;
+    if (error instanceof OperationFailed) throw new SubjectUnavailable(`${where}: ${error.error.message}`);
+    throw new SubjectUnavailable(
+      `${where} answered ApiVersions v0 with bytes that cannot be read: ${String(error)}`,
+    );
+  }
+}
+
+export async function askOnce(
+  subject: Subject,
+  node: number,
+  timeoutMs: number,
+  [api, version, body]: readonly [string, number, Tree] = ['ApiVersions', 0, {}],
+): Promise<Uint8Array | 'closed' | 'timeout'> {
+  const { connection } = await perform(subject, 'wire.open', { node });
+  try {
+    const payload = encodeRequest(api, version, body, { correlationId: 1, clientId: 'ktck' });
+    await perform(subject, 'wire.send', { connection, bytes: toBase64(framed(payload)) });
+    const answer = await perform(subject, 'wire.receive', { connection, timeoutMs });
+    if ('closed' in answer) return 'closed';
+    return 'timedOut' in answer ? 'timeout' : fromBase64(answer.frame);
+  } finally {
+    await subject.call('wire.close', { connection });
+  }
+}
+
+/** The payload with its four-byte length before it. */
+export function framed(payload: Uint8Array): Uint8Array {
+  const bytes = new Uint8Array(payload.byteLength + 4);
+  new DataView(bytes.buffer).setInt32(0, payload.byteLength);
+  bytes.set(payload, 4);
+  return bytes;
+}
+
+/** The brokers that should answer: all that the runner has not stopped. */
+export const runningNodes = ({ nodes, isStopped }: Session): NodeAddress[] =>
+  nodes.filter(({ id }) => !isStopped?.(id));
+
+/** How a subject looks when it is asked whether it still lives. */
+export type Liveness = { readonly alive: true } | Gone;
+
+interface Gone {
+  readonly alive: false;
+  readonly how: 'crash' | 'timeout';
+  readonly message: string;
+  readonly node: number;
+  readonly exit?: string | undefined;
+}
+
+export const goneEnding = ({ how, node, exit }: Gone, message: string): Ending => ({
+  kind: 'gone',
+  how,
+  message,
+  node,
+  exit,
+});
+
+/** The account was locked, or the token endpoint is down. That is no crash of the broker. */
+const loginRefused = 'LOGIN_REFUSED';
+
+/** Asks for ApiVersions on a new connection. A case fails for a missing answer only if this is answered. */
+export async function probe(session: Session, node: number): Promise<Liveness> {
+  for (let asked = 1; ; asked++) {
+    const found = await probeOnce(session, node);
+    const isLast = asked === thresholds.probes;
+    // One closed connection does not show a crash: a proxy closes it if the broker that it has chosen is down.
+    if (found === 'closed') {
+      const message = `node ${node} closed a new connection on ApiVersions`;
+      if (isLast) return { alive: false, how: 'crash', message, node };
+      await session.subject.call('time.advance', { ms: thresholds.betweenProbesMs });
+    } else if (found.alive || found.how === 'crash' || isLast) return found;
+  }
+}
+
+/** Probes all nodes that the runner has not stopped; returns the first that is gone. Of a controller only the process counts. */
+export async function probeAll(session: Session): Promise<Liveness> {
+  const { controllers = [], isStopped, subject } = session;
+  for (const controller of controllers.filter((id) => !isStopped?.(id))) {
+    const ended = await endOf(subject, controller);
+    if (ended !== undefined) return ended;
+  }
+  const found = await Promise.all(runningNodes(session).map(async ({ id }) => await probe(session, id)));
+  return found.find(({ alive }) => !alive) ?? { alive: true };
+}
+
+/** Whether the node answers a Metadata request for no topic on a new connection; `undefined` if it cannot be asked. */
+export async function answersMetadata(session: Session, node: number): Promise<boolean | undefined> {
+  const range = session.common('Metadata');
+  if (!range) return undefined;
+  const request = ['Metadata', versionUpTo(range, 12), { topics: [] }] as const;
+  const answer = await askOnce(session.subject, node, session.deadlines.probeMs, request).catch(
+    () => undefined,
+  );
+  return answer === undefined ? undefined : typeof answer !== 'string';
+}
+
+/** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. */
+export async function outage(session: Session): Promise<string | undefined> {
+  if (!session.hasServed) return undefined;
+  for (const { id } of runningNodes(session)) {
+    let unanswered = 0;
+    while (unanswered < thresholds.probes && (await answersMetadata(session, id)) === false) unanswered++;
+    if (unanswered === thresholds.probes)
+      return `the cluster has stopped serving: node ${id} no longer answers Metadata`;
+  }
+  return undefined;
+}
+
+/** Why a node that the runner has not stopped is not there any more; see `absenceOf`. */
+export async function absence(session: Session): Promise<Gone | undefined> {
+  const found = await Promise.all(
+    runningNodes(session).map(async ({ id }) => await absenceOf(session, id).catch(() => undefined)),
+  );
+  return found.find((gone) => gone !== undefined);
+}
+
+/** Why nobody is there any more: the process has ended, or nobody listens. What is there and answers nonsense, or nothing, is there. */
+async function absenceOf({ subject }: Session, node: number): Promise<Gone | undefined> {
+  const ended = await endOf(subject, node);
+  if (ended !== undefined) return ended;
+  try {
+    const { connection } = await perform(subject, 'wire.open', { node });
+    await subject.call('wire.close', { connection });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof OperationFailed)) throw error;
+    const { code, message } = error.error;
+    return ['CONNECTION_SLOW', loginRefused].includes(code)
+      ? undefined
+      : { alive: false, how: 'crash', message, node };
+  }
+}
+
+/** How its process ended, where the adapter can say so. */
+async function endOf(subject: Subject, node: number): Promise<Gone | undefined> {
+  const alive = await subject.call('node.alive', { node });
+  if (!('ok' in alive) || alive.ok.alive) return undefined;
+  const { exit } = alive.ok;
+  const message = `node ${node} is gone: ${exit ?? 'no reason was given'}`;
+  return { alive: false, how: 'crash', message, node, exit };
+}
+
+async function probeOnce(session: Session, node: number): Promise<Liveness | 'closed'> {
+  const { subject, deadlines } = session;
+  const ended = await endOf(subject, node);
+  if (ended !== undefined) return ended;
+  try {
+    const answer = await askOnce(subject, node, deadlines.probeMs);
+    if (answer === 'timeout') {
+      return {
+        alive: false,
+        how: 'timeout',
+        message: `node ${node} did not answer ApiVersions on a new connection`,
+        node,
+      };
+    }
+    return answer === 'closed' ? answer : { alive: true };
+  } catch (error) {
+    if (!(error instanceof OperationFailed)) throw error;
+    if (error.error.code === loginRefused) return { alive: true };
+    const how = error.error.code === 'CONNECTION_SLOW' ? 'timeout' : 'crash';
+    return { alive: false, how, message: error.error.message, node };
+  }
+}
+
+/** The median of five round trips, in milliseconds of the subject's clock. */
+export async function measureRoundTrip(subject: Subject, node: number): Promise<number> {
+  const samples: number[] = [];
+  for (let i = 0; i < 5; i++) {
+    const from = (await perform(subject, 'time.now', {})).monotonicMs;
+    await askOnce(subject, node, 10_000);
+    samples.push((await perform(subject, 'time.now', {})).monotonicMs - from);
+  }
+  return samples.sort((a, b) => a - b)[2] ?? 0;
+}

@@ -1,0 +1,160 @@
+/** Creates and deletes the topics of one client, and waits until they are served by the brokers that its case needs. */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { Client, CreatedTopic, TopicOptions } from '../client/client.ts';
+import type { Connections } from '../client/connections.ts';
+import type { RetriableErrors } from '../client/retriable-errors.ts';
+import type { Router } from '../client/router.ts';
+import { CaseEnded, unexpected, untestable } from '../endings.ts';
+import { runningNodes, type Session } from '../subject/session.ts';
+import { thresholds } from '../thresholds.ts';
+import { deleteTopics } from './delete-topics.ts';
+import { requireEmpty } from './existing-topic.ts';
+import { describeTopics } from './leaders.ts';
+import { elsewhere, type NewTopic, requirePlacement } from './placement.ts';
+import { settingsInEffect } from './topic-settings.ts';
+import { type Creation, createTopic, isOnOneNode, noTopic, zeroTopicId } from './topics.ts';
+
+export const intervalMs = 50;
+/** A cluster that places replicas by chance hits one of three brokers within so many attempts, nearly always. */
+const maxPlacements = 16;
+
+type Owner = Client & { readonly readsFiles: boolean };
+
+export class CaseTopics {
+  readonly #client: Owner;
+  readonly #session: Session;
+  readonly #connections: Connections;
+  readonly #router: Router;
+  readonly #created = new Set<string>();
+  readonly #deleted = new Set<string>();
+
+  constructor(client: Owner, session: Session, connections: Connections, router: Router) {
+    this.#client = client;
+    this.#session = session;
+    this.#connections = connections;
+    this.#router = router;
+  }
+
+  async create(name: string, options: TopicOptions): Promise<CreatedTopic> {
+    for (let attempt = 1; ; attempt++) {
+      const created = await this.#createOnce(name, options);
+      if (created) return created;
+      const mayFit =
+        attempt < maxPlacements && (options.partitions ?? 1) === 1 && this.#client.versions('DeleteTopics');
+      if (!mayFit || !(await this.#discard(name))) untestable('declined', elsewhere);
+    }
+  }
+
+  /** Whether the topic was deleted, and is gone from Metadata. The cases of DeleteTopics report a failure. */
+  async #discard(name: string): Promise<boolean> {
+    if ((await deleteTopics(this.#session, this.#client, [name])).length > 0) return false;
+    return await this.#untilEverywhere(name, 'unknown');
+  }
+
+  /** `undefined` if the topic is not as the case needs it, because the subject has chosen its brokers. */
+  async #createOnce(name: string, options: TopicOptions): Promise<CreatedTopic | undefined> {
+    const isFirst = this.#created.size + this.#deleted.size === 0;
+    // A broker that still has the deleted topic would answer for it as if it were the new one. A single broker can lag
+    // behind its controller too.
+    if (this.#deleted.delete(name)) await this.#untilEverywhere(name, 'unknown');
+    const session = { ...this.#session, learnt: this.#client.preconditions.learnt };
+    const created: Creation =
+      isFirst && session.roles?.topic === name
+        ? { topicId: zeroTopicId, accepted: session.roles.accepted }
+        : await createTopic(session, this.#client, name, options);
+    const { topicId, accepted = {}, described = [] } = created;
+    this.#created.add(name);
+    this.#router.topicIds.set(name, topicId);
+    if (name === this.#session.existingTopic?.name) await requireEmpty(this.#client, name);
+    if (options.replicas) this.#router.placedByCase.add(name);
+    // Settings can name brokers, which had other roles when the topic was created.
+    if (Object.entries(options.configs ?? {}).some(([key, value]) => (accepted[key] ?? value) !== value))
+      return undefined;
+    if (
+      !isOnOneNode(session, options) &&
+      !(await this.#untilPlaced({ ...options, ...created, name, isFirst }))
+    )
+      return undefined;
+    const settings = await settingsInEffect(this.#client, name, options.configs ?? {}, accepted, described);
+    return { topicId: await this.#client.topicId(name), settings };
+  }
+
+  async delete(name: string): Promise<void> {
+    this.#client.version('DeleteTopics');
+    const left = await deleteTopics(this.#session, this.#client, [name]);
+    this.#router.topicIds.delete(name);
+    if (left.length === 0) this.#created.delete(name);
+    if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
+    this.#deleted.add(name);
+  }
+
+  has(name: string): boolean {
+    return this.#created.has(name);
+  }
+
+  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker. */
+  async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<boolean> {
+    // Asked for by name, some brokers would create a deleted topic again.
+    const names = state === 'known' ? [topic] : null;
+    const isDone = (found?: { readonly errorCode: number }): boolean =>
+      found === undefined || (found.errorCode === NONE) === (state === 'known');
+    let isEverywhere = true;
+    for (const { id } of runningNodes(this.#session)) {
+      const read = async () => {
+        const topics = await describeTopics(this.#session, await this.#connections.shared(id), names);
+        return names === null ? topics.find(({ name }) => name === topic) : topics[0];
+      };
+      if (!isDone(await this.#client.within(thresholds.metadataMs, read, isDone, { intervalMs })))
+        isEverywhere = false;
+    }
+    return isEverywhere;
+  }
+
+  /** Waits until a new topic of a cluster is served. Returns whether it is on the brokers that the case needs. */
+  async #untilPlaced(topic: NewTopic): Promise<boolean> {
+    const { name, partitions = 1, replicas, topicId } = topic;
+    await this.#untilServed(name, 0, 1);
+    // A coordinator refuses offsets and transactions for a topic until its own broker has the metadata.
+    await this.#untilEverywhere(name, 'known');
+    const factor = await requirePlacement(this.#session, this.#client, topic);
+    if (factor === undefined) return false;
+    await this.#untilServed(name, 1, partitions);
+    if (!replicas) {
+      this.#connections.restrictions.hasUnaskedReplicas ||= factor > 1;
+      await this.#router.noteCreated(name, partitions, this.#client.readsFiles);
+    }
+    // The first broker may not have known the topic when it was asked for the id.
+    if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
+    return true;
+  }
+
+  /** Waits until these partitions of a new topic are served by their leaders. */
+  async #untilServed(topic: string, first: number, end: number): Promise<void> {
+    if (!this.#client.versions('ListOffsets')) return;
+    for (let partition = first; partition < end; partition++)
+      await whenLed(
+        this.#client,
+        'no-topic',
+        `${noTopic}: it gets no leader`,
+        async () => await this.#client.listOffset(topic, partition, -1n),
+        { has: () => true },
+      );
+  }
+}
+
+/** Sends the request again after retriable errors; another error ends the case as inconclusive, with this reason. */
+export async function whenLed<Answer extends { readonly errorCode: number }>(
+  client: Client,
+  cause: 'refused' | 'no-topic',
+  reason: string,
+  ask: () => Promise<Answer>,
+  retriableErrors: RetriableErrors,
+): Promise<Answer> {
+  const isFinal = ({ errorCode }: Answer): boolean => errorCode === NONE || !retriableErrors.has(errorCode);
+  const answer = await client.within(thresholds.recoveryMs, ask, isFinal, { intervalMs });
+  if (answer.errorCode === NONE) return answer;
+  const error = errorName(answer.errorCode) ?? answer.errorCode;
+  throw new CaseEnded({ kind: 'inconclusive', cause, reason: `${reason}: ${error}` });
+}

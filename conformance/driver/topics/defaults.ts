@@ -1,0 +1,127 @@
+/**
+ * What the topics of the cases are like where a case says nothing. The operator of a broker may have changed Kafka's defaults; cases
+ * count on Kafka's, so these are then set on every topic.
+ *
+ * Shape   `defaultsToSay` asks once for each cluster, by a CreateTopics that only validates (KIP-525), and returns what must be set.
+ *         What a case itself configures on its cluster stays. A subject that creates the topic all the same has it deleted again.
+ * Errors  for a subject that does not return the configuration of a topic nothing is set. A value that it does not accept is left out,
+ *         unless the cases cannot do without it.
+ */
+
+import { configDefinition } from '../../../spec/protocol/configs.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { Requester } from '../client/client.ts';
+import { hasCause } from '../endings.ts';
+import { prefixOf } from '../subject/operations.ts';
+import { appliesTo } from '../subject/releases.ts';
+import type { Session } from '../subject/session.ts';
+import { deleteTopics } from './delete-topics.ts';
+
+type Configs = Readonly<Record<string, string>>;
+
+/** Most cases fail a correct broker that has other values. */
+const needed = [
+  'cleanup.policy',
+  'compression.type',
+  'max.message.bytes',
+  'message.timestamp.before.max.ms',
+  'message.timestamp.difference.max.ms',
+  'message.timestamp.type',
+  'retention.bytes',
+  'retention.ms',
+];
+/** Some cases do: those that look at files, rolls and cleanings. */
+const wanted = [
+  'delete.retention.ms',
+  'file.delete.delay.ms',
+  'flush.messages',
+  'index.interval.bytes',
+  'max.compaction.lag.ms',
+  'message.timestamp.after.max.ms',
+  'min.cleanable.dirty.ratio',
+  'min.compaction.lag.ms',
+  'min.insync.replicas',
+  'preallocate',
+  'segment.bytes',
+  'segment.index.bytes',
+  'segment.jitter.ms',
+  'segment.ms',
+];
+
+/** The first version whose answer has the configuration of the topic. */
+const configsSince = 5;
+const invalidConfig = 40;
+/** By what the subject advertised: that is one object for all cases on one cluster. */
+const known = new WeakMap<object, Configs>();
+
+/** The configurations to be set on a topic, so that it is as Kafka's defaults have it. */
+export async function defaultsToSay(session: Session, connection: Requester): Promise<Configs> {
+  const { capabilities, clock } = session.subject;
+  // A simulated broker has no operator.
+  if (clock === 'virtual' && capabilities.has('config')) return {};
+  const found = known.get(session.advertised) ?? (await differing(session, connection));
+  known.set(session.advertised, found);
+  return found;
+}
+
+/** What earlier cases on the cluster have found out. */
+export const foundDefaults = ({ advertised }: Session): Configs | undefined => known.get(advertised);
+
+/** Sets it for a session that repeats a recorded one. */
+export const rememberDefaults = ({ advertised }: Session, found: Configs): void =>
+  void known.set(advertised, found);
+
+/** `log.retention.hours`, `.minutes` and `.ms` are one setting in three units. */
+export const settingWithoutUnit = (name: string): string => name.replace(/\.(ms|minutes|hours)$/, '');
+
+async function differing(session: Session, connection: Requester): Promise<Configs> {
+  const range = session.common('CreateTopics');
+  if (!range || range.max < configsSince) return {};
+  const validated = async (configs: Configs): Promise<Tree | undefined> =>
+    await validate(session, connection, Math.min(range.max, 7), configs).catch((error: unknown) => {
+      if (hasCause(error, 'policy')) return { errorCode: invalidConfig };
+      throw error;
+    });
+  const result = await validated({});
+  const rows = (result?.configs ?? []) as readonly Tree[];
+  const values = new Map(rows.map(({ name, value }) => [name, value]));
+  const own = new Set(Object.keys(session.config ?? {}).map(settingWithoutUnit));
+  const release = appliesTo(session.release, '4.0', undefined) ? '4.3.1' : '3.9.2';
+  const differingOf = (names: readonly string[]): Configs => {
+    const found: Record<string, string> = {};
+    for (const name of names) {
+      const kafka = configDefinition(release, 'topic', name) ?? configDefinition('3.9.2', 'topic', name);
+      const isOwn = own.has(settingWithoutUnit(kafka?.server ?? name));
+      if (values.has(name) && values.get(name) !== kafka?.default && !isOwn) found[name] = kafka!.default!;
+    }
+    return found;
+  };
+  const must = differingOf(needed);
+  const may = differingOf(wanted);
+  if (Object.keys(may).length === 0) return must;
+  if ((await validated(may))?.errorCode !== invalidConfig) return { ...must, ...may };
+  const accepted: Record<string, string> = { ...must };
+  for (const [name, value] of Object.entries(may))
+    if ((await validated({ [name]: value }))?.errorCode !== invalidConfig) accepted[name] = value;
+  return accepted;
+}
+
+/** The answer to a CreateTopics that must not create anything. */
+async function validate(
+  session: Session,
+  connection: Requester,
+  version: number,
+  said: Configs,
+): Promise<Tree | undefined> {
+  const name = `${prefixOf(session.limits)}as-it-would-be`;
+  const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
+  const body = await connection.call('CreateTopics', version, {
+    topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],
+    timeoutMs: 30_000,
+    validateOnly: true,
+  });
+  const [result] = body.topics;
+  // A subject that ignores validateOnly has created the topic; one that was there before belongs to somebody else.
+  if (result?.errorCode === 0) await deleteTopics(session, connection, [name]);
+  return result;
+}

@@ -1,0 +1,70 @@
+/**
+ * What the subject did not set up as one case asked for, and how the case can still get its verdict.
+ *
+ * Shape   a case sees what was learnt before it began, and what it learns itself, so that its record can be replayed.
+ */
+
+import { untestable } from '../endings.ts';
+import type { UnservedVersions } from '../subject/ranges.ts';
+
+/** What cases have found out about a cluster. */
+export interface Learnt {
+  /** It accepts manual assignments and does not follow them. */
+  ignoresAssignments?: true;
+  /** It accepts segments below 1 MiB and uses larger ones. */
+  hasLargeSegments?: true;
+  /** It advertises versions with topic ids, and Metadata returns the zero id. */
+  lacksTopicIds?: true;
+  /** It admits a new member of a group without MEMBER_ID_REQUIRED. */
+  admitsAtOnce?: true;
+  /** Only runner/execution/version-probe.ts reads them. */
+  unserved?: UnservedVersions;
+  /** Whether a control topic has lost records by this work. */
+  compaction?: boolean;
+  retention?: boolean;
+}
+
+/** A topic that the cluster has placed itself, and the order of the brokers in which they have the roles that the case expects. */
+export interface Roles {
+  readonly topic: string;
+  readonly nodes: readonly number[];
+  /** The settings that the subject has accepted for the topic. */
+  readonly accepted: Readonly<Record<string, string>>;
+}
+
+export interface UnmetSetting {
+  readonly name: string;
+  /** Otherwise it was accepted, and the topic has another value. */
+  readonly isRefused: boolean;
+}
+
+export class Preconditions {
+  readonly learnt: Readonly<Learnt>;
+  readonly unmetSettings: UnmetSetting[] = [];
+  /** Set if the case should start again: with these roles, or else with new topics. */
+  again: { readonly roles?: Roles | undefined } | undefined;
+  readonly #ofCluster: Learnt;
+
+  constructor(ofCluster: Learnt = {}, known = ofCluster) {
+    this.#ofCluster = ofCluster;
+    this.learnt = { ...known };
+  }
+
+  learn(facts: Learnt): void {
+    Object.assign(this.learnt, facts);
+    Object.assign(this.#ofCluster, facts);
+  }
+
+  useLargeSegments(): never {
+    this.learn({ hasLargeSegments: true });
+    return this.startAgain(
+      'the subject accepts small segments and uses larger ones; state limits.minSegmentBytes in the subject file',
+    );
+  }
+
+  /** Ends this run of the case. If the runner cannot start it again, it is untestable for this reason. */
+  startAgain(reason: string, roles?: Roles): never {
+    this.again = { roles };
+    return untestable('declined', reason);
+  }
+}

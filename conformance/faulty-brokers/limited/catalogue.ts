@@ -1,0 +1,126 @@
+/**
+ * The names of limitations, and seeded combinations of them.
+ *
+ * Shape   a name is `kind` or `kind:what`, or `kind:what:number`; see `limitationForms`.
+ */
+
+import { configDefinition } from '../../../spec/protocol/configs.ts';
+import { chanceOf } from '../../driver/chance.ts';
+import { specifiedRange } from '../../driver/subject/ranges.ts';
+import { designs } from './designs.ts';
+import { seriousFaults, smallFaults } from './faults.ts';
+import { brokerOfStage, ignoredFeatures } from './features.ts';
+import type { Limitation } from './limitation.ts';
+import {
+  forcedFactor,
+  hiddenReplicas,
+  ignoredAssignments,
+  otherNodeIds,
+  refusedAssignments,
+} from './placement.ts';
+import { clampedSetting, ignoredSetting, refusedSetting } from './settings.ts';
+import { wrongResponseForms, wrongResponseNamed } from './wrong-responses.ts';
+
+const release = '4.3.1';
+
+const placements: Readonly<Record<string, Limitation>> = {
+  'refuses-assignments': refusedAssignments,
+  'ignores-assignments': ignoredAssignments,
+  'forces-factor': forcedFactor,
+  'hides-replicas': hiddenReplicas,
+};
+const faults = Object.entries({ ...smallFaults, ...seriousFaults }).map(
+  ([name, fault]) => [`fault:${name}`, fault] as const,
+);
+const ids: Readonly<Record<string, Limitation>> = {
+  'other-ids': otherNodeIds,
+  'other-client-ids': { apis: [], hasOtherClientIds: true },
+};
+const fixed = new Map<string, Limitation>([
+  ['lists-missing-apis', { apis: [], listsMissingApis: true }],
+  ...Object.entries(placements),
+  ...Object.entries(ids),
+  ...Object.entries(designs),
+  ...faults,
+  ...Object.entries(ignoredFeatures).map(([id, ignored]) => [`ignores-feature:${id}`, ignored] as const),
+]);
+
+export const limitationForms: readonly string[] = [
+  ...['hides:API', 'min:API:VERSION', 'max:API:VERSION'],
+  ...['drops:API:VERSION', 'closes:API:VERSION', 'truncates:API:VERSION'],
+  ...['refuses:SETTING', 'ignores:SETTING', 'clamps:SETTING:MINIMUM'],
+  'stage:NUMBER',
+  ...wrongResponseForms,
+  ...fixed.keys(),
+];
+
+/** `undefined` if there is none with this name. */
+export function limitationNamed(name: string): Limitation | undefined {
+  const [, kind, what = '', number] = /^(\w+):([\w.]+)(?::(\d+))?$/.exec(name) ?? [];
+  const form = number === undefined ? kind : `${kind} number`;
+  const within = (min: number, max: number): Limitation => ({ apis: [], versions: { [what]: { min, max } } });
+  if (form === 'stage') return brokerOfStage(Number(what));
+  if (specifiedRange(what, release)) {
+    if (form === 'hides') return within(0, -1);
+    if (form === 'min number') return within(Number(number), Number.POSITIVE_INFINITY);
+    if (form === 'max number') return within(0, Number(number));
+    if (kind === 'drops' || kind === 'closes' || kind === 'truncates')
+      return { apis: [what], unserved: { from: Number(number ?? 0), how: kind } };
+  }
+  if (configDefinition(release, 'topic', what)) {
+    if (form === 'refuses') return refusedSetting(what);
+    if (form === 'ignores') return ignoredSetting(what);
+    if (form === 'clamps number') return clampedSetting(what, Number(number));
+  }
+  return fixed.get(name) ?? wrongResponseNamed(name, release);
+}
+
+/** No client works without these, so they are only narrowed. */
+const basicApis = ['Metadata', 'Produce', 'Fetch', 'ListOffsets'];
+const otherApis = [
+  ...['CreateTopics', 'DeleteTopics', 'CreatePartitions', 'DeleteRecords', 'OffsetForLeaderEpoch'],
+  ...['DescribeConfigs', 'AlterConfigs', 'IncrementalAlterConfigs', 'DescribeCluster', 'DescribeLogDirs'],
+  ...['ElectLeaders', 'AlterPartitionReassignments', 'ListPartitionReassignments', 'DescribeTopicPartitions'],
+  ...['FindCoordinator', 'JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetCommit', 'OffsetFetch'],
+  ...['DescribeGroups', 'ListGroups', 'DeleteGroups', 'OffsetDelete'],
+  ...['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'],
+  ...['InitProducerId', 'AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'],
+  ...['WriteTxnMarkers', 'DescribeProducers', 'DescribeTransactions', 'ListTransactions'],
+];
+const settings = [
+  ...['segment.bytes', 'segment.ms', 'flush.messages', 'index.interval.bytes', 'min.cleanable.dirty.ratio'],
+  ...['retention.ms', 'retention.bytes', 'cleanup.policy', 'delete.retention.ms', 'compression.type'],
+  ...['max.message.bytes', 'message.timestamp.type', 'min.insync.replicas', 'unclean.leader.election.enable'],
+];
+
+function narrowed(api: string): string[] {
+  const { min, max } = specifiedRange(api, release)!;
+  return Array.from({ length: max - min }, (_, at) => [
+    `max:${api}:${min + at}`,
+    `min:${api}:${min + at + 1}`,
+  ]).flat();
+}
+
+/** A combination has at most one limitation of each family. */
+const families: readonly (readonly string[])[] = [
+  otherApis.map((api) => `hides:${api}`),
+  basicApis.flatMap(narrowed),
+  otherApis.flatMap(narrowed),
+  settings.flatMap((setting) => [`refuses:${setting}`, `ignores:${setting}`]),
+  ['clamps:segment.bytes:1048576', 'clamps:segment.ms:600000'],
+  Object.keys(placements),
+  Object.keys(ids),
+  ['admits-at-once', 'no-log-start', 'null-metadata', 'refused-at-zero', 'no-cleaner', 'no-retention'].map(
+    (name) => `fault:${name}`,
+  ),
+];
+
+export const drawableLimitations: readonly string[] = families.flat();
+
+/** Two to four names. */
+export function drawLimitations(seed: number): string[] {
+  const random = chanceOf(seed, 'limitations');
+  const chosen = [...families];
+  for (const count = 2 + random(3); chosen.length > count; ) chosen.splice(random(chosen.length), 1);
+  return chosen.map((family) => family[random(family.length)]!);
+}

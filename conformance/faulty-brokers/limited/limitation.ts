@@ -1,0 +1,58 @@
+/** One way in which a broker is unfinished or different on purpose, as changes to the messages of a complete one. */
+
+import { rowsOf } from '../../driver/client/destinations.ts';
+import type { Sent } from '../../driver/security/refusals.ts';
+import type { Capability } from '../../driver/subject/operations.ts';
+import type { VersionRange } from '../../driver/subject/ranges.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+
+export interface Limitation {
+  /** The APIs whose messages it changes; by default all. */
+  readonly apis?: readonly string[];
+  /** By API, the versions that remain. The connection is closed after a request with another one. */
+  readonly versions?: Readonly<Record<string, VersionRange>>;
+  /** ApiVersions lists the APIs without a remaining version, as −1 to −1. */
+  readonly listsMissingApis?: true;
+  /** What becomes of the requests of `apis` from this version on, although it is advertised. */
+  readonly unserved?: { readonly from: number; readonly how: 'drops' | 'closes' | 'truncates' };
+  /** Broker settings that override those of the runner. */
+  readonly config?: Readonly<Record<string, string>>;
+  /** Maps the ids that clients see to those of the broker, and back. */
+  nodeId?(id: number): number;
+  /** The client ids of its brokers name no node, so a proxy before a broker cannot tell which link to cut. */
+  readonly hasOtherClientIds?: true;
+  /** Capabilities that its subject file does not offer. */
+  readonly lacks?: readonly Capability[];
+  /** A node that was stopped starts with an empty disk. */
+  readonly losesDisk?: true;
+  /** A node forwards requests to the leader or coordinator. */
+  readonly forwards?: true;
+  /** The request that the broker gets, in a cluster of so many brokers. */
+  request?(sent: Sent, brokers: number): Sent;
+  /** The response that the client gets. */
+  response?(body: Tree, sent: Sent, correlationId: number): Tree;
+  /** The response to a request that the broker does not get. */
+  answer?(sent: Sent): Tree | undefined;
+  /** The bytes of the response that the client gets. */
+  frame?(payload: Uint8Array, sent: Sent): Uint8Array;
+}
+
+/** Changes each row at a path of lists, such as `topics.partitions`. */
+export function withRows(tree: Tree, path: string, change: (row: Tree) => Tree): Tree {
+  const [field, ...rest] = path.split('.') as [string, ...string[]];
+  if (!Array.isArray(tree[field])) return tree;
+  const inner = (row: Tree): Tree =>
+    rest.length === 0 ? change(row) : withRows(row, rest.join('.'), change);
+  return { ...tree, [field]: rowsOf(tree[field]).map(inner) };
+}
+
+/** Changes the numbers in all fields with such a name, at any depth. */
+export function withNumbers(tree: Tree, names: RegExp, change: (value: number) => number): Tree {
+  const changed = (name: string, value: Value): Value => {
+    if (typeof value === 'number') return names.test(name) ? change(value) : value;
+    if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
+    if (Array.isArray(value)) return value.map((each) => changed(name, each));
+    return withNumbers(value as Tree, names, change);
+  };
+  return Object.fromEntries(Object.entries(tree).map(([name, value]) => [name, changed(name, value)]));
+}

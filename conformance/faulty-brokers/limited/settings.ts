@@ -1,0 +1,46 @@
+/** Brokers that refuse, ignore or raise a topic setting. */
+import { rowsOf } from '../../driver/client/destinations.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { type Limitation, withRows } from './limitation.ts';
+
+const apis = ['CreateTopics', 'AlterConfigs', 'IncrementalAlterConfigs', 'DescribeConfigs'];
+
+const isOf = (setting: string, { name }: Tree): boolean => name === setting || name === `internal.${setting}`;
+const topicOf = ({ name, resourceName }: Tree): string => String(name ?? resourceName);
+
+function withSetting(body: Tree, setting: string, change: (config: Tree, topic: string) => Tree[]): Tree {
+  const changed = (row: Tree): Tree => {
+    if (!row.configs) return row;
+    const configs = rowsOf(row.configs).flatMap((one) =>
+      isOf(setting, one) ? change(one, topicOf(row)) : [one],
+    );
+    return { ...row, configs };
+  };
+  return ['topics', 'resources', 'results'].reduce((tree, list) => withRows(tree, list, changed), body);
+}
+
+const inRequests = (setting: string, change: Parameters<typeof withSetting>[2]): Limitation => ({
+  apis,
+  request: (sent) => ({ ...sent, body: withSetting(sent.body, setting, change) }),
+});
+
+export const refusedSetting = (setting: string): Limitation =>
+  inRequests(setting, (config) => [{ ...config, name: `unsupported.${setting}` }]);
+
+export const ignoredSetting = (setting: string): Limitation => inRequests(setting, () => []);
+
+/** Smaller values are accepted and described, and the minimum is in effect. */
+export function clampedSetting(setting: string, minimum: number): Limitation {
+  const accepted = new Map<string, Value>();
+  return {
+    ...inRequests(setting, (config, topic) => {
+      const isRaised = Number(config.value) > 0 && Number(config.value) < minimum;
+      if (Number(config.value) > 0) accepted.set(topic, config.value!);
+      return [isRaised ? { ...config, value: String(minimum) } : config];
+    }),
+    response: (body) =>
+      withSetting(body, setting, (config, topic) => [
+        config.value === String(minimum) ? { ...config, value: accepted.get(topic) ?? config.value } : config,
+      ]),
+  };
+}

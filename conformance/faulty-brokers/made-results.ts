@@ -1,0 +1,47 @@
+/** Results of cases that make only the given checks, as the runner would judge them. */
+
+import { requirementIds } from '../../spec/requirements/index.ts';
+import type { CaseFacts } from '../case.ts';
+import type { Claims } from '../claims.ts';
+import type { Expect } from '../driver/checks/expect.ts';
+import { makeExpect, type Observation } from '../driver/checks/expectations.ts';
+import type { Ending } from '../driver/endings.ts';
+import type { Awaited } from '../driver/waits.ts';
+import type { CaseResult, Exchange } from '../result.ts';
+import { caseResult } from '../runner/case-result.ts';
+import { judge } from '../verdict/attempt.ts';
+
+const claims: Claims = { profiles: ['protocol', 'apache'], release: '4.3.1' };
+
+interface Circumstances extends Partial<CaseFacts> {
+  readonly ending?: Ending;
+  readonly isAfterFault?: boolean;
+  readonly leftOut?: readonly string[];
+  readonly reached?: readonly Awaited[];
+  /** Of each check, and of the ending. */
+  readonly exchange?: Exchange;
+}
+
+export function checked(
+  act: (expect: Expect) => unknown,
+  { ending, exchange, reached = [], leftOut = [], isAfterFault = false, ...facts }: Circumstances = {},
+): CaseResult {
+  const observations: Observation[] = [];
+  act(makeExpect(requirementIds, (observation) => observations.push(observation)));
+  const checks = [...new Set(observations.map(({ requirement }) => requirement))];
+  const definition: CaseFacts = { id: 'a/b', why: '', checks, run: async () => undefined, ...facts };
+  const judged = judge(
+    definition,
+    { observations, reached, leftOut, isAfterFault, counters: {}, ...(ending && { ending }) },
+    claims,
+  );
+  const judgement = exchange
+    ? { ...judged, exchange, checks: judged.checks.map((check) => ({ ...check, exchange })) }
+    : judged;
+  const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
+  const run = { subject: { address: 'tcp:127.0.0.1:9092' }, seed: 1, claims };
+  return caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, leftOut, run });
+}
+
+export const ended = (ending: Ending, more: Circumstances = {}): CaseResult =>
+  checked(() => undefined, { checks: ['META-002'], ending, ...more });

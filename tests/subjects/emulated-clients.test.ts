@@ -1,0 +1,77 @@
+/** Compares the emulated clients with recordings of the real ones: their requests, and the brokers on which they fail. */
+import { expect, test } from 'vitest';
+import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
+import { Transcript } from '../../conformance/driver/client/transcript.ts';
+import { connect } from '../../conformance/emulated-clients/api-versions.ts';
+import { playedClients } from '../../conformance/emulated-clients/clients.ts';
+import { features } from '../../conformance/emulated-clients/features.ts';
+import { formsOf } from '../../conformance/emulated-clients/forms.ts';
+import { Player } from '../../conformance/emulated-clients/player.ts';
+import { prepareTopic } from '../../conformance/emulated-clients/preparation.ts';
+import { decoded, recordings } from '../../conformance/emulated-clients/recorded.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { oddities } from '../real-clients/features/oddities.ts';
+import broken from '../real-clients/features/recorded/broken-clients.json' with { type: 'json' };
+import { faultyBroker } from '../support/faulty-broker.ts';
+import { playColumns } from '../support/play-columns.ts';
+import { everyNth } from '../support/sim-run.ts';
+import { tapped } from '../support/tapped.ts';
+
+const release = '4.3.1';
+const limits = { timeout: 120_000 };
+
+/** The differences that are intended, as `client form`. */
+const onlyPlayed = [
+  // The real applications have other records, do not ask for the end of the log, and give reasons for the log of the broker.
+  /records\.frame=.* values of|records\.(attributes=18|baseSequence=)|timestamp=-1$|reason=/,
+  // The emulation commits in a transaction with the values of OffsetCommit.
+  /TxnOffsetCommit.*committed(LeaderEpoch|Metadata)/,
+  // kafka-go has two sets of requests, of which the emulation takes the newer Metadata and the larger timeout.
+  /^kafka-go (Metadata v8|CreatePartitions v1 timeoutMs)/,
+];
+
+/** The requests of the applications, without those with which the runner prepares and checks them. */
+async function playedRequests(facts) {
+  const session = await startCluster(await faultyBroker([]), { config: {}, brokers: 1, release });
+  const requests = [];
+  const runner = new KafkaClient(session, new Transcript());
+  const client = new KafkaClient(
+    { ...session, subject: tapped(session.subject, requests) },
+    new Transcript(),
+  );
+  for (const helper of ['store', 'fetchAll', 'call']) client[helper] = runner[helper].bind(runner);
+  const player = new Player(facts, client);
+  for (const [name, { play }] of Object.entries(features)) {
+    if (facts.without?.includes(name)) continue;
+    await prepareTopic(runner, name, `ktck-${name}`);
+    await play(player, `ktck-${name}`, await connect(player));
+  }
+  return requests;
+}
+
+test.each(playedClients)('$name sends only forms that the real client has sent', limits, async (facts) => {
+  const real = recordings
+    .filter(({ client }) => client === facts.key)
+    .map(decoded)
+    .flatMap(formsOf);
+  const played = new Set((await playedRequests(facts)).flatMap(formsOf));
+  const others = [...played].filter((form) => !real.includes(form)).map((form) => `${facts.key} ${form}`);
+  expect(others.filter((form) => !onlyPlayed.some((rule) => rule.test(form)))).toEqual([]);
+});
+
+test.each(everyNth(2, Object.entries(oddities(1))))(
+  '%s: the same clients fail as in reality',
+  limits,
+  async (name, [feature, ...faults]) => {
+    const options = {
+      claims: { profiles: ['protocol'], release },
+      features: [feature],
+    };
+    const cells = await playColumns(await faultyBroker(faults), options);
+    const failing = cells.filter(({ state }) => state !== 'works');
+    expect(
+      failing.map(({ client, state }) => `${client} ${state}`),
+      failing.map(({ cause }) => cause).join('\n'),
+    ).toEqual(broken[name].map((client) => `${client} breaks`));
+  },
+);
