@@ -114,5 +114,4 @@ export const generatorPrograms: readonly string[] = [
   'spec/protocol/generate.ts',
   'reference/core/protocol/generate.ts',
   'conformance/properties/scenarios/generate-schema.ts',
-  'conformance/inspect/bit-flips.ts',
 ];

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { namesCommit } from '../conformance/ledger/measured-commit.ts';
 import { catalogue } from '../conformance/testkit/corruption/catalogue.ts';
 
-/** `npm run update` writes these from the code beside them, so they describe the commit that they are in. */
+/** `npm run check` or a test compares these with the code beside them, so they describe the commit that they are in. */
 const alwaysCurrent = ['adapter-operations.md', 'ambiguities.md', 'bit-flips.md', 'faults.md'];
 /** It names the commits of all its runs in a table. */
 const matrix = 'matrix.md';

@@ -17,7 +17,7 @@ import {
   stateIn,
 } from './product-page.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
-import { runsOf } from './renewed-verdicts.ts';
+import { type MeasuredRun, runsOf } from './renewed-verdicts.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
@@ -82,9 +82,13 @@ function shortName({ products }: Ledger, { verdicts: { subject, claims } }: Prod
   return `${name}${hasSiblings ? ` ${subject.version}` : ''}${claims.mode === 'zk' ? ' ZK' : ''}`;
 }
 
+/** The head of every table repeats them. */
+const runsByVerdicts = new WeakMap<Product['verdicts'], MeasuredRun[]>();
+
 /** The commits of all runs, and the day of the oldest verdict. */
 function originOf({ verdicts }: Product): string {
-  const runs = runsOf(verdicts);
+  const runs = runsByVerdicts.get(verdicts) ?? runsOf(verdicts);
+  runsByVerdicts.set(verdicts, runs);
   const [oldest = 'unknown'] = runs.map(({ date }) => date).sort();
   return [...new Set(runs.map(({ commit }) => `\`${commit}\``)), oldest].join('<br>');
 }

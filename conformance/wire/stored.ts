@@ -8,7 +8,7 @@
  *         kafka@1eb7644:group-coordinator/…/coordinator/group/GroupCoordinatorRecordSerde.java. 3.9 numbers
  *         keys by version, 4.x by type; the stored bytes are the same.
  */
-import { messageNames, messageSchema } from '../../spec/protocol/messages.ts';
+import { type MessageSchema, messageNames, messageSchema } from '../../spec/protocol/messages.ts';
 import { joinBytes } from './bytes.ts';
 import { type Decoded, decodeMessage, encodeMessage } from './codec.ts';
 import { Reader } from './reader.ts';
@@ -50,8 +50,18 @@ export function isOfUnknownType(family: KeyFamily, key: Uint8Array): boolean {
   return findMessage(family, new DataView(key.buffer, key.byteOffset).getInt16(0)) === undefined;
 }
 
+const schemasByFamily = new Map<StoredFamily, readonly MessageSchema[]>();
+
+function schemasOf(family: StoredFamily): readonly MessageSchema[] {
+  const known = schemasByFamily.get(family);
+  if (known !== undefined) return known;
+  const schemas = messageNames.map((name) => messageSchema(name)).filter(({ type }) => type === family);
+  schemasByFamily.set(family, schemas);
+  return schemas;
+}
+
 function findMessage(family: StoredFamily, type: number): { name: string; version: number } | undefined {
-  const ofKind = messageNames.map((name) => messageSchema(name)).filter((schema) => schema.type === family);
+  const ofKind = schemasOf(family);
   const byType = ofKind.find((schema) => schema.apiKey === type);
   if (byType !== undefined) return { name: byType.name, version: 0 };
   const byVersion = ofKind.find(
