@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import * as module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
+import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
 import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, sentenceOf } from './exit.ts';
 /**
@@ -13,7 +14,6 @@ import { exitAfterUncaught, exitCodeOfError, exitCodes, requireSupportedNode, se
  */
 import { guardStandardStreams } from './io/standard-streams.ts';
 import { completeOptions, withCasesFlags } from './options.ts';
-import { resolveSourcesQuickly } from './resolve-sources.ts';
 import { shortenHelp } from './short-help.ts';
 import { guidesFolder, toolVersion } from './tool.ts';
 
@@ -59,7 +59,11 @@ const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> 
   },
 };
 
-/** Builds the program with the command that is asked for, or with all, for help and for misspelt names. */
+/** The version and the short help are fixed texts. */
+const needsNoCommand = ([, , flag = '', ...rest]: readonly string[]): boolean =>
+  rest.length === 0 && ['--version', '-V', '--help', '-h'].includes(flag);
+
+/** Builds the program with the command that is asked for, or with all, for the full help and for misspelt names. */
 export async function program(argv: readonly string[]): Promise<Command> {
   const root = new Command('ktck')
     .description(
@@ -76,7 +80,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
   );
   const asked = all.filter(({ name }) => name === argv[2]);
   const commands = await Promise.all(
-    (asked.length > 0 ? asked : all).map(async ({ heading, load }) =>
+    (asked.length > 0 || needsNoCommand(argv) ? asked : all).map(async ({ heading, load }) =>
       (await load()).helpGroup(`${heading}:`),
     ),
   );

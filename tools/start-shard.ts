@@ -1,6 +1,6 @@
 /** A thread of `npm start`: runs one shard of the cases on the reference, and tells the main thread how far it is. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { runSubject } from '../cli/run/run-subject.ts';
+import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { Tally } from '../conformance/reports/tally.ts';
 import { Progress } from '../conformance/reports/terminal.ts';
 import type { CaseResult } from '../conformance/result.ts';
@@ -47,6 +47,8 @@ const longMs = 10_000;
 
 const interruption = new AbortController();
 parentPort!.once('message', () => interruption.abort()).unref();
+resolveSourcesQuickly();
+const { runSubject } = await import('../cli/run/run-subject.ts');
 await runSubject({
   ...(workerData as ShardOrder),
   address: 'builtin:reference',

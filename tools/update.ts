@@ -4,9 +4,10 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { enableCompileCache } from 'node:module';
 import { dirname, join } from 'node:path';
+import { resolveSourcesQuickly } from '../adapters/common/resolve-sources.ts';
 import { flagsOf, refuse } from './flags.ts';
-import { generatorPrograms, generators } from './generators.ts';
 
 const root = join(import.meta.dirname, '..');
 const help = `Writes the generated files of the project.
@@ -31,6 +32,10 @@ if (values.relock && positionals.length === 0)
   refuse(help, '--relock needs the ids of the requirements that were reviewed.');
 const { check } = values;
 const relock = positionals;
+
+enableCompileCache();
+resolveSourcesQuickly();
+const { generatorPrograms, generators } = await import('./generators.ts');
 
 const stale: string[] = [];
 for (const program of generatorPrograms) {

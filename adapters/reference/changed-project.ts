@@ -10,6 +10,7 @@ import { createRequire } from 'node:module';
 import { posix } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { gunzipSync } from 'node:zlib';
+import { resolveSourcesQuickly } from '../common/resolve-sources.ts';
 import { type Replacement, replaceOnce, replaceWhenLoaded } from './replace-when-loaded.ts';
 
 export interface CompiledMutants<Mutant> {
@@ -39,6 +40,7 @@ export interface ChangedProject {
 export function changedProject(replacement: Replacement): ChangedProject {
   const modules = compiledMutants()?.modules;
   if (modules !== undefined) return fromCompiled(modules, replacement);
+  resolveSourcesQuickly();
   return {
     import: async (path) => await import(new URL(`../../${path}`, import.meta.url).href),
     isReplaced: replaceWhenLoaded(replacement),

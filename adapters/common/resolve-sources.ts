@@ -6,8 +6,8 @@ import * as module from 'node:module';
 
 export function resolveSourcesQuickly(): void {
   if (!import.meta.url.endsWith('.ts')) return;
-  const folders = ['adapters', 'cli', 'conformance', 'reference', 'spec'].map(
-    (name) => new URL(`../${name}/`, import.meta.url).href,
+  const folders = ['adapters', 'cli', 'conformance', 'reference', 'spec', 'tests', 'tools'].map(
+    (name) => new URL(`../../${name}/`, import.meta.url).href,
   );
   module.registerHooks({
     resolve(specifier, context, nextResolve) {
