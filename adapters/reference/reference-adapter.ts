@@ -2,7 +2,7 @@
  * `builtin:reference`: the reference broker in the simulator, in the tested release; with `?controllers=3` with three nodes that are only
  * controllers, with `?mode=zk` in ZooKeeper mode, with `?brokers=3` on three brokers at least, with `?combined`
  * on brokers that are controllers too.
- * All operations and results are converted to JSON and back.
+ * Operations and results are converted to JSON and back, except for frames, which are base64 already.
  */
 import type { Adapter, Capability, Subject } from '../../conformance/driver/subject/operations.ts';
 import { knownRelease } from '../../conformance/driver/subject/ranges.ts';
@@ -63,7 +63,10 @@ export const referenceAdapter: Adapter = {
     return {
       ...inner,
       ...(parsed.isCombined && { linksCarryMetadata: true }),
-      call: async (name, args) => throughJson(await inner.call(name, throughJson(args))),
+      call: async (name, args) => {
+        const answer = await inner.call(name, name === 'wire.send' ? args : throughJson(args));
+        return name === 'wire.receive' ? answer : throughJson(answer);
+      },
     };
   },
 };

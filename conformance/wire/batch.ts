@@ -121,7 +121,7 @@ function parseBatch(whole: Uint8Array, position: number): ParsedBatch {
   if (header.recordsCount === 0) return { ...header, codec, records: [] };
   const payload = decompressPartly(codec, whole.subarray(headerBytes));
   const { records, error } = parseRecords(payload.bytes, header, payload.error);
-  return { ...header, codec, records, ...(error !== undefined && { error }) };
+  return Object.assign(header, { codec, records }, error !== undefined && { error });
 }
 
 /**

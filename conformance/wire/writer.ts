@@ -5,11 +5,12 @@
  * Errors  none here: ranges are checked by who knows the field (encode.ts), so that a batch can be forged
  *         with any value.
  */
-const utf8 = new TextEncoder();
+import { Buffer } from 'node:buffer';
 
 export class Writer {
-  #bytes = new Uint8Array(256);
-  #view = new DataView(this.#bytes.buffer);
+  /** From the pool of Node.js, because a new ArrayBuffer costs more than most messages. Only written bytes are returned. */
+  #bytes: Uint8Array = Buffer.allocUnsafe(256);
+  #view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset, this.#bytes.length);
   #length = 0;
 
   get length(): number {
@@ -17,7 +18,7 @@ export class Writer {
   }
 
   finish(): Uint8Array {
-    return this.#bytes.slice(0, this.#length);
+    return new Uint8Array(this.#bytes.subarray(0, this.#length));
   }
 
   int8(value: number): void {
@@ -93,4 +94,4 @@ export class Writer {
   }
 }
 
-export const utf8Bytes = (text: string): Uint8Array => utf8.encode(text);
+export const utf8Bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

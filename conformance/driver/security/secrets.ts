@@ -8,6 +8,8 @@
 
 const [shortest, shortestInWords] = [4, 8];
 const forms = new Set<string>();
+/** Marks the hash of the first four characters of each form, so that most texts are read once instead of once for each form. */
+const beginnings = new Uint8Array(2 ** 20);
 /** For each secret with characters that an encoder may escape. Encoders differ in which of them they do. */
 const escapedForms = new Map<string, RegExp>();
 /** A longer expression is too large to compile. */
@@ -54,11 +56,32 @@ function spellingsOf(character: string): string {
   return `(?:${spellings.flat().join('|')})`;
 }
 
+/** The hash depends only on the last four characters, because older ones are shifted out. */
+const nextHash = (hash: number, code: number): number => ((hash << 5) ^ code) & (beginnings.length - 1);
+
+function keepForms(...added: readonly string[]): void {
+  for (const form of added) {
+    let hash = 0;
+    for (let at = 0; at < shortest; at++) hash = nextHash(hash, form.charCodeAt(at));
+    beginnings[hash] = 1;
+    forms.add(form);
+  }
+}
+
+function mayHaveForm(text: string): boolean {
+  let hash = 0;
+  for (let at = 0; at < text.length; at++) {
+    hash = nextHash(hash, text.charCodeAt(at));
+    if (beginnings[hash] === 1) return true;
+  }
+  return false;
+}
+
 function keepEscaped(secret: string): void {
   if (/^[A-Za-z0-9]*$/.test(secret) || escapedForms.has(secret)) return;
   if (secret.length <= longestEscaped)
     escapedForms.set(secret, new RegExp([...secret].map(spellingsOf).join(''), 'g'));
-  else forms.add(JSON.stringify(secret).slice(1, -1)).add(encodeURIComponent(Buffer.from(secret).toString()));
+  else keepForms(JSON.stringify(secret).slice(1, -1), encodeURIComponent(Buffer.from(secret).toString()));
 }
 
 export function keepSecret(secret: string | Uint8Array): void {
@@ -67,9 +90,9 @@ export function keepSecret(secret: string | Uint8Array): void {
   const hex = bytes.toString('hex');
   const base64 = base64Forms(bytes).flatMap((form) => [form, form.replaceAll('+', '-').replaceAll('/', '_')]);
   const encoded = [hex, hex.toUpperCase(), ...base64].filter(({ length }) => length >= shortestInWords);
-  for (const form of [latin1(bytes), ...encoded]) forms.add(form);
+  keepForms(latin1(bytes), ...encoded);
   if (typeof secret !== 'string') return;
-  forms.add(secret);
+  keepForms(secret);
   keepEscaped(secret);
 }
 
@@ -81,7 +104,8 @@ export function withoutSecrets(text: string): string {
     return isInWord && found.length < shortestInWords ? found : '*'.repeat(found.length);
   };
   let hidden = text;
-  for (const form of forms) if (hidden.includes(form)) hidden = hidden.replaceAll(form, stars);
+  if (mayHaveForm(text))
+    for (const form of forms) if (hidden.includes(form)) hidden = hidden.replaceAll(form, stars);
   if (!/[\\%&+]/.test(hidden)) return hidden;
   for (const form of escapedForms.values()) hidden = hidden.replace(form, stars);
   return hidden;

@@ -19,6 +19,7 @@ import {
   configError,
   configText,
   isConfigError,
+  type ParsedConfig,
   parseConfigValue,
 } from './config-value.ts';
 import { topicDefinitions } from './definitions.ts';
@@ -168,7 +169,7 @@ export function topicDefaultFault(
   broker: BrokerConfig,
 ): { readonly names: readonly string[]; readonly sentence: string } | undefined {
   for (const definition of topicDefinitions(broker.layers.release).values()) {
-    const parsed = parseConfigValue(definition, inForce(definition, {}, broker).text);
+    const parsed = topicDefaults(broker).get(definition.name)!;
     if (!isConfigError(parsed)) continue;
     const server = definition.server ?? definition.name;
     const names = [server, ...(COARSER[server] ?? []).map(([name]) => name)];
@@ -177,10 +178,27 @@ export function topicDefaultFault(
   return undefined;
 }
 
+/** The values of a topic without settings. Every log needs them, so they are parsed once for each configuration of the broker. */
+const defaultsByBroker = new WeakMap<BrokerConfig, ReadonlyMap<string, ParsedConfig>>();
+
+function topicDefaults(broker: BrokerConfig): ReadonlyMap<string, ParsedConfig> {
+  const known = defaultsByBroker.get(broker);
+  if (known !== undefined) return known;
+  const defaults = new Map<string, ParsedConfig>();
+  for (const [name, definition] of topicDefinitions(broker.layers.release))
+    defaults.set(name, parseConfigValue(definition, inForce(definition, {}, broker).text));
+  defaultsByBroker.set(broker, defaults);
+  return defaults;
+}
+
 function merge(overrides: TopicOverrides, broker: BrokerConfig): Map<string, ConfigValue> | ConfigError {
   const values = new Map<string, ConfigValue>();
+  const defaults = topicDefaults(broker);
   for (const definition of topicDefinitions(broker.layers.release).values()) {
-    const parsed = parseConfigValue(definition, inForce(definition, overrides, broker).text);
+    const parsed =
+      definition.name in overrides
+        ? parseConfigValue(definition, inForce(definition, overrides, broker).text)
+        : defaults.get(definition.name)!;
     if (isConfigError(parsed)) return parsed;
     values.set(definition.name, parsed.value);
   }

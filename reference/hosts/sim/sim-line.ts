@@ -7,7 +7,9 @@
  * Errors  none; a closed line delivers nothing more in either direction, but what had arrived can still be
  *         read.
  */
+
 import type { PeerListener } from '../../core/ports/network.ts';
+import { allocate } from '../../core/protocol/writer.ts';
 
 interface Arriving {
   bytes: Uint8Array;
@@ -144,7 +146,7 @@ export class SimLine {
 
   /** Bytes from the node arrive at the client. */
   arrive(bytes: Uint8Array): void {
-    const joined = new Uint8Array(this.#toClient.length + bytes.length);
+    const joined = allocate(this.#toClient.length + bytes.length);
     joined.set(this.#toClient);
     joined.set(bytes, this.#toClient.length);
     this.#toClient = joined;
