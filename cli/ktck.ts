@@ -72,7 +72,7 @@ export async function program(argv: readonly string[]): Promise<Command> {
     .version(toolVersion())
     .addHelpText(
       'after',
-      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-cluster.md, test-your-broker.md, test-your-client.md or embed-the-broker.md.`,
+      `\nThe guides are in ${guidesFolder()}\nBegin with test-your-cluster.md, write-an-adapter.md, test-your-client.md or embed-the-broker.md.`,
     )
     .showHelpAfterError('(use --help for usage)');
   const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>

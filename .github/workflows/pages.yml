@@ -1,4 +1,4 @@
-# Publishes the site on GitHub Pages; see docs/guides/publish-the-site.md.
+# Publishes the site on GitHub Pages; see CONTRIBUTING.md.
 name: Site
 on:
   push:

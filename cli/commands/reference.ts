@@ -56,7 +56,7 @@ TLS, SASL, ACLs and quotas have Kafka's settings. Kerberos, Java plug-ins, store
 without tiered storage prevent startup. Settings that are ignored get a warning.
 With --remote the closed segments of topics with remote.storage.enable=true are copied to the remote tier, and local.retention.ms and
 local.retention.bytes say how long they also stay local. S3 takes AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION
-and AWS_ENDPOINT_URL from the environment, HDFS takes HADOOP_USER_NAME: docs/guides/tiered-storage.md has the settings for them.
+and AWS_ENDPOINT_URL from the environment, HDFS takes HADOOP_USER_NAME: docs/guides/run-the-reference.md has the settings for them.
 
 Prints one line of JSON when it is ready, that is when there is a controller and all brokers know each other:
   {"ready":true,"bootstrap":["127.0.0.1:9092"],"nodes":[{"id":1,"port":9092,"pid":4711,"dataDir":"/tmp/kafka"}]}
@@ -69,7 +69,7 @@ controller follows the log until kafka-metadata-quorum add-controller makes it a
 In ZooKeeper mode every broker is a process. Without --zookeeper there is also a ZooKeeper server with its files in <dir>/zookeeper, and
 the line names its address: "zookeeper":"127.0.0.1:2181". Only a ZooKeeper on this machine can be used. With --config broker.id=-1 it
 gives the broker an id. A killed broker cannot register again until its ZooKeeper session expires.
-The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/migrate-from-zookeeper.md has all steps.
+The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/operate-the-reference.md has all steps.
 Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also while it starts.
 
 Exit codes:

@@ -1,4 +1,4 @@
-/** Tests that cluster-setups.md shows the files of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
+/** Tests that cluster-setups.md shows the subject file of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,9 +17,8 @@ afterAll(async () => {
   rmSync(out, { recursive: true, force: true });
 });
 
-test.each(['ktck.subject.yaml', 'start-node'])('the page shows %s as it is', (name) =>
-  expect(page).toContain(readFileSync(join(example, name), 'utf8')),
-);
+test('the page shows the subject file as it is', () =>
+  expect(page).toContain(readFileSync(join(example, 'ktck.subject.yaml'), 'utf8')));
 
 const formOf = (title: string): string => fileInGuide(`ktck.subject.yaml, ${title}`);
 

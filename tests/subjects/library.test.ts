@@ -291,7 +291,7 @@ const wrapping = (prefix: string, wrap): LibrarySubject => ({
   },
 });
 
-const guide = readFileSync(new URL('../../docs/guides/test-your-library.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../docs/guides/write-an-adapter.md', import.meta.url), 'utf8');
 const advisedProfiles = /`--profile (\S+)`/.exec(guide)[1].split(',');
 const decisions = libraryCases.filter(({ id, until }) => id.startsWith('decisions/') && !until);
 

@@ -66,7 +66,7 @@ test('a part that no requirement of the vector determines is free', () => {
 // tests/external/examples.external.ts runs the example.
 test('the guide quotes the example of a controller, and a vector', () => {
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
-  const guide = read('docs/guides/test-your-library.md');
+  const guide = read('docs/guides/write-an-adapter.md');
   expect(read('examples/python/controller.py')).toContain(/```python\n([^`]+)```/.exec(guide)![1]);
   expect(vectors.map(({ title }) => title)).toContain(/voteGranted of "([^"]+)"/.exec(guide)![1]);
 });

@@ -28,7 +28,7 @@ const sections: Readonly<Record<Mode, Section>> = {
   zk: {
     heading: '# Mixed cluster\n',
     text: `Two brokers of Apache Kafka ${zkRelease} and two of the reference under one Apache ZooKeeper, with replicas of every partition on all four.
-[Mix Apache Kafka and the reference](../guides/mixed-cluster.md) describes a round. *Lost* counts acknowledged records that a replica lacks.`,
+[Test a mixed cluster](../guides/operate-the-reference.md#test-a-mixed-cluster) describes a round. *Lost* counts acknowledged records that a replica lacks.`,
     names: ['controller'],
     columns: [rounds, acknowledged, moves, kills, lost],
   },

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { clone, exampleProject, runInProject } from '../../tests/support/example-project.ts';
+import { clone, exampleProject, runInProject } from '../tests/support/example-project.ts';
 
 const folder = exampleProject(join(import.meta.dirname, 'test-kit.md'), []);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

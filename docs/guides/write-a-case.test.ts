@@ -1,5 +1,5 @@
 /**
- * Goal    the examples in run-your-own-cases.md work as they are printed, and a wrong file of cases is refused in a sentence.
+ * Goal    the examples in write-a-case.md work as they are printed, and a wrong file of cases is refused in a sentence.
  * Method  they are written into a folder of their own, where `ktck` and vitest run them.
  */
 import { spawnSync } from 'node:child_process';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { clone, exampleProject, runInProject } from '../../tests/support/example-project.ts';
 
-const folder = exampleProject(join(import.meta.dirname, 'run-your-own-cases.md'), ['vitest', 'fast-check']);
+const folder = exampleProject(join(import.meta.dirname, 'write-a-case.md'), ['vitest', 'fast-check']);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const example = readFileSync(join(folder, 'our-cases.mjs'), 'utf8');
