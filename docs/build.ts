@@ -37,7 +37,7 @@ import {
 import { folderPage, listingPage } from './builder/listing.ts';
 import { matrixRedirects } from './builder/matrix-pages.ts';
 import { apiSlug, isApiUrl } from './builder/package-api.ts';
-import { guidesByTask, landingPath, sitePages } from './builder/pages.ts';
+import { landingPath, sitePages } from './builder/pages.ts';
 import { requirementPageForSite } from './builder/requirement-page.ts';
 import { searchNames } from './builder/search-names.ts';
 import { serveSite } from './builder/serve.ts';
@@ -69,6 +69,15 @@ const out = join(root, 'docs/site');
 const stage = join(root, 'node_modules/.cache/kafka-tck-docs');
 const say = (text: string): boolean => process.stdout.write(`${text}\n`);
 
+const stepCount = 6;
+let step = 0;
+
+/** Shows the progress on standard error. */
+function begin(work: string): void {
+  step += 1;
+  process.stderr.write(`[${step}/${stepCount}] ${work} (${Math.round(process.uptime())} s elapsed)\n`);
+}
+
 function put(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
@@ -91,7 +100,7 @@ function stagePages(ledger: Ledger, pages: readonly SitePage[]): string[] {
     const children = page.children.map((path) => relative(dirname(page.path), path));
     const front = {
       title: page.title,
-      group: page.group,
+      group: page.entry,
       slug: page.slug,
       ...(children.length > 0 ? { children } : {}),
     };
@@ -148,19 +157,22 @@ function finishPages(
   return listed.size;
 }
 
+begin('Collecting the requirements, guides and results');
 const ledger = await collectLedger(root);
 const pages = sitePages(root, ledger);
 const documents = stagePages(ledger, pages);
-say(`${pages.length} pages staged; reading the code …`);
+begin(`Reading ${pages.length} pages${hasCode ? ' and the code' : ''}`);
 rmSync(out, { recursive: true, force: true });
 const { places, moves } = await documentCode({
   root,
   documents,
   readme: join(stage, landingPath),
-  tasks: guidesByTask(pages.find(({ path }) => path === landingPath)!.text),
+  pages,
   out,
   hasCode,
+  onRender: () => begin('Rendering the pages'),
 });
+begin('Linking the pages to their sources');
 const listings = finishPages(ledger, pages, places);
 const declarations = [...places]
   .flatMap(([path, own]) =>
@@ -172,8 +184,10 @@ const declarations = [...places]
     })),
   )
   .sort((a, b) => Number(isApiUrl(b.url)) - Number(isApiUrl(a.url)));
+begin('Building the scenarios and the search index');
 await writeScripts(out, ledger, [...searchNames(pages), ...declarations]);
 await writeSearchIndex(out, pages);
+begin('Writing redirects and checking all links');
 const former = formerPages(hasCode, globSync('{code,source}/**/*.html', { cwd: out }), [
   ...moves,
   ...matrixRedirects(ledger),

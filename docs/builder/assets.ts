@@ -35,8 +35,7 @@ export async function writeScripts(out: string, ledger: Ledger, names: readonly 
 }
 
 /** Tables of results repeat the titles of all requirements, and would be found for every query. */
-const isSearched = ({ slug, group }: SitePage): boolean =>
-  group !== 'Results' || slug.startsWith('requirements/');
+const isSearched = ({ slug, entry }: SitePage): boolean => entry !== 'Results' && slug !== 'ledger';
 
 export async function writeSearchIndex(out: string, pages: readonly SitePage[]): Promise<void> {
   const { index, errors } = await pagefind.createIndex({

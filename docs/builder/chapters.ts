@@ -21,8 +21,8 @@ export function chapterPages(ledger: Ledger): SitePage[] {
     return {
       path,
       slug: chapterSlug(path),
-      group: part,
-      part: `Specification: ${part}`,
+      entry: 'Specification',
+      folder: part,
       title,
       names: [title, slug, ...otherNames],
       text: `${withScenarios(ledger.source(path)!, slug)}\n<nav class="neighbours" aria-label="Chapters">\n\n${neighbours}\n\n</nav>\n`,

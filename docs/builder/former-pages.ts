@@ -11,9 +11,22 @@ const movedTo: Readonly<Record<string, string>> = {
   'bench-zookeeper': 'bench.html#elections-in-zookeeper-mode',
   'crash-points': 'architecture.html#tools-for-data-directories',
   'group-clients': 'clients.html',
-  'kill-matrix': 'guides/write-a-mutant.html',
-  'mutation-score': 'guides/write-a-mutant.html#generated-mutants',
-  'subject-file-score': 'guides/write-a-mutant.html#generated-mutants',
+  'guides/change-the-voters': 'guides/operate-the-reference.html#add-and-remove-controllers',
+  'guides/damage-a-directory': 'guides/inspect-a-directory.html#damage-a-directory',
+  'guides/migrate-from-zookeeper': 'guides/operate-the-reference.html#migrate-from-zookeeper',
+  'guides/mixed-cluster': 'guides/operate-the-reference.html#join-a-cluster-of-apache-kafka',
+  'guides/publish-the-site': 'contributing.html#the-site',
+  'guides/run-your-own-cases': 'guides/write-a-case.html#in-your-own-project',
+  'guides/simulate-a-cluster': 'folders/reference-simulation.html',
+  'guides/test-kit': 'test-kit.html',
+  'guides/test-your-broker': 'guides/test-your-cluster.html',
+  'guides/test-your-library': 'guides/write-an-adapter.html',
+  'guides/tiered-storage': 'guides/run-the-reference.html#tiered-storage',
+  'guides/write-a-mutant': 'guides/write-a-case.html#5-the-mutant',
+  'kill-matrix': 'guides/write-a-case.html#5-the-mutant',
+  'mutation-score': 'detection.html#generated-mutants',
+  'source/CONTRIBUTING.md': 'contributing.html',
+  'subject-file-score': 'detection.html#generated-mutants',
   'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#what-is-wrong',
 };
 
@@ -130,9 +143,11 @@ const codeRedirects: readonly Redirect[] = [
   }),
 ];
 
+/** The script keeps the anchor of the former address, which a refresh would drop. */
 function redirectPage([slug, target]: Redirect): [url: string, html: string] {
   const link = posix.relative(posix.dirname(slug), target);
   const html = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Moved</title>
+<script>location.replace(location.hash ? '${link.split('#')[0]}' + location.hash : '${link}')</script>
 <meta http-equiv="refresh" content="0; url=${link}">
 <p>This topic is now on <a href="${link}">another page</a>.</p></html>\n`;
   return [`${slug}.html`, html];

@@ -2,8 +2,9 @@
 import { dirname, relative } from 'node:path';
 import { plainText } from '../../conformance/ledger/glossary.ts';
 import { escaped } from './listing.ts';
+import { codeFolder } from './navigation.ts';
 import { apiHeading, isApiUrl } from './package-api.ts';
-import type { SitePage } from './site-page.ts';
+import { entryOfCode, type SitePage } from './site-page.ts';
 
 const LONGEST_DESCRIPTION = 300;
 
@@ -41,8 +42,9 @@ const withSiteConventions = (html: string): string =>
 
 /** `page` is `undefined` for the documentation of the code. */
 export function completed(written: string, url: string, page: SitePage | undefined): string {
-  const ofCode = isApiUrl(url) ? apiHeading : 'Internals';
-  const html = withBreadcrumb(withSiteConventions(written), page?.part ?? page?.group ?? ofCode);
+  const ofCode = isApiUrl(url) ? [apiHeading] : [entryOfCode(url), codeFolder];
+  const place = page ? [page.entry, page.folder] : ofCode;
+  const html = withBreadcrumb(withSiteConventions(written), place.filter(Boolean).join(': '));
   const description = page && descriptionOf(page.text);
   const assets = relative(dirname(url), 'assets');
   const shared = `<link rel="icon" href="data:,"/><link rel="stylesheet" href="${assets}/player.css"/><script defer src="${assets}/site.js"></script>`;

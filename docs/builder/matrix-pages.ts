@@ -58,10 +58,10 @@ export function matrixPages(ledger: Ledger, below: readonly string[]): SitePage[
     const anchors = anchorsOf(ledger, feature).map((anchor) => `<a id="${anchor}"></a>`);
     text = text.replace(`](page:${slugOf(feature)})`, `$&${anchors.join('')}`);
   }
-  const overview = {
+  const overview: SitePage = {
     path: 'docs/generated/matrix.md',
     slug: 'matrix',
-    group: 'Results',
+    entry: 'Results',
     title: 'Matrix',
     text: inColour(text).replace(/^\| feature \|.*?\n\n/gms, '<div class="matrix">\n\n$&</div>\n\n'),
     names: ['matrix'],
@@ -79,7 +79,7 @@ function featurePage(ledger: Ledger, feature: Feature): SitePage {
   return {
     path: `docs/generated/matrix-${feature.id}.md`,
     slug: slugOf(feature),
-    group: 'Results',
+    entry: 'Results',
     title,
     text: `# ${title}\n\n${lead}\n\n${legend}\n\n<div class="matrix" data-filter>\n\n${table}\n\n</div>\n`,
     children: [],

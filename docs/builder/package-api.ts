@@ -16,7 +16,7 @@ import {
 import type { Redirect } from './former-pages.ts';
 
 export const apiSlug = 'api';
-export const apiHeading = 'API of the package';
+export const apiHeading = 'API';
 const packageName = 'kafka-tck';
 
 /** The first pattern that matches the file of an export decides its group. */
@@ -25,7 +25,7 @@ const groupsByFile: readonly (readonly [group: string, file: RegExp])[] = [
   ['Use the fixtures: kafka-tck/fixtures', /^conformance\/wire\/typed-/],
   ['Write a property: kafka-tck/properties', /^conformance\/properties\/|check-model/],
   ['Run the cases in your tests', /^cli\//],
-  ['Write a case', /^conformance\/(?!driver\/(plug-in|operations|library))|error-codes/],
+  ['Write a case', /^conformance\/(?!driver\/(subject|library))|error-codes/],
   ['Write an adapter', /^(adapters|conformance)\//],
   ['Read the requirements', /./],
 ];

@@ -5,22 +5,32 @@
  * Errors  a page without its file throws, because the site would be incomplete.
  */
 import { globSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { productPages } from '../../conformance/ledger/product-page.ts';
-import { ambiguitiesPage, ledgerPages } from '../../conformance/ledger/render.ts';
+import { ambiguitiesPage, ledgerPages, type Page } from '../../conformance/ledger/render.ts';
 import { toursPath } from '../../conformance/ledger/tours.ts';
 import { currentFaults, olderFaults } from '../../tools/products/faults-page.ts';
 import { chapterPages } from './chapters.ts';
 import { inColour, matrixPages } from './matrix-pages.ts';
 import { protocolPages } from './protocol-pages.ts';
 import { settingPages } from './setting-pages.ts';
-import { requirementPath, type SitePage } from './site-page.ts';
+import { type Entry, requirementPath, type SitePage } from './site-page.ts';
 
 /** The start page of the site. */
 export const landingPath = 'docs/index.md';
 
 const titleOf = (text: string, path: string): string => /^# (.+)$/m.exec(text)?.[1] ?? basename(path, '.md');
+
+function slugOf(path: string): string {
+  if (path.startsWith('docs/')) return path.replace(/^docs\/(generated\/)?|\.md$/g, '');
+  if (dirname(path) === '.') return basename(path, '.md').toLowerCase();
+  return `folders/${dirname(path).replaceAll('/', '-')}`;
+}
+
+function pageOf({ path, text }: Page, entry: Entry, folder?: string): SitePage {
+  return { path, slug: slugOf(path), entry, folder, title: titleOf(text, path), text, children: [] };
+}
 
 /** Reads Markdown files of the clone; a page is titled by its first heading. */
 class PageReader {
@@ -36,9 +46,17 @@ class PageReader {
   }
 
   /** One page from the clone. */
-  page(path: string, slug: string, group: string, children: readonly string[] = []): SitePage {
-    const text = readFileSync(join(this.#root, path), 'utf8');
-    return { path, slug, group, title: titleOf(text, path), text, children };
+  page(path: string, entry: Entry, folder?: string): SitePage {
+    return pageOf({ path, text: readFileSync(join(this.#root, path), 'utf8') }, entry, folder);
+  }
+
+  /** The pages that the patterns find, in the order of the patterns. */
+  pages(entry: Entry, patterns: readonly string[], folder?: string): SitePage[] {
+    return patterns.flatMap((pattern) => {
+      const paths = this.paths(pattern);
+      if (paths.length === 0) throw new Error(`The site needs the page ${pattern}.`);
+      return paths.map((path) => this.page(path, entry, folder));
+    });
   }
 }
 
@@ -49,15 +67,11 @@ function results(ledger: Ledger): SitePage[] {
   const former = [...ledger.requirements]
     .filter(([, { status }]) => status)
     .map(([id]) => requirementPath(id));
-  const pages = [...ledgerPages(ledger), ambiguitiesPage(ledger), ...products].map(({ path, text }) => {
-    const slug = path.replace('docs/generated/', '').replace('.md', '');
+  const pages = [...ledgerPages(ledger), ambiguitiesPage(ledger), ...products].map((page) => {
+    const slug = slugOf(page.path);
+    const isSpecification = /^(requirements\/|ledger$|ambiguities$)/.test(slug);
     return {
-      path,
-      slug,
-      group: 'Results',
-      title: titleOf(text, path),
-      text,
-      ...(slug.startsWith('requirements/') && { part: 'Specification' }),
+      ...pageOf(page, isSpecification ? 'Specification' : 'Results'),
       names: [basename(slug)],
       children: slug === 'ledger' ? former : [],
     };
@@ -77,7 +91,7 @@ function decisionList(records: readonly SitePage[]): SitePage {
   return {
     path: 'docs/decisions/index.md',
     slug: 'decisions/index',
-    group: 'Project',
+    entry: 'Contributing',
     title: 'Decision records',
     text: `# Decision records\n\nDecisions about the structure of the project, with their reasons and costs.\n\n${lines.join('\n')}\n`,
     children: records.map((record) => record.path),
@@ -89,66 +103,69 @@ function withFigures(page: SitePage, { requirements, cases, mutants, products }:
   const figures = [
     `[**${current.length.toLocaleString('en')}** requirements](generated/ledger.md)`,
     `**${cases.length.toLocaleString('en')}** test cases`,
-    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](guides/write-a-mutant.md)`,
+    `[**${mutants.length.toLocaleString('en')}** mutants that test the cases](guides/write-a-case.md#5-the-mutant)`,
     `[**${products.length}** brokers and releases compared](generated/matrix.md)`,
-    `[**${currentFaults.length}** faults in current releases of Apache Kafka, and ${olderFaults.length} only in older ones](generated/faults.md)`,
+    `[**${currentFaults.length}** bugs in current releases of Apache Kafka, and ${olderFaults.length} only in older ones](generated/faults.md)`,
   ];
   return { ...page, text: page.text.replace('<!-- figures -->', figures.join(' · ')) };
 }
 
-/** The table of guides on the start page: for each task the addresses of its pages, in their order. */
-export function guidesByTask(landing: string): Map<string, string[]> {
+/** The pages in the table of guides on the start page, in a folder for each task. */
+function guidesByTask(reader: PageReader, landing: string): SitePage[] {
   const table = landing.split(/^## /m).find((section) => section.startsWith('Guides')) ?? '';
-  return new Map(
-    [...table.matchAll(/^\| (.)(.+?) \| (\[.+) \|$/gm)].map(([, initial, rest, links]) => [
-      `${initial!.toUpperCase()}${rest}`,
-      [...links!.matchAll(/\]\(([^)]+)\.md\)/g)].map(([, slug]) => `${slug}.html`),
-    ]),
+  return [...table.matchAll(/^\| (.)(.+?) \| (\[.+) \|$/gm)].flatMap(([, initial, rest, links]) =>
+    [...links!.matchAll(/\]\(([^)]+\.md)\)/g)].map(([, link]) =>
+      reader.page(join('docs', link!), 'Guides', `${initial!.toUpperCase()}${rest}`),
+    ),
   );
 }
 
-/** Every page, parents before children. */
+/** Every page, in the order of its entry in the sidebar. A page that is named twice stays in its first place. */
 export function sitePages(root: string, ledger: Ledger): SitePage[] {
   const reader = new PageReader(root);
-  const decisions = reader.paths('docs/decisions/*.md');
-  const slugOf = (path: string): string => relative('docs', path).replace(/\.md$/, '');
-  const rendered = results(ledger);
-  const project = [
-    reader.page('docs/architecture.md', 'architecture', 'Project'),
-    decisionList(decisions.map((path) => reader.page(path, slugOf(path), 'Project'))),
-    ...decisions.map((path) => reader.page(path, slugOf(path), 'Project')),
-  ];
-  const folders = reader
-    .paths('{reference,conformance,spec,adapters,bench}/**/README.md')
-    .map((path) => reader.page(path, `folders/${dirname(path).replaceAll('/', '-')}`, 'Project'));
-  return [
-    withFigures(reader.page(landingPath, 'index', ''), ledger),
-    reader.page('docs/kafka-in-ten-minutes.md', 'kafka-in-ten-minutes', 'Introduction'),
-    reader.page('docs/misconceptions.md', 'misconceptions', 'Introduction'),
-    { ...reader.page('docs/simulator.md', 'simulator', 'Introduction'), names: ['simulator', 'scenario'] },
-    reader.page(toursPath, slugOf(toursPath), 'Introduction'),
-    { ...reader.page('docs/glossary.md', 'glossary', 'Introduction'), names: ['glossary'] },
+  const landing = withFigures(reader.page(landingPath, 'Start'), ledger);
+  const decisions = reader.pages('Contributing', ['docs/decisions/*.md']);
+  const pages = [
+    { ...landing, title: 'Overview' },
+    { ...reader.page('README.md', 'Start'), title: 'README' },
+    ...reader.pages('Start', ['docs/commands.md', 'docs/kafka-in-ten-minutes.md', 'docs/misconceptions.md']),
+    { ...reader.page('docs/simulator.md', 'Start'), names: ['simulator', 'scenario'] },
+    reader.page('docs/glossary.md', 'Start'),
+
+    reader.page('spec/text/README.md', 'Specification'),
     ...chapterPages(ledger),
     ...protocolPages(root, ledger),
     ...settingPages(ledger),
-    ...rendered,
-    reader.page('docs/detection.md', 'detection', 'Results'),
+
+    ...reader.pages('Reference broker', [
+      'reference/README.md',
+      toursPath,
+      'docs/guides/run-the-reference.md',
+      'docs/guides/operate-the-reference.md',
+      'reference/**/README.md',
+    ]),
+    ...reader.pages('Fixtures', ['docs/guides/use-the-fixtures.md', 'spec/**/README.md']),
+
+    ...results(ledger),
     // Tables of tests and measurements that need brokers or hours are taken as they were committed.
-    ...reader
-      .paths('docs/generated/*.md')
-      .filter((path) => !rendered.some((page) => page.path === path))
-      .map((path) => reader.page(path, basename(path, '.md'), 'Results')),
-    ...reader
-      .paths('docs/guides/*.md')
-      .filter((path) => path !== toursPath)
-      .map((path) => reader.page(path, slugOf(path), 'Guides')),
-    reader.page('docs/commands.md', 'commands', 'Guides'),
-    reader.page('docs/subject-file.md', 'subject-file', 'Guides'),
-    reader.page('docs/verdicts.md', 'verdicts', 'Guides'),
-    { ...reader.page('README.md', 'readme', 'Project'), title: 'README' },
-    ...project,
-    ...folders,
+    ...reader.pages('Results', ['docs/detection.md', 'docs/generated/*.md']),
+
+    ...guidesByTask(reader, landing.text),
+    ...reader.pages('Guides', ['docs/guides/*.md']),
+
+    ...reader.pages('Contributing', ['CONTRIBUTING.md', 'docs/architecture.md']),
+    decisionList(decisions),
+    ...decisions,
+    ...reader.pages(
+      'Contributing',
+      ['conformance/**/README.md', 'adapters/**/README.md', 'bench/README.md'],
+      'Folders',
+    ),
     // This page keeps the address of the folder in which it was released.
-    reader.page('tests/real-clients/README.md', 'folders/conformance-clients', 'Project'),
+    {
+      ...reader.page('tests/real-clients/README.md', 'Contributing', 'Folders'),
+      slug: 'folders/conformance-clients',
+    },
   ];
+  return pages.filter((page) => page === pages.find(({ path }) => path === page.path));
 }

@@ -1,13 +1,30 @@
+/** The entries of the sidebar, in their order. */
+export const entries = [
+  'Start',
+  'Guides',
+  'Specification',
+  'Reference broker',
+  'Fixtures',
+  'API',
+  'Results',
+  'Contributing',
+] as const;
+
+export type Entry = (typeof entries)[number];
+
+/** The entry of a module or declaration that the package does not export, by its address. */
+export const entryOfCode = (url: string): Entry =>
+  url.startsWith('code/reference/') ? 'Reference broker' : 'Contributing';
+
 /** A page of the site before it is written for TypeDoc. */
 export interface SitePage {
   /** Its path in the clone, which its links are relative to. */
   readonly path: string;
   /** Its address on the site, without `.html`. */
   readonly slug: string;
-  /** Its heading in the navigation. */
-  readonly group: string;
-  /** In the breadcrumb, if it is not the heading. */
-  readonly part?: string;
+  /** Its place in the sidebar and in the breadcrumb. */
+  readonly entry: Entry;
+  readonly folder?: string | undefined;
   readonly title: string;
   readonly text: string;
   /** Paths of the pages below it. */
@@ -30,7 +47,8 @@ export function protocolPage(
   return {
     path: `docs/generated/${slug}.md`,
     slug,
-    group: 'Protocol',
+    entry: 'Specification',
+    folder: 'Protocol reference',
     title,
     text,
     children: [],

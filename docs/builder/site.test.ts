@@ -13,7 +13,8 @@ import { formerPages } from './former-pages.ts';
 import { type Clone, resolvePlaceholders, rewriteLinks, withChapterTitles } from './links.ts';
 import { listingPage } from './listing.ts';
 import { fieldRows, purposeOf } from './message-fields.ts';
-import { guidesByTask, sitePages } from './pages.ts';
+import { sidebar } from './navigation.ts';
+import { sitePages } from './pages.ts';
 import { moduleComment } from './typedoc.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -113,11 +114,22 @@ describe('the navigation', async () => {
   const ledger = await collectLedger(root);
   const pages = sitePages(root, ledger);
 
-  it('has every guide below a task of the start page, and begins with the installation', () => {
-    const listed = [...guidesByTask(pages[0].text).values()].flat();
-    const guides = pages.filter(({ group }) => group === 'Guides').map(({ slug }) => `${slug}.html`);
-    expect(guides.filter((url) => !listed.includes(url))).toEqual([]);
-    expect(listed[0]).toBe('commands.html');
+  it('has every guide below a task of the start page', () => {
+    const guides = pages.filter(({ entry }) => entry === 'Guides');
+    expect(guides.filter(({ folder }) => !folder).map(({ path }) => path)).toEqual([]);
+    expect(guides[0].slug).toBe('guides/test-your-cluster');
+  });
+
+  it('has eight entries, with the code of the reference below its own', () => {
+    const path = 'code/reference/core/ids.html';
+    const top = sidebar(pages, {
+      exports: [{ text: 'Overview', path: 'api.html' }],
+      modules: [{ text: 'reference/core/ids', path }],
+    });
+    expect(top.map(({ text }) => text).join(', ')).toBe(
+      'Start, Guides, Specification, Reference broker, Fixtures, API, Results, Contributing',
+    );
+    expect(top[3].children.at(-1).children).toEqual([{ text: 'core', children: [{ text: 'ids', path }] }]);
   });
 
   it('lists every requirement below its chapter, and one that was withdrawn below the ledger, with the reason', () => {

@@ -15,6 +15,7 @@ import {
   type DeclarationReflection,
   DefaultTheme,
   DocumentReflection,
+  type NavigationElement,
   type ProjectReflection,
   type Reflection,
   ReflectionKind,
@@ -23,9 +24,10 @@ import {
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
-import { parts } from '../../conformance/ledger/parts.ts';
 import type { Redirect } from './former-pages.ts';
+import { sidebar } from './navigation.ts';
 import { apiGroups, apiHeading, apiSlug, documentPackage, isOfPackage, orderExports } from './package-api.ts';
+import { entries, type SitePage } from './site-page.ts';
 
 /** Pages stand under their `slug`, the exports of the package under `api/`, and modules under `code/`, as their folders do. */
 class SiteRouter extends StructureRouter {
@@ -37,58 +39,16 @@ class SiteRouter extends StructureRouter {
   }
 }
 
-type Navigation = ReturnType<DefaultTheme['buildNavigation']>;
-
-/** Modules as the folders they lie in: `reference/partitions/produce/verdict` below `produce` below `reference`. */
-function inFolders(modules: Navigation): Navigation {
-  const top: Navigation = [];
-  for (const one of modules) {
-    const folders = one.text.replaceAll('\u200B', '').split('/');
-    const name = folders.pop()!;
-    let level = top;
-    for (const folder of folders) {
-      const known = level.find((entry) => entry.text === folder && entry.path === undefined);
-      const entry = known ?? { text: folder, children: [] };
-      if (!known) level.push(entry);
-      entry.children ??= [];
-      level = entry.children;
-    }
-    const { children: _, ...leaf } = one;
-    level.push({ ...leaf, text: name });
-  }
-  return top;
-}
-
-/** An entry is a link or a folder, never both, because a screen reader cannot tell the two apart. A page links to those below it. */
-const asLinksOrFolders = (entries: Navigation): Navigation =>
-  entries.map(({ children, ...entry }) =>
-    entry.path === undefined && children ? { ...entry, children: asLinksOrFolders(children) } : entry,
-  );
-
-/** A folder for each task. A guide that no task names comes last. */
-function byTask(guides: Navigation, tasks: SiteSources['tasks']): Navigation {
-  const folders = [...tasks].map(([text, urls]) => ({
-    text,
-    children: urls.flatMap((url) => guides.filter(({ path }) => path === url)),
-  }));
-  const others = guides.filter((guide) => !folders.some(({ children }) => children.includes(guide)));
-  return [...folders.filter(({ children }) => children.length > 0), ...others];
-}
-
-/** TypeDoc's theme; in its navigation the guides and the exports are grouped by task, and the code by folder. */
-const siteTheme = (tasks: SiteSources['tasks']): typeof DefaultTheme =>
+/** TypeDoc's theme with the sidebar of this site. */
+const siteTheme = (pages: readonly SitePage[]): typeof DefaultTheme =>
   class extends DefaultTheme {
-    override buildNavigation(project: ProjectReflection): Navigation {
-      const entries = super.buildNavigation(project).map(({ children = [], ...entry }) => {
-        if (entry.text === 'Modules') return { text: 'Internals', children: inFolders(children) };
-        if (entry.text === 'Guides') return { ...entry, children: byTask(children, tasks) };
-        if (entry.text !== apiHeading) return { ...entry, children };
-        return {
-          ...entry,
-          children: [{ ...children[0]!, text: 'Overview' }, ...(children[0]!.children ?? [])],
-        };
+    override buildNavigation(project: ProjectReflection): NavigationElement[] {
+      const groups = new Map(super.buildNavigation(project).map(({ text, children }) => [text, children]));
+      const api = groups.get(apiHeading)?.[0];
+      return sidebar(pages, {
+        exports: api ? [{ ...api, text: 'Overview' }, ...(api.children ?? [])] : [],
+        modules: groups.get('Modules') ?? [],
       });
-      return asLinksOrFolders(entries);
     }
   };
 
@@ -167,11 +127,12 @@ export interface SiteSources {
   readonly root: string;
   readonly documents: readonly string[];
   readonly readme: string;
-  /** Task → addresses of its guides. */
-  readonly tasks: ReadonlyMap<string, readonly string[]>;
+  readonly pages: readonly SitePage[];
   readonly out: string;
   /** Without it only one small file is documented. */
   readonly hasCode: boolean;
+  /** Called when the code has been read, and the rendering begins. */
+  readonly onRender: () => void;
 }
 
 /** Converts the code, adds the documents, renders both into `out`. */
@@ -179,27 +140,18 @@ export async function documentCode({
   root,
   documents,
   readme,
-  tasks,
+  pages,
   out,
   hasCode,
+  onRender,
 }: SiteSources): Promise<{ places: Map<string, DocumentedPlace[]>; moves: Redirect[] }> {
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(root, 'typedoc.json'),
       tsconfig: join(root, hasCode ? 'tsconfig.json' : 'docs/builder/without-code.tsconfig.json'),
       ...(hasCode ? {} : { entryPoints: [join(root, 'spec/requirements/define.ts')] }),
-      groupOrder: [
-        'Introduction',
-        'Guides',
-        apiHeading,
-        ...apiGroups,
-        'Results',
-        ...Object.keys(parts),
-        'Protocol',
-        'Project',
-        'Modules',
-        '*',
-      ],
+      groupOrder: [...entries, ...apiGroups, 'Modules', '*'],
+      logLevel: 'Warn',
       displayBasePath: root,
       router: 'kafka-tck',
       theme: 'kafka-tck',
@@ -210,7 +162,7 @@ export async function documentCode({
   );
   app.options.setValue('blockTags', [...app.options.getValue('blockTags'), '@requirement']);
   app.renderer.defineRouter('kafka-tck', SiteRouter);
-  app.renderer.defineTheme('kafka-tck', siteTheme(tasks));
+  app.renderer.defineTheme('kafka-tck', siteTheme(pages));
   const moves: Redirect[] = [];
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context: Context) => {
     const introduction = moduleComment(readFileSync(join(root, 'index.ts'), 'utf8')) ?? '';
@@ -222,6 +174,7 @@ export async function documentCode({
   if (!project) throw new Error('TypeDoc could not read the code: see above.');
   orderExports(project);
   app.validate(project);
+  onRender();
   await app.generateDocs(project, out);
   const { errorCount, warningCount } = app.logger;
   if (errorCount + warningCount > 0) {
