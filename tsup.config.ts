@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 import { loadMutants } from './adapters/reference/mutant-adapter.ts';
@@ -56,6 +57,7 @@ export default defineConfig([
       for (const name of ['index', 'fixtures'])
         writeFileSync(`dist/${name}.d.ts`, `export * from './${name}.cjs';\n`);
       await bundleMutants(await loadMutants(), 'dist');
+      execFileSync(process.execPath, ['tools/write-derived-pages.ts'], { stdio: 'inherit' });
     },
   },
   // For Jest, whose `require` cannot load ES modules.

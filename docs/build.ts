@@ -159,7 +159,7 @@ function finishPages(
 
 begin('Collecting the requirements, guides and results');
 const ledger = await collectLedger(root);
-const pages = sitePages(root, ledger);
+const pages = await sitePages(root, ledger);
 const documents = stagePages(ledger, pages);
 begin(`Reading ${pages.length} pages${hasCode ? ' and the code' : ''}`);
 rmSync(out, { recursive: true, force: true });

@@ -6,27 +6,18 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  readRecordings,
-  recordingsPage,
-  withDiagrams,
-  zkRecordingsFolder,
-} from '../conformance/campaigns/recording/page.ts';
+import { readRecordings, withDiagrams, zkRecordingsFolder } from '../conformance/campaigns/recording/page.ts';
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
-import { matrixPage } from '../conformance/ledger/matrix.ts';
 import { chapterIndex } from '../conformance/ledger/parts.ts';
-import { productPages } from '../conformance/ledger/product-page.ts';
-import { ambiguitiesPage } from '../conformance/ledger/render.ts';
+import { toursPath } from '../conformance/ledger/tours.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
-import { clientsPage } from './clients/clients-page.ts';
+import { withChapterTable } from './chapter-table.ts';
+import { committedResults } from './derived-pages.ts';
 import { buildGuidePath, featuresJson, withStageFacts } from './feature-files.ts';
 import { findsFile } from './mutants/finds.ts';
-import { readFields } from './mutants/score/field-record.ts';
-import { fieldsPage } from './mutants/score/fields-page.ts';
-import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
-import { faultsPage } from './products/faults-page.ts';
+import { libraryExamples, libraryLineSchema, requirementsJson } from './operations-page.ts';
 import { schemaFiles } from './schemas/index.ts';
 
 export interface Generator {
@@ -49,11 +40,8 @@ const ledger: Generator = {
         path: buildGuidePath,
         text: withStageFacts(readFileSync(join(root, buildGuidePath), 'utf8'), collected.chapters),
       },
-      ambiguitiesPage(collected),
-      matrixPage(collected),
-      ...productPages(collected),
-      { path: 'docs/generated/clients.md', text: clientsPage(collected) },
-      { path: 'docs/generated/faults.md', text: faultsPage(collected) },
+      { path: toursPath, text: withChapterTable(collected.source(toursPath)!, collected) },
+      ...committedResults(collected),
     ];
     const files = new Map(pages.map((page) => [page.path, page.text]));
     files.set(lockPath, `${JSON.stringify(lock, null, 1)}\n`);
@@ -63,9 +51,8 @@ const ledger: Generator = {
 
 const operations: Generator = {
   name: 'operations',
-  generate: async (root) =>
+  generate: async () =>
     new Map([
-      ['docs/generated/adapter-operations.md', await operationsPage(root)],
       ['spec/schemas/library-line.schema.json', libraryLineSchema()],
       ['spec/vectors/library.ndjson', await libraryExamples()],
       ['spec/requirements.json', requirementsJson()],
@@ -73,7 +60,7 @@ const operations: Generator = {
     ]),
 };
 
-/** Sequence diagrams in chapters, and the page with all of them. */
+/** Sequence diagrams in chapters. */
 const recordings: Generator = {
   name: 'recordings',
   async generate(root) {
@@ -84,30 +71,17 @@ const recordings: Generator = {
       path,
       withDiagrams(readFileSync(join(root, path), 'utf8'), all),
     ]);
-    return new Map([...chapters, ['docs/generated/recordings.md', recordingsPage(recorded, inZkMode)]]);
+    return new Map(chapters);
   },
 };
 
 const pictures: Generator = { name: 'pictures', generate: async () => pictureFiles() };
 
-const responseFields: Generator = {
-  name: 'response fields',
-  generate: async () => new Map([['docs/generated/response-fields.md', fieldsPage(readFields())]]),
-};
-
 const finds: Generator = { name: 'order of cases', generate: findsFile };
 
 const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
 
-export const generators: readonly Generator[] = [
-  ledger,
-  operations,
-  schemas,
-  recordings,
-  finds,
-  pictures,
-  responseFields,
-];
+export const generators: readonly Generator[] = [ledger, operations, schemas, recordings, finds, pictures];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [

@@ -14,19 +14,18 @@ import { whileInterruptible } from '../cli/run/stop-signal.ts';
 import { digest } from '../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import { collectLedger } from '../conformance/ledger/collect.ts';
-import { isApacheKafka, matrixPage } from '../conformance/ledger/matrix.ts';
+import { isApacheKafka } from '../conformance/ledger/matrix.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
-import { productPages } from '../conformance/ledger/product-page.ts';
 import { isSameProduct, staleCases } from '../conformance/ledger/renewed-verdicts.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { withKnownFault } from '../conformance/verdict/known-faults.ts';
+import { committedResults } from './derived-pages.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { caseDigests, commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
-import { faultsPage } from './products/faults-page.ts';
 import { readVerdicts, verdictsFolder } from './products/verdict-files.ts';
 
-const help = `Measures products, and writes docs/generated/verdicts, the matrix and the pages of the products.
+const help = `Measures products, and writes docs/generated/verdicts, the matrix and the page of known bugs.
 Without --all it runs only the cases whose own file or requirements have changed.
 
   npm run verdicts                                   every product; after Ctrl-C the same command continues at the same commit
@@ -114,10 +113,10 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
 
 async function writePages(): Promise<void> {
   const ledger = await collectLedger(root);
-  const faults = { path: 'docs/generated/faults.md', text: faultsPage(ledger) };
-  for (const { path, text } of [matrixPage(ledger), faults, ...productPages(ledger)])
-    writeFileSync(join(root, path), text);
-  say(`Wrote docs/generated/matrix.md and the pages of ${ledger.products.length} products.`);
+  for (const { path, text } of committedResults(ledger)) writeFileSync(join(root, path), text);
+  say(
+    `Wrote docs/generated/matrix.md and faults.md. npm run docs builds the pages of the ${ledger.products.length} products.`,
+  );
 }
 
 await whileInterruptible(async (signal) => {

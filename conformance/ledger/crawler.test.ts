@@ -9,7 +9,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { collectLedger } from './collect.ts';
 import { evidenceOf } from './gates.ts';
 import type { Ledger } from './model.ts';
-import { ledgerPages, type Page } from './render.ts';
+import { productPages } from './product-page.ts';
+import { ambiguitiesPage, ledgerPages, type Page } from './render.ts';
 
 const root = join(import.meta.dirname, '../..');
 const requirementPages = 'docs/generated/requirements/';
@@ -106,7 +107,7 @@ describe('the pages', () => {
     const committed = globSync(committedPages, { cwd: root })
       .sort()
       .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
-    pages = [...committed, ...ledgerPages(ledger)];
+    pages = [...committed, ...ledgerPages(ledger), ...productPages(ledger), ambiguitiesPage(ledger)];
   });
 
   it('links each requirement in force from the ledger', () => {

@@ -7,10 +7,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Ledger } from '../../conformance/ledger/model.ts';
-import { productPages } from '../../conformance/ledger/product-page.ts';
-import { ambiguitiesPage, ledgerPages, type Page } from '../../conformance/ledger/render.ts';
+import { ledgerPages, type Page } from '../../conformance/ledger/render.ts';
 import { toursPath } from '../../conformance/ledger/tours.ts';
-import { currentFaults, olderFaults } from '../../tools/products/faults-page.ts';
+import { derivedPages, withDirectLinks } from '../../tools/derived-pages.ts';
+import { currentFaults, faultsPage, olderFaults } from '../../tools/products/faults-page.ts';
 import { chapterPages } from './chapters.ts';
 import { inColour, matrixPages } from './matrix-pages.ts';
 import { protocolPages } from './protocol-pages.ts';
@@ -61,18 +61,21 @@ class PageReader {
 }
 
 /** The generated pages, rendered again from the clone, so that they are up to date. */
-function results(ledger: Ledger): SitePage[] {
-  const products = productPages(ledger).map(({ path, text }) => ({ path, text: inColour(text) }));
+async function generatedPages(root: string, ledger: Ledger): Promise<SitePage[]> {
+  const derived = await derivedPages(root, ledger);
+  const products = derived.filter(({ path }) => path.includes('/products/'));
+  const faults = { path: 'docs/generated/faults.md', text: faultsPage(ledger) };
   // Requirements that are no longer in force stand in no chapter.
   const former = [...ledger.requirements]
     .filter(([, { status }]) => status)
     .map(([id]) => requirementPath(id));
-  const pages = [...ledgerPages(ledger), ambiguitiesPage(ledger), ...products].map((page) => {
+  const pages = [...ledgerPages(ledger), faults, ...derived].map((page) => {
     const slug = slugOf(page.path);
-    const isSpecification = /^(requirements\/|ledger$|ambiguities$)/.test(slug);
+    const isSpecification = /^(requirements\/|ledger$|ambiguities$|adapter-operations$)/.test(slug);
     return {
       ...pageOf(page, isSpecification ? 'Specification' : 'Results'),
-      names: [basename(slug)],
+      text: products.includes(page) ? inColour(page.text) : page.text,
+      names: [basename(slug), titleOf(page.text, page.path)],
       children: slug === 'ledger' ? former : [],
     };
   });
@@ -121,7 +124,7 @@ function guidesByTask(reader: PageReader, landing: string): SitePage[] {
 }
 
 /** Every page, in the order of its entry in the sidebar. A page that is named twice stays in its first place. */
-export function sitePages(root: string, ledger: Ledger): SitePage[] {
+export async function sitePages(root: string, ledger: Ledger): Promise<SitePage[]> {
   const reader = new PageReader(root);
   const landing = withFigures(reader.page(landingPath, 'Start'), ledger);
   const decisions = reader.pages('Contributing', ['docs/decisions/*.md']);
@@ -146,9 +149,9 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
     ]),
     ...reader.pages('Fixtures', ['docs/guides/use-the-fixtures.md', 'spec/**/README.md']),
 
-    ...results(ledger),
+    ...(await generatedPages(root, ledger)),
     // Tables of tests and measurements that need brokers or hours are taken as they were committed.
-    ...reader.pages('Results', ['docs/detection.md', 'docs/generated/*.md']),
+    ...reader.pages('Results', ['docs/detection.md', 'docs/generated/!(README).md']),
 
     ...guidesByTask(reader, landing.text),
     ...reader.pages('Guides', ['docs/guides/*.md']),
@@ -167,5 +170,7 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
       slug: 'folders/conformance-clients',
     },
   ];
-  return pages.filter((page) => page === pages.find(({ path }) => path === page.path));
+  return pages
+    .filter((page) => page === pages.find(({ path }) => path === page.path))
+    .map((page) => ({ ...page, text: withDirectLinks(page.text) }));
 }

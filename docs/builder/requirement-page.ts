@@ -8,8 +8,8 @@ const stateTexts: Readonly<Record<string, string>> = {
   'covered-pass': 'met',
   'covered-fail': 'violated',
   'covered-warn': 'SHOULD violated',
-  'known-fault': 'known fault',
-  untestable: 'not testable',
+  'known-fault': 'known bug',
+  untestable: 'skipped',
   excluded: 'does not apply',
   'not-selected': 'not run',
 };

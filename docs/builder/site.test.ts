@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { collectLedger } from '../../conformance/ledger/collect.ts';
+import { namesCommit } from '../../conformance/ledger/measured-commit.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { crawlSite } from './crawl.ts';
@@ -112,7 +113,7 @@ it('redirects the addresses that the runner had before its folders', () => {
 
 describe('the navigation', async () => {
   const ledger = await collectLedger(root);
-  const pages = sitePages(root, ledger);
+  const pages = await sitePages(root, ledger);
 
   it('has every guide below a task of the start page', () => {
     const guides = pages.filter(({ entry }) => entry === 'Guides');
@@ -130,6 +131,14 @@ describe('the navigation', async () => {
       'Start, Guides, Specification, Reference broker, Fixtures, API, Results, Contributing',
     );
     expect(top[3].children.at(-1).children).toEqual([{ text: 'core', children: [{ text: 'ids', path }] }]);
+  });
+
+  it('has the derived pages of measurements, each with the commit that it measured', () => {
+    const measured = pages.filter(({ slug }) =>
+      /^(products\/|(clients|recordings|response-fields)$)/.test(slug),
+    );
+    expect(measured).toHaveLength(ledger.products.length + 3);
+    expect(measured.filter(({ text }) => !namesCommit(text)).map(({ slug }) => slug)).toEqual([]);
   });
 
   it('lists every requirement below its chapter, and one that was withdrawn below the ledger, with the reason', () => {
