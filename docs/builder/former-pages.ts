@@ -122,14 +122,17 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
 
 export type Redirect = readonly [slug: string, target: string];
 
-/** The runner and the driver once had no subfolders. */
-const flat = (path: string): string =>
+/** The runner and the driver once had no subfolders, and the emulated clients had another name. */
+const formerPath = (path: string): string =>
   path
+    .replace('/emulated-clients/', '/played-clients/')
     .replace(/(?<=conformance\/runner\/)(judging|execution|scheduling)\//, '')
     .replace(/(?<=conformance\/driver\/)(checks|client|security|subject|topics)\//, '');
 
 const moves: readonly Redirect[] = Object.entries(movedModules).flatMap(([from, to]) =>
-  [...new Set([from, flat(from)])].filter((former) => former !== to).map((former): Redirect => [former, to]),
+  [...new Set([from, formerPath(from)])]
+    .filter((former) => former !== to)
+    .map((former): Redirect => [former, to]),
 );
 
 const codeRedirects: readonly Redirect[] = [
@@ -139,7 +142,7 @@ const codeRedirects: readonly Redirect[] = [
   ]),
   ...Object.entries(formerDeclarations).flatMap(([module, names]) => {
     const to = moves.find(([from]) => from === module)?.[1] ?? module;
-    return names.map((name): Redirect => [`code/${flat(module)}/${name}`, `code/${to}.html`]);
+    return names.map((name): Redirect => [`code/${formerPath(module)}/${name}`, `code/${to}.html`]);
   }),
 ];
 
@@ -158,7 +161,7 @@ function withoutMoves(url: string): string[] {
   const ofModules = moves.flatMap(([from, to]) =>
     url.startsWith(`code/${to}/`) ? [url.replace(to, from)] : [],
   );
-  return flat(url) === url ? ofModules : [...ofModules, flat(url)];
+  return formerPath(url) === url ? ofModules : [...ofModules, formerPath(url)];
 }
 
 /** HTML by address. `urls` are the pages of the code and the listings, `others` further moves. */
