@@ -97,6 +97,8 @@ test.each<[string, string[], string]>([
   ['is not there', ['./no-such-broker'], 'cannot be started (ENOENT)'],
   ['ends', shell('echo cannot bind >&2; exit 3'), 'ended with code 3'],
   ['ends', shell('echo cannot bind >&2; exit 3'), 'Its last output:\n  cannot bind'],
+  ['throws', shell('echo IOException: no disk; seq -f "  at frame %g" 30; exit 1'), 'IOException: no disk'],
+  ['panics', shell('echo panic: no disk; seq -f "main.f%g()" 30; exit 2'), 'panic: no disk'],
 ])('a command that %s is refused with the reason', async (_, argv, reason) => {
   await expect(open(argv)).rejects.toThrow(reason);
 });

@@ -36,14 +36,26 @@ export interface OwnNode {
   takeOutput(): string;
 }
 
-const shownLines = 10;
+const [shownLines, searchedLines] = [10, 200];
+
+const isIndented = (line: string): boolean => /^\s/.test(line);
+
+/** The last lines, and before them the first line of the error if a stack trace has pushed it out. */
+function withCause(lines: readonly string[]): string[] {
+  const [earlier, last] = [lines.slice(0, -shownLines), lines.slice(-shownLines)];
+  const heading = last.slice(0, 2).some(isIndented)
+    ? earlier.findLast((line) => !isIndented(line))
+    : undefined;
+  const causes = [earlier.findLast((line) => causeOfExit.test(line)), heading].flatMap((line) => line ?? []);
+  return causes.length > 0 ? [...new Set(causes), '…', ...last] : last;
+}
 
 /** The sentence, followed by the end of the node's output, and by the file with the rest. */
 export function withOutput(
   sentence: string,
   output: Pick<OwnNode, 'lastLines'> & { readonly log: Pick<OutputLog, 'file'> },
 ): string {
-  const lines = output.lastLines(shownLines).filter((line) => line.trim() !== '');
+  const lines = withCause(output.lastLines(searchedLines).filter((line) => line.trim() !== ''));
   if (lines.length === 0) return `${sentence} It printed nothing.`;
   const path = output.lastLines(shownLines + 1).length > shownLines ? output.log.file?.flush() : undefined;
   return [
@@ -57,7 +69,7 @@ export function withOutput(
 export async function exitOf(node: OwnNode): Promise<string | undefined> {
   const how = await node.end();
   if (how === undefined) return undefined;
-  const lines = node.lastLines(200).filter((line) => line.trim() !== '');
+  const lines = node.lastLines(searchedLines).filter((line) => line.trim() !== '');
   const why = lines.findLast((line) => causeOfExit.test(line)) ?? lines.at(-1);
   return why === undefined ? how : `${how} (${withoutSecrets(why).trim().slice(0, 300)})`;
 }
