@@ -3,12 +3,14 @@
  *
  * Shape   its requirement and its label, without the numbers and the topic prefix, which may differ in every run.
  */
+
 import { withoutSecrets } from '../driver/security/secrets.ts';
+import { formerWording } from './former-wording.ts';
 
 export const topicPrefix = /ktck-[0-9a-f]{8}-(\d-|b-)*([0-9a-f]{6}-)?/g;
 
 export const checkName = (requirement: string, label = 'the value'): string =>
-  `${requirement} ${withoutSecrets(label)
+  `${requirement} ${withoutSecrets(formerWording(label))
     .replace(topicPrefix, '…')
     .replace(/\b\d+\b/g, 'N')}`;
 

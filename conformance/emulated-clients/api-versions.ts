@@ -71,7 +71,7 @@ export async function connect(player: Player): Promise<Tree> {
   const response = unlessUnreadable(() => decodeResponse(api, version, reply.frame).body);
   if (response === undefined && !(version < newest && facts.retriesApiVersions))
     throw new Broken(
-      `the answer to ${api} v${newest} cannot be read${isTooNew ? ' as version 0' : ''}`,
+      `the response to ${api} v${newest} cannot be read${isTooNew ? ' as version 0' : ''}`,
       rule,
     );
   if (response?.errorCode !== 0) {

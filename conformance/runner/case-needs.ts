@@ -68,7 +68,9 @@ const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
   const lacking = [...wanted].filter((need) => !offers(subject, need));
   const named = lacking.map((need) => nameOfCapability(need === 'isolate' ? 'links' : need)); // Either will do.
   const hint = named.includes('partition') ? ' (under control, partition cuts the network)' : '';
-  return lacking.length > 0 ? `the subject offers no ${named.join(', ')}${hint}` : undefined;
+  return lacking.length > 0
+    ? `the subject lacks the ${named.length > 1 ? 'capabilities' : 'capability'} ${named.join(', ')}${hint}`
+    : undefined;
 };
 
 const links: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
@@ -104,7 +106,7 @@ export function formFor(definition: CaseDefinition, subject: Subject): CaseDefin
   const lack = fallback && lackOf(definition, subject);
   if (fallback === undefined || lack === undefined) return definition;
   const run: CaseDefinition['run'] = async (context) => {
-    if (fallback.run) context.leaveOut(`its stricter form: ${lack}`);
+    if (fallback.run) context.leaveOut(`the stricter variant of the case: ${lack}`);
     await (fallback.run ?? definition.run)(context);
   };
   const form = { id, why, ...(since && { since }), ...(until && { until }), checks, ...fallback, run };

@@ -197,9 +197,9 @@ export function refusalOf(
   if (!appliesTo(permission.release, definition.since, definition.until)) {
     const span = [
       definition.since && `since ${definition.since}`,
-      definition.until && `until ${definition.until}`,
+      definition.until && `before ${definition.until}`,
     ];
-    const reason = `the case applies to releases ${span.filter(Boolean).join(' ')}; the subject is tested as ${permission.release}`;
+    const reason = `the case applies to releases ${span.filter(Boolean).join(' and ')}; the subject is tested as ${permission.release}`;
     return { verdict: 'inapplicable', reason };
   }
   if (definition.needs?.includes('zookeeper') && !subject.capabilities.has('zookeeper'))
@@ -324,7 +324,7 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
     if (values.length === 0) {
       return {
         verdict: 'inapplicable',
-        reason: `the axis ${name} is empty: the subject offers no such version`,
+        reason: `the subject offers none of the API versions that the case tests`,
       };
     }
     product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));

@@ -119,7 +119,7 @@ export async function playCells(
 function wantedStates({ axis, random, leaveOut }: CaseContext, offered: readonly State[]): State[] {
   if (axis.form !== 'short' || axis.state !== undefined)
     return offered.filter(({ name }, at) => at === 0 || name === (axis.state ?? name));
-  leaveOut('three quarters of the states, in its short form');
+  leaveOut('three quarters of the states, because this is a quick run');
   const quarter = random(4);
   return offered.filter((_, at) => at === 0 || at % 4 === quarter);
 }
@@ -130,7 +130,8 @@ function nameUnanswered({ questions: asked, answered, judge }: Scene): void {
       ([name, { checks }]) => !answered.has(name) && (checks.length === 0 || checks.some(judge.enforces)),
     )
     .map(([name]) => name);
-  if (names.length > 0) judge.leaveOut(`the questions without an answer to compare: ${names.join(', ')}`);
+  if (names.length > 0)
+    judge.leaveOut(`these checks, because there was no response to compare: ${names.join(', ')}`);
 }
 
 /** Creates the topics, and writes to one partition of each that a broker leads, and to one that it follows. */

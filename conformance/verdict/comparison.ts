@@ -8,6 +8,7 @@
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { requirementIn } from '../checks/check-names.ts';
 import { consequenceOfCheck, isViolation, showsWrongData, triggerOfCheck } from '../checks/checks.ts';
+import { newlySkipped } from '../checks/former-wording.ts';
 import {
   type FailedChecks,
   failedChecksOf,
@@ -90,7 +91,7 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
   // A crash may come from the change that was meant as the fix.
   if (isGone(result)) return reason;
   const counts = seen.faults !== undefined || hasLeftOutChecks(result);
-  const parts = counts ? leftOut.filter((part) => !seen.leftOut?.includes(part)) : [];
+  const parts = counts ? newlySkipped(leftOut, seen.leftOut) : [];
   // After a fix, a power loss may find nothing to remove.
   const performed = [...(readBack?.faults ?? []), ...(readBack?.withoutEffect ?? [])];
   const faults = (seen.faults ?? []).filter((fault) => !performed.includes(fault));

@@ -99,7 +99,7 @@ function decodeArray(field: Field, context: DecodeContext): Value {
   if (count < 0) return nullOf(field, context, start);
   // Every element takes at least one byte, so a count above what is left is a lie.
   if (count > reader.remaining)
-    reader.fail(`an array of ${count} elements is announced, ${reader.remaining} bytes are left`, start);
+    reader.fail(`an array has the length ${count}, but only ${reader.remaining} bytes are left`, start);
   reader.makes(count);
   const values: Value[] = [];
   for (let index = 0; index < count; index += 1) {

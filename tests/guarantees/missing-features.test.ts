@@ -120,7 +120,9 @@ test('no law of the walk holds if no change succeeds, and the result names these
   const walk = suite.filter(({ id }) => id === 'properties/administration');
   const results = await runWith([], walk, [failing]);
   expect(statedAbout(results, isrClaims).met).toEqual([]);
-  expect(results[0].leftOut).toContain('the effects of DeleteTopics, which never succeeded');
+  expect(results[0].leftOut).toContain(
+    'the effects of DeleteTopics, because it was always refused in this sequence',
+  );
   expect(statedAbout(await runWith([], walk), isrClaims).met).toContain('GUA-091');
 });
 

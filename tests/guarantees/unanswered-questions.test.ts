@@ -93,6 +93,9 @@ describe.each(Object.keys(limitations))('a broker that %s', (how) => {
         failed.map(({ req }) => req),
         command,
       ).toContain(requirement);
-    else expect(result.leftOut, command).toContain(`the questions without an answer to compare: ${name}`);
+    else
+      expect(result.leftOut, command).toContain(
+        `these checks, because there was no response to compare: ${name}`,
+      );
   });
 });

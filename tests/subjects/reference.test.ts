@@ -18,7 +18,7 @@ const withShortForms = (await loadSuite()).filter(({ optionalAxes }) => optional
 
 describe.each([
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
-  ['KRaft', 'builtin:reference', /^the subject offers no tls$/],
+  ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/],
   ['ZooKeeper', 'builtin:reference?mode=zk', /./],
 ])('in %s mode', (_, address, mayBeUntestable) => {
   /** Returns the number of passes. A failure names the command that repeats the case. */

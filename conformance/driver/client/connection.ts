@@ -370,7 +370,7 @@ export class WireConnection implements Connection {
 
 function unreadable({ api, version }: Waiting, frame: Uint8Array, why: string): never {
   const header = fittingHeaderText(api, version, frame);
-  return unexpected('undecodable', `the answer to ${api} v${version} cannot be read: ${why}${header}`);
+  return unexpected('undecodable', `the response to ${api} v${version} cannot be read: ${why}${header}`);
 }
 
 const correlationIdOf = (frame: Uint8Array): number | undefined =>

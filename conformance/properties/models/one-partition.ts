@@ -216,7 +216,7 @@ const fetchBeyond = stepKind(2, { by: between(1, 3), version: fetchVersion }, as
   const { client, check, version } = state.stage;
   const options = { maxWaitMs: 0, version: version('Fetch', step.version) };
   const { errorCode } = await client.fetch(state.topic, 0, endOf(state) + BigInt(step.by), options);
-  check('FET-001.1', 'the error code beyond the end', errorCode, 1, 'error');
+  check('FET-001.1', 'the error code of a Fetch beyond the log end', errorCode, 1, 'error');
 });
 
 const listEnd = stepKind(
@@ -250,7 +250,7 @@ const listTime = stepKind(
     );
     stage.check(
       expected.offset < 0n ? 'LOF-004' : 'LOF-003',
-      `the answer for time ${time}`,
+      `the ListOffsets response for the time ${time}`,
       { errorCode, offset, timestamp },
       { errorCode: 0, ...expected },
     );

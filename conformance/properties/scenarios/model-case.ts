@@ -102,7 +102,9 @@ function venueOf(context: CaseContext, model: Model, isWhole = true): Venue {
 function inForm({ axis, leaveOut }: CaseContext, { faults }: Model, steps: readonly Step[]): readonly Step[] {
   if (axis.form !== 'short' || faults?.inShortForm === undefined) return steps;
   const places = steps.flatMap((step, at) => (step.do in faults.steps ? at : []));
-  leaveOut(`${places.length - faults.inShortForm} of its ${places.length} faults, in its short form`);
+  leaveOut(
+    `${places.length - faults.inShortForm} of its ${places.length} faults, because this is a quick run`,
+  );
   return steps.slice(0, places[faults.inShortForm]);
 }
 

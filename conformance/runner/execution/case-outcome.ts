@@ -116,7 +116,7 @@ async function explained(error: unknown, run: CaseRun): Promise<Outcome> {
   }
   // An error with a byte offset comes from decoding the subject's bytes; one without comes from encoding in the case.
   if (error instanceof WireError && error.offset >= 0) {
-    const message = `bytes cannot be read: ${error.message}`;
+    const message = `bytes from the subject cannot be decoded: ${error.message}`;
     return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };
   }
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);

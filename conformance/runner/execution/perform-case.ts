@@ -123,7 +123,7 @@ async function endingOf(running: Promise<void>): Promise<Pick<Trace, 'ending' | 
     if (error instanceof AdapterFault) return { fault: { of: 'harness', message: error.message } };
     // Bytes of the library that cannot be decoded; without an offset it is the case that cannot encode.
     if (error instanceof WireError && error.offset >= 0) {
-      const message = `bytes cannot be read: ${error.message}`;
+      const message = `bytes from the library cannot be decoded: ${error.message}`;
       return { ending: { kind: 'unexpected', diagnosis: 'undecodable', message } };
     }
     const why = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -46,7 +46,7 @@ const dismissal = (): CaseEnded =>
   new CaseEnded({
     kind: 'inconclusive',
     cause: 'dismissed',
-    reason: 'the other cases of the round need another fault',
+    reason: 'the cases that share its cluster need a different fault',
   });
 
 export class FaultRound {

@@ -119,6 +119,6 @@ export async function mayHold(scene: Scene): Promise<boolean> {
     scene.workload.intact.filter(({ state }) => state.replicas > 1),
   );
   if (!isLed)
-    scene.judge.leaveOut('the questions to new leaders, because the cluster waited for the former ones');
+    scene.judge.leaveOut('the checks on the new leaders, because the cluster waited for the former ones');
   return isLed;
 }

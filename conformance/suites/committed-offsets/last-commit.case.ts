@@ -28,10 +28,12 @@ export default defineCase({
       expect('GOF-004.1', codes, `OffsetCommit of ${offset}`, 'error').equals([0]);
       const found = await fetchOffset(client, id, topic);
       const wanted = [offset, metadata];
-      expect('GOF-004.1', [found.committedOffset, found.metadata], 'OffsetFetch after it', [
-        'offset',
-        'detail',
-      ]).equals(wanted);
+      expect(
+        'GOF-004.1',
+        [found.committedOffset, found.metadata],
+        'offset and metadata that OffsetFetch returns after the commit',
+        ['offset', 'detail'],
+      ).equals(wanted);
       if (hasEpoch)
         expect('GOF-004.1', found.committedLeaderEpoch, 'leader epoch', 'detail').equals(leaderEpoch);
       evidence('commits');

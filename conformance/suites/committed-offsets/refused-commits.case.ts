@@ -37,7 +37,9 @@ export default defineCase({
     );
     if (version >= 9 && client.versions('OffsetCommit')!.min <= 8) {
       const [older] = await commit(client, group.id, [{ topic, offset: 9n }], 8, stray);
-      expect('GOF-006', older, 'the same in version 8').isError('ILLEGAL_GENERATION');
+      expect('GOF-006', older, 'error code of OffsetCommit v8 for an unknown group').isError(
+        'ILLEGAL_GENERATION',
+      );
     }
     const simple = await commit(client, group.id, [{ topic, offset: 1n }]);
     expect('GOF-006.1', simple, 'OffsetCommit without a membership', 'error').equals([0]);
@@ -52,7 +54,7 @@ export default defineCase({
     expect(
       'GOF-007',
       await commitOrJoin(client, group.id, missing),
-      'codes with unknown partitions',
+      'error codes of a commit that includes unknown partitions',
       'error',
     ).equals([3, 3, 0]);
     await kept('GOF-007', 2n);
@@ -61,9 +63,12 @@ export default defineCase({
       { topic, offset: 3n, metadata: 'x'.repeat(limit > 0 && limit < 32_000 ? limit + 1 : 32_000) },
       { topic: other, offset: 3n },
     ];
-    expect('GOF-008', await commitOrJoin(client, group.id, long), 'codes with long metadata', 'error').equals(
-      [12, 0],
-    );
+    expect(
+      'GOF-008',
+      await commitOrJoin(client, group.id, long),
+      'error codes of a commit that includes too long metadata',
+      'error',
+    ).equals([12, 0]);
     await kept('GOF-008', 2n);
     const beside = await fetchOffset(client, group.id, other);
     expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
@@ -71,14 +76,14 @@ export default defineCase({
     expect(
       'GOF-008',
       await commitOrJoin(client, group.id, long.slice(0, 1)),
-      'code with long metadata alone',
+      'error code of a single offset with too long metadata',
       'error',
     ).equals([12]);
     await kept('GOF-008', 2n);
     expect(
       'GOF-007',
       await commitOrJoin(client, group.id, missing.slice(0, 2)),
-      'codes with unknown partitions alone',
+      'error codes of a commit of only unknown partitions',
       'error',
     ).equals([3, 3]);
 

@@ -22,7 +22,9 @@ export default defineCase({
     const results = await describeAll(client, asked, { version: Number(axis.version) });
     for (const [type, name, error] of resources) {
       const row = results.find((each) => each.resourceType === type && each.resourceName === name);
-      expect('CFG-020', row?.errorCode, `resource ${type} "${name}"`).isError(error);
+      expect('CFG-020', row?.errorCode, `error code for the resource of type ${type} "${name}"`).isError(
+        error,
+      );
       if (error !== 'NONE') evidence('refused');
     }
     const described = results.find((row) => row.resourceType === TOPIC && row.resourceName === topic);

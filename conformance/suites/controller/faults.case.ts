@@ -74,7 +74,7 @@ export default defineCase({
       const answer = expect(
         rule ?? 'TOP-006',
         results.get(name)?.errorCode,
-        `error code for ${what}`,
+        `error code for an invalid new topic (${what})`,
         'error',
       );
       if (alsoPermitted === undefined) answer.isError(error);

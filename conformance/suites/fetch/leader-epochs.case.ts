@@ -47,7 +47,12 @@ export default defineCase({
         result.errorCode,
         `error code with epoch ${wrong} when the leader epoch is ${epoch}`,
       ).isError(error);
-      expect('FET-010.1', result.records.length, `bytes with epoch ${wrong}`, 'detail').equals(0);
+      expect(
+        'FET-010.1',
+        result.records.length,
+        `bytes of records for the wrong leader epoch ${wrong}`,
+        'detail',
+      ).equals(0);
     }
   },
 });

@@ -31,7 +31,7 @@ export default defineCase({
       expect(
         'FET-007.2',
         elapsed,
-        `milliseconds with min_bytes ${quick.minBytes}, max_wait ${quick.maxWaitMs}`,
+        `milliseconds until the response to a Fetch with min_bytes ${quick.minBytes}, max_wait ${quick.maxWaitMs}`,
         { compares: 'duration', consequence: 'timing' },
       ).atMost(patienceMs);
     }

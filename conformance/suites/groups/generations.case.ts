@@ -78,6 +78,9 @@ export default defineCase({
     const none = await forgotten!.receiveSync();
     expect('GRP-015', text(none.assignment), 'assignment of a member that the leader left out').equals('');
     const later = [text((await follower!.sync()).assignment), text((await forgotten!.sync()).assignment)];
-    expect('GRP-015', later, 'assignments of both after the SyncGroup of the leader').equals(['\0\xff', '']);
+    expect('GRP-015', later, 'assignments of both followers after the SyncGroup of the leader').equals([
+      '\0\xff',
+      '',
+    ]);
   },
 });

@@ -35,6 +35,6 @@ export default defineCase({
       evidence('joined');
     }
     const took = (await client.now()).monotonicMs - begin;
-    expect('GRP-024', took, 'milliseconds until they had joined', 'duration').atMost(30_000);
+    expect('GRP-024', took, 'milliseconds until the other members had joined', 'duration').atMost(30_000);
   },
 });

@@ -33,7 +33,8 @@ export default defineCase({
     const steps = ways[String(axis.way)]!;
     const [[sequence, count], ...others] = steps as [readonly [number, number], ...(typeof steps)[number][]];
     const first = await producer.send(sequence, { count });
-    if (first.errorCode !== 0) untestable('the broker accepts no first batch at a high sequence (IDM-005)');
+    if (first.errorCode !== 0)
+      untestable('the broker rejects a first batch with a high sequence number (IDM-005)');
     evidence('appended');
     const offsets = [first.baseOffset];
     for (const [sequence, count] of others) {

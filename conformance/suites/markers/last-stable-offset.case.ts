@@ -17,24 +17,29 @@ async function expectStable(
   const version = versionAt(client, 'Fetch', axis.version);
   const ends = await endsOnceStable(context, topic, stable, version);
   expect(id, ends.lastStableOffset, `last stable offset, ${when}`).equals(stable);
-  expect('LOF-001.1', ends.latestCommitted, `latest offset at level 1, ${when}`, {
+  expect('LOF-001.1', ends.latestCommitted, `latest offset with read_committed isolation, ${when}`, {
     api: 'ListOffsets',
   }).equals(stable);
   expect(
     'MARK-004.1',
     [ends.highWatermark, ends.latest],
-    `high watermark and latest offset at level 0, ${when}`,
+    `high watermark and latest offset with read_uncommitted isolation, ${when}`,
   ).equals([end, end]);
   const range = (to: bigint): bigint[] => Array.from({ length: Number(to) }, (_, at) => BigInt(at));
   const committed = await offsetsRead(context, topic, 0n, { version, isolationLevel: 1 });
   // A broker may filter aborted records itself.
   const needed = (offsets: bigint[]): bigint[] =>
     offsets.filter((each) => each >= stable || !aborted.includes(each));
-  expect('MARK-003.4', needed(committed), `offsets read at level 1, ${when}`, 'records').equals(
-    needed(range(stable)),
-  );
+  expect(
+    'MARK-003.4',
+    needed(committed),
+    `offsets read with read_committed isolation, ${when}`,
+    'records',
+  ).equals(needed(range(stable)));
   const offsets = await offsetsRead(context, topic, 0n, { version, isolationLevel: 0 });
-  expect('MARK-004.2', offsets, `offsets read at level 0, ${when}`, 'records').equals(range(end));
+  expect('MARK-004.2', offsets, `offsets read with read_uncommitted isolation, ${when}`, 'records').equals(
+    range(end),
+  );
   evidence('looks');
 }
 
@@ -66,7 +71,11 @@ export default defineCase({
     await a.add(1);
     const firstOfC = await c.add(1);
     end = firstOfC + 1n;
-    await expectStable(context, 'MARK-003', topic, { stable: firstOfA, end, when: 'with three open' });
+    await expectStable(context, 'MARK-003', topic, {
+      stable: firstOfA,
+      end,
+      when: 'while three transactions are open',
+    });
     end = await ended(b, false);
     await expectStable(context, 'MARK-006', topic, {
       stable: firstOfA,

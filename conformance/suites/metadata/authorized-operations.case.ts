@@ -46,10 +46,16 @@ export default defineCase({
     const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
-    expect('META-011.2', ofTopic, 'topic, asked', inTopic).holds(bits, 'only bits 3 to 14 are set');
+    expect('META-011.2', ofTopic, 'requested authorized operations of the topic', inTopic).holds(
+      bits,
+      'only bits 3 to 14 are set',
+    );
     const ofCluster = answer.clusterAuthorizedOperations;
     if (cluster)
-      expect('META-011.2', ofCluster, 'cluster, asked', inCluster).holds(bits, 'only bits 3 to 14 are set');
+      expect('META-011.2', ofCluster, 'requested authorized operations of the cluster', inCluster).holds(
+        bits,
+        'only bits 3 to 14 are set',
+      );
 
     const isAll = ofTopic === allOfTopic && (!cluster || ofCluster === allOfCluster);
     if (!isAll && (await hasAuthorizer(client))) untestable('the subject has an authorizer');

@@ -25,18 +25,25 @@ export default defineCase({
         expect(
           'LOF-001.2',
           latest.offset,
-          `latest ${where}, compared with the high watermark from Fetch`,
+          `latest offset of a log ${where}, compared with the high watermark from Fetch`,
         ).equals(bound);
-        expect('LOF-001.1', latest.offset, `latest ${where}`).equals(BigInt(records));
-        expect('LOF-001.1', latest.timestamp, `timestamp of −1 ${where}`, 'detail').equals(-1n);
+        expect('LOF-001.1', latest.offset, `latest offset of a log ${where}`).equals(BigInt(records));
+        expect(
+          'LOF-001.1',
+          latest.timestamp,
+          `timestamp in the response for the latest offset ${where}`,
+          'detail',
+        ).equals(-1n);
         evidence('compared');
       }
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const fetched = await client.fetch(topic, 0, earliest.offset, { maxWaitMs: 0 });
-      expect('LOF-002.1', [earliest.errorCode, earliest.timestamp], 'error code and timestamp of −2', [
-        'error',
-        'detail',
-      ]).equals([NONE, -1n]);
+      expect(
+        'LOF-002.1',
+        [earliest.errorCode, earliest.timestamp],
+        'error code and timestamp in the response for the earliest offset',
+        ['error', 'detail'],
+      ).equals([NONE, -1n]);
       if (fetched.logStartOffset !== -1n)
         expect(
           'LOF-002.1',

@@ -12,11 +12,11 @@ export default defineCase({
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const attempt = { what: 'no bytes', version: Number(axis.version) };
+    const attempt = { what: 'a record set without any bytes', version: Number(axis.version) };
     const result = await expectRefused(context, 'PRD-013', topic, new Uint8Array(0), attempt);
-    expect('PRD-024', result.errorCode, 'error code for no bytes', { api: 'Produce' }).isError(
-      'INVALID_RECORD',
-    );
+    expect('PRD-024', result.errorCode, 'error code for a record set without any bytes', {
+      api: 'Produce',
+    }).isError('INVALID_RECORD');
     await client.expectAlive();
   },
 });

@@ -20,11 +20,11 @@ export default defineCase({
     await expectAppended(context, 'PRD-018', topic, exact, { what: 'a batch of exactly segment.bytes' });
     const over = sizedBatch(segmentBytes + 1, now);
     const refused = await expectRefused(context, 'PRD-018', topic, over, {
-      what: 'a batch of one byte more',
+      what: 'a batch that exceeds the limit by one byte',
     });
-    expect('PRD-018', refused.errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
-      'RECORD_LIST_TOO_LARGE',
-    );
+    expect('PRD-018', refused.errorCode, 'error code for a batch one byte above the limit', {
+      api: 'Produce',
+    }).isError('RECORD_LIST_TOO_LARGE');
     await client.expectAlive();
   },
 });

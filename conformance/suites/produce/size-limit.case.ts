@@ -18,16 +18,16 @@ export default defineCase({
 
     await expectAppended(context, 'PRD-017', exact, bytes, { what: 'a batch of exactly max.message.bytes' });
     const refused = await expectRefused(context, 'PRD-017', short, bytes, {
-      what: 'a batch of one byte more',
+      what: 'a batch that exceeds the limit by one byte',
     });
-    expect('PRD-017', refused.errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
-      'MESSAGE_TOO_LARGE',
-    );
-    expect('PRD-029', refused.baseOffset, 'base offset for one byte more', {
+    expect('PRD-017', refused.errorCode, 'error code for a batch one byte above the limit', {
+      api: 'Produce',
+    }).isError('MESSAGE_TOO_LARGE');
+    expect('PRD-029', refused.baseOffset, 'base offset for a batch one byte above the limit', {
       api: 'Produce',
       field: 'baseOffset',
     }).equals(-1n);
-    expect('PRD-029', refused.logAppendTimeMs, 'log append time for one byte more', {
+    expect('PRD-029', refused.logAppendTimeMs, 'log append time for a batch one byte above the limit', {
       compares: 'time',
       api: 'Produce',
       field: 'logAppendTimeMs',

@@ -1,4 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { unexpected } from '../../driver/endings.ts';
+import { fittingHeaderText } from '../../driver/responses/framing.ts';
 import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
@@ -24,18 +26,26 @@ export default defineCase({
       expect('WIRE-004.1', sent, `correlation id in the response to ${api} v${version}`).equals(
         correlationId,
       );
-      expect('WIRE-004.2', faultOf(api, version, reply.frame), `${api} v${version}`).equals('none');
+      expect(
+        'WIRE-004.2',
+        hasRightHeader(api, version, reply.frame),
+        `whether the response to ${api} v${version} has the header of this version`,
+      ).equals(true);
       evidence('answers');
     }
   },
 });
 
-/** Why the response cannot be read with the header of its version. */
-function faultOf(api: string, version: number, frame: Uint8Array): string {
+/** A response that fits neither header has a wrong body, which ends the case. */
+function hasRightHeader(api: string, version: number, frame: Uint8Array): boolean {
   try {
     decodeResponse(api, version, frame);
-    return 'none';
+    return true;
   } catch (error) {
-    return String(error);
+    if (fittingHeaderText(api, version, frame) !== '') return false;
+    return unexpected(
+      'undecodable',
+      `the response to ${api} v${version} cannot be read: ${(error as Error).message}`,
+    );
   }
 }

@@ -25,7 +25,7 @@ export default defineCase({
     expect('BAT-003.1', errorCode, 'error code').isError('NONE').orStop();
 
     const created = axis.type === 'CreateTime';
-    if (!created && logAppendTimeMs < 0n) untestable('the broker sets no time of its own (VAL-008)');
+    if (!created && logAppendTimeMs < 0n) untestable('the broker does not set the log append time (VAL-008)');
     // Without a delta the lookup finds the record, unless lookups by time do not work at all (LOF-003).
     const canLookUp = created && (await client.listOffset(topic, 0, times[0]!)).offset === baseOffset;
     const read = contents(await client.fetchAll(topic, 0)).filter(({ offset }) => offset >= baseOffset);

@@ -29,7 +29,7 @@ export default defineCase({
     const result = await client.produce(topic, 0, outside);
     expect('BAT-002.1', result.errorCode, 'error code with another leader epoch').isError('NONE');
     const [stored] = await client.fetchAll(topic, 0);
-    expect('BAT-002.1', stored?.crcValid, 'stored checksum').equals(true);
+    expect('BAT-002.1', stored?.crcValid, 'whether the stored batch has a valid checksum').equals(true);
     await client.expectAlive();
   },
 });

@@ -15,7 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const bytes = damagedBatch(String(axis.damage), axis.codec as Codec, await wallClock(client));
-    await expectRefused(context, 'BAT-011', topic, bytes, { what: String(axis.damage) });
+    await expectRefused(context, 'BAT-011', topic, bytes, { what: `a malformed record (${axis.damage})` });
     await client.expectAlive();
   },
 });

@@ -23,7 +23,9 @@ export default defineCase({
     const wanted = { [`${topic}-0`]: 55, [`${topic}-7`]: 3, [`${missing}-0`]: 3 };
     expect('TXN-007', codes, 'error codes with two missing partitions', 'error').equals(wanted);
     const { errorCode } = await producer.tryEnd(true);
-    expect('TXN-007', errorCode, 'error code of a commit after it').isError('INVALID_TXN_STATE');
+    expect('TXN-007', errorCode, 'error code of a commit after the refused AddPartitionsToTxn').isError(
+      'INVALID_TXN_STATE',
+    );
 
     const unknown = await newProducer(context, { name: 'unknown' });
     unknown.take({ producerId: producer.producerId, producerEpoch: 0 });

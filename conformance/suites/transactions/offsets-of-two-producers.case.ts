@@ -96,19 +96,19 @@ export default defineCase({
     expect('TXN-029.2', refused, 'stable offset of the partition that was refused', { key: 'refused-offset' })
       .equals(1n)
       .orStop();
-    expect('TXN-012.3', await offsets(), 'stable offsets while both are open', 'offset').equals([
-      unstable,
-      unstable,
-      refused,
-      unstable,
-    ]);
+    expect(
+      'TXN-012.3',
+      await offsets(),
+      'stable offsets while the transactions of both producers are open',
+      'offset',
+    ).equals([unstable, unstable, refused, unstable]);
 
     await storeOffsets(client, groupId, [{ topic, partition: 3, offset: 33n }]);
     await first.finish(true);
     expect(
       'TXN-012',
       (await untilStable(0)).slice(0, 2),
-      'stable offsets after the commit of the first',
+      'stable offsets after the first producer has committed',
       'offset',
     ).equals([10n, unstable]);
     const [{ metadata, committedLeaderEpoch } = {}] = await fetch();

@@ -54,7 +54,7 @@ export default defineCase({
       },
       {
         id: 'TXN-030',
-        what: 'the same in version 3',
+        what: 'TxnOffsetCommit v3 without AddOffsetsToTxn',
         error: 'INVALID_TXN_STATE',
         send: async () => await send(producer, {}, 3),
       },
@@ -65,7 +65,7 @@ export default defineCase({
     await expectNoEffect(context, look, [
       {
         id: 'TXN-030',
-        what: 'TxnOffsetCommit with the epoch before',
+        what: 'TxnOffsetCommit with the previous producer epoch',
         error: 'INVALID_PRODUCER_EPOCH',
         send: async () => await send(old),
       },

@@ -25,10 +25,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     for (const [lie, wrong] of Object.entries(lies)) {
+      const what = `a wrong record count or last offset delta (${lie})`;
       const spec = { ...wrong, codec: axis.codec as Codec };
       const bytes = batch(records(3, await wallClock(client)), spec);
-      const result = await expectRefused(context, 'VAL-004', topic, bytes, { what: lie });
-      expect('VAL-015', result.errorCode, `error code for ${lie}`, { api: 'Produce' }).isError(
+      const result = await expectRefused(context, 'VAL-004', topic, bytes, { what });
+      expect('VAL-015', result.errorCode, `error code for ${what}`, { api: 'Produce' }).isError(
         'INVALID_RECORD',
       );
     }

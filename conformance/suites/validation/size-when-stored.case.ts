@@ -27,9 +27,9 @@ export default defineCase({
     const { errorCode } = await expectRefused(context, 'VAL-022', short, sent, {
       what: 'a batch that grows one byte more',
     });
-    expect('VAL-022', errorCode, 'error code for one byte more', { api: 'Produce' }).isError(
-      'MESSAGE_TOO_LARGE',
-    );
+    expect('VAL-022', errorCode, 'error code for a batch one byte above the limit', {
+      api: 'Produce',
+    }).isError('MESSAGE_TOO_LARGE');
     await client.expectAlive();
   },
 });

@@ -237,7 +237,7 @@ export class Group {
     await this.gather(members).catch((error: unknown) => {
       const ending = error instanceof CaseEnded ? error.ending : undefined;
       if (ending?.kind !== 'unexpected' || ending.diagnosis !== 'no-answer') throw error;
-      untestable('declined', `a group of several members does not come about (GRP-004): ${ending.message}`);
+      untestable('declined', `several members cannot join one group (GRP-004): ${ending.message}`);
     });
     if (new Set(members.map(({ generation }) => generation)).size > 1)
       untestable('declined', 'the members of the group are never in one generation (GRP-004)');

@@ -136,7 +136,8 @@ const common = {
     for (const [at, { topic }] of walk.slots.entries()) if (!topic) await create(walk, at, new Map());
     walk.hasRecovered = false;
     for (const [api, hasSucceeded] of walk.succeeded)
-      if (!hasSucceeded) walk.stage.leaveOut(`the effects of ${api}, which never succeeded`);
+      if (!hasSucceeded)
+        walk.stage.leaveOut(`the effects of ${api}, because it was always refused in this sequence`);
     await checkLaws(walk);
     if (!walk.stage.hasFaults) return;
     await restore(walk);
