@@ -44,7 +44,7 @@ test('records the failures of a run, accepts them, and notices another cause', (
   const updated = ktck('baseline', 'update', 'report', '--reason', 'answers are "reordered": #1');
   expect([updated.status, updated.stdout]).toEqual([0, expect.stringMatching(/^\+ WIRE-\d+ .* protocol\//m)]);
   const known = run('--baseline', list, '--format', 'tap=-');
-  expect([known.status, known.stderr]).toEqual([0, expect.stringMatching(/: [1-9]\d* known, 0 new, /)]);
+  expect([known.status, known.stdout]).toEqual([0, expect.stringMatching(/: [1-9]\d* known, 0 new, /)]);
   expect(firstPointIn(known.stdout)).toMatchObject({
     ok: false,
     todo: expect.stringMatching(/^known failure/),
@@ -53,7 +53,7 @@ test('records the failures of a run, accepts them, and notices another cause', (
 
   writeFileSync(list, readFileSync(list, 'utf8').replace(/diagnosis: .*/, 'diagnosis: other'));
   const changed = run('--baseline', list);
-  expect([changed.status, changed.stderr]).toEqual([1, expect.stringMatching(/^ {2}changed protocol\//m)]);
+  expect([changed.status, changed.stdout]).toEqual([1, expect.stringMatching(/^ {2}changed protocol\//m)]);
   expect(readReport(join(folder, 'report')).cases[0]!.expectation).toBe('unexpected');
 });
 
@@ -61,10 +61,10 @@ test('open entries outlive a narrow run, and a case names its entries', { timeou
   const subject = 'builtin:mutant/PRD-002-a';
   expect(ktck('run', subject, '--select', 'produce/invalid-acks[version=9]').status).toBe(1);
   const narrow = ktck('run', subject, '--select', 'protocol/correlation-ids');
-  expect([narrow.status, narrow.stderr]).toEqual([0, expect.stringContaining('earlier runs: 1 failure.')]);
+  expect([narrow.status, narrow.stdout]).toEqual([0, expect.stringContaining('earlier runs: 1 failure.')]);
   for (const names of [[], ['produce/invalid-acks']]) {
-    const { status, stderr } = ktck('verify', subject, ...names);
-    expect([status, stderr]).toEqual([1, expect.stringContaining('not fixed  PRD-002')]);
+    const { status, stdout } = ktck('verify', subject, ...names);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('not fixed  PRD-002')]);
   }
 });
 
@@ -74,8 +74,8 @@ test('verify finds a report of --out, and writes into its folder if it cannot wr
   writeFileSync(join(cwd, '.ktck'), '');
   cpSync(join(folder, 'report'), join(cwd, 'own'), { recursive: true });
   const words = [join(import.meta.dirname, 'ktck.ts'), 'verify', 'builtin:self/out-of-order'];
-  const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd });
-  expect([status, stderr]).toEqual([1, expect.stringMatching(/^not fixed.*own\/verify\/report.html/ms)]);
+  const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd });
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/^not fixed.*own\/verify\/report.html/ms)]);
 });
 
 test('the rows of libraries, clients and directories stay if their cases did not run', () => {
@@ -100,8 +100,8 @@ test('notices a version that is no longer advertised, until the list is updated'
     );
   upTo(5);
   ktck('baseline', 'update', 'versions', ...recorded);
-  const { status, stderr } = upTo(4, ...recorded);
-  expect([status, stderr]).toEqual([2, expect.stringContaining('no longer offers Produce v5')]);
+  const { status, stdout } = upTo(4, ...recorded);
+  expect([status, stdout]).toEqual([2, expect.stringContaining('no longer offers Produce v5')]);
   ktck('baseline', 'update', 'versions', ...recorded);
   expect(upTo(4, ...recorded).status).toBe(0);
 });

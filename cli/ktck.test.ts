@@ -65,7 +65,10 @@ describe('exit codes', () => {
     [64, ['model', 'kip-1'], 'only kip-320, before-kip-101'],
   ])('%i: ktck %j', (status, args, sentence) => {
     const ran = ktck(args);
-    expect([ran.status, ran.stderr]).toEqual([status, expect.stringContaining(sentence)]);
+    expect([ran.status, status < 64 ? ran.stdout : ran.stderr]).toEqual([
+      status,
+      expect.stringContaining(sentence),
+    ]);
     expect(ran.stderr).not.toMatch(/^\s+at /m);
   });
 
@@ -78,7 +81,7 @@ describe('exit codes', () => {
       '--out',
       out,
     ]);
-    expect(ran.stderr.trimEnd().split('\n').at(-1)).toMatch(/^\d+ failed; exit 1; report: /);
+    expect(ran.stdout).toMatch(/Tests +\d+ failed; exit 1\n +Report .*\n$/);
   });
 });
 

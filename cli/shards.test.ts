@@ -54,7 +54,7 @@ test('three shards are the whole', { timeout: 120_000 }, () => {
 
 test('runs failed cases again, and none if none failed', () => {
   const again = run('again', '--rerun-failed', 'whole');
-  expect([again.status, again.stderr]).toEqual([
+  expect([again.status, again.stdout]).toEqual([
     64,
     expect.stringContaining("cannot be used with option '--select"),
   ]);
@@ -64,7 +64,7 @@ test('runs failed cases again, and none if none failed', () => {
 
   ktck('run', 'builtin:reference', '--select', 'protocol/answers-in-order', '--out', 'good');
   const none = ktck('run', 'builtin:reference', '--rerun-failed', 'good');
-  expect([none.status, none.stderr]).toEqual([0, 'No case failed in good: nothing has to run again.\n']);
+  expect([none.status, none.stdout]).toEqual([0, 'No case failed in good: nothing has to run again.\n']);
 });
 
 test('completes a report with the cases that it lacks', () => {
@@ -166,7 +166,7 @@ test('a time limit that is too short for any case is undecided', () => {
     2,
     expect.stringMatching(/^not ok .* every selected case was decided$/m),
   ]);
-  expect(short.stderr).toContain('not run: the --budget time ran out.');
+  expect(short.stdout).toContain('not run: the --budget time ran out.');
 });
 
 test('a time limit beyond the range of timers does not end the run', () => {
@@ -177,11 +177,11 @@ test('a time limit beyond the range of timers does not end the run', () => {
 
 test('failures are judged again without the broker', () => {
   const again = ktck('recheck', 'whole', '--out', 'rechecked');
-  expect([again.status, again.stderr]).toEqual([
+  expect([again.status, again.stdout]).toEqual([
     1,
     expect.stringMatching(/^Re-evaluated: \d+, of which 0 have/),
   ]);
-  expect(again.stderr).toContain('  the report has no record of them: ');
+  expect(again.stdout).toContain('  the report has no record of them: ');
   const failures = (path: string): string[] => verdicts(path).filter((line) => line.endsWith(' fail'));
   expect(failures('rechecked')).toEqual(failures('whole'));
 });

@@ -44,6 +44,7 @@ Options:
   --format <name=file>   also write the results in another format, such as junit=ktck.xml
   --out <dir>            folder for the report (default: .ktck/<subject>)
   --seed <n>             random seed
+  --verbose              print each test when it ends, and all failures in detail
 
 Examples:
   ktck run --budget 2m

@@ -7,28 +7,26 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { exitCodeOfError, sentenceOf } from '../cli/exit.ts';
 import { readEvidence, readReport } from '../cli/io/read-report.ts';
+import { endingText } from '../cli/run/run-ending.ts';
 import { reportPath, writeReport } from '../cli/run/run-report.ts';
-import { featureTable } from '../conformance/reports/feature-table.ts';
 import { merged } from '../conformance/reports/merge/merge.ts';
-import { Progress, standardScreen, summaryLine } from '../conformance/reports/terminal.ts';
+import { Progress, paint, standardScreen } from '../conformance/reports/terminal.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { flagsOf } from './flags.ts';
 import type { ShardNews, ShardOrder } from './start-shard.ts';
 
-const help = `Tests the reference broker, then its storage and its single mechanisms with short forms of the longer campaigns.
+const help = `Tests the reference broker, then its storage and its single mechanisms with quick runs of the longer campaigns.
 
   npm start
+  npm start -- --verbose            prints each test, and the checks that a quick run skips
   npm run ktck -- run --help        how to test any other broker
 `;
-flagsOf(help, { options: {} });
+const { verbose } = flagsOf(help, { options: { verbose: { type: 'boolean' } } }).values;
 
-const screen = standardScreen();
+const screen = standardScreen('stdout');
 const interruption = new AbortController();
 process.once('SIGINT', () => interruption.abort());
-screen.write(
-  'Testing the reference broker against the specification, in KRaft and ZooKeeper mode and with old formats …\n' +
-    'Long cases run in short forms. In full: npm run ktck -- run builtin:reference\n',
-);
+screen.write('Testing the reference broker (KRaft and ZooKeeper mode, quick run)\n');
 
 /** Each thread loads and compiles the same code, so more of them gain little. */
 const count = Math.min(availableParallelism(), 4);
@@ -37,7 +35,7 @@ const orders = Array.from(
   { length: count },
   (_, at): ShardOrder => ({ shard: { index: at + 1, count }, out: join(out, `shard-${at + 1}`) }),
 );
-const progress = new Progress(screen);
+const progress = new Progress(standardScreen(), { verbose });
 
 async function runShard(order: ShardOrder): Promise<void> {
   const worker = new Worker(new URL('start-shard.ts', import.meta.url), {
@@ -64,38 +62,32 @@ function joinShards(): ReturnType<typeof writeReport> {
   return writeReport(out, merged(parts), { frames, strict: false });
 }
 
-/** Runs the short forms; returns a line for each. */
-async function shortFormLines(): Promise<{ readonly isBroken: boolean; readonly line: string }[]> {
-  const lines = [];
+/** Runs the short forms; returns what is wrong. */
+async function failuresOfShortForms(): Promise<string[]> {
+  const failures: string[] = [];
   for (const { title, run } of (await import('./short-forms.ts')).shortForms) {
     if (interruption.signal.aborted) break;
-    const [mark, result] = await run().then(
-      (sentence) => ['✓', sentence] as const,
-      (error: Error) => ['✗', error.message] as const,
+    await run().then(
+      (sentence) => progress.detail(`passed ${title}: ${sentence}`),
+      (error: Error) => failures.push(`${title}: ${error.message}`),
     );
-    lines.push({ isBroken: mark === '✗', line: `  ${mark} ${title}: ${result}\n` });
   }
-  return lines;
+  return failures;
 }
 
 try {
-  const [forms] = await Promise.all([shortFormLines(), ...orders.map(runShard)]);
+  const [failures] = await Promise.all([failuresOfShortForms(), ...orders.map(runShard)]);
   progress.end();
   const outcome = joinShards();
   if (interruption.signal.aborted) process.exit(outcome.exitCode);
-  const { folder, report, summary } = outcome;
-  screen.write(`\n${featureTable(report, screen)}`);
-  screen.write(
-    '\nShort forms (in full: npm run crash-points, exchange, crash-images, ktck -- run builtin:library):\n',
-  );
-  screen.write(`${forms.map(({ line }) => line).join('')}\n`);
-  screen.write(
-    `Reports: ${folder}/report.html (open it in a browser), ${folder}/report.json, ${folder}/events.ndjson\n`,
-  );
-  screen.write('Next, test your own broker: npm run ktck -- run --help\n');
-  screen.write(`${summaryLine(summary, `${folder}/report.html`)}\n`);
-  process.exitCode = forms.some(({ isBroken }) => isBroken) ? 1 : outcome.exitCode;
+  const moreRows =
+    failures.map((failure) => `  ${paint(screen, 'red', '✗')} ${failure}\n`).join('') ||
+    `  ${paint(screen, 'green', '✓')} Data directories, power cuts, and the mechanisms as libraries\n`;
+  const exitCode = failures.length > 0 ? 1 : outcome.exitCode;
+  const summary = { ...outcome.summary, exitCode };
+  screen.write(endingText({ ...outcome, summary }, screen, { moreRows, verbose }));
+  process.exitCode = exitCode;
 } catch (error) {
-  screen.write(`${sentenceOf(error)}\n`);
+  progress.note(sentenceOf(error));
   process.exit(exitCodeOfError(error));
 }

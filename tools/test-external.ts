@@ -111,10 +111,9 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
       : runSubject(request));
     if (!outcome.report) return { failed: 'no report was written' };
     const committed = readVerdicts(folder, file);
-    const { report, frames } = outcome;
-    const found = committedVerdicts(report, (path) => frames.get(path)!, committed?.apis);
-    if (write)
-      await commitVerdicts(subject, { report, frames, isBrief: brief }, (line) => screen.write(`${line}\n`));
+    const { report } = outcome;
+    const found = committedVerdicts(report, committed?.apis);
+    if (write) await commitVerdicts(subject, { report, isBrief: brief }, (line) => screen.write(`${line}\n`));
     const verdict = `exit ${outcome.exitCode}, ${outcome.folder}/report.html`;
     if (!mayFail) return outcome.exitCode === 0 ? { passed: verdict } : { failed: verdict };
     if (outcome.exitCode === exitCodes.kitFault) return { failed: `the kit is at fault (${verdict})` };

@@ -7,7 +7,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
-import { readEvidence, readReport } from '../cli/io/read-report.ts';
+import { readReport } from '../cli/io/read-report.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
@@ -77,8 +77,7 @@ async function commitReport(subject: ExternalSubject, path: string): Promise<num
     refuse(help, `${path} names no commit: make the report in a clone.`);
   const knownAs = isApacheKafka(subject) ? `apache-kafka@${tested.version}` : address;
   const cases = report.cases.map((result) => withKnownFault(result, knownAs));
-  const frames = readEvidence(path, report);
-  return await commitVerdicts(subject, { report: { ...report, cases }, frames }, say);
+  return await commitVerdicts(subject, { report: { ...report, cases } }, say);
 }
 
 /** Returns the number of cases that have to run again. */
@@ -101,11 +100,11 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
     argv: ['run', connection.address],
     signal,
   };
-  const { report, frames } = await (existsSync(join(out, 'report.json'))
+  const { report } = await (existsSync(join(out, 'report.json'))
     ? continuedRun(request, out, subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
     : runSubject(request));
   if (!report?.footer.complete || report.summary.notRun) return stale.length;
-  const open = await commitVerdicts(subject, { report, frames }, say);
+  const open = await commitVerdicts(subject, { report }, say);
   if (open === 0) rmSync(out, { recursive: true });
   else say(`Its report is ${out}/report.html.`);
   return open;

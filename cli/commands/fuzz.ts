@@ -117,7 +117,7 @@ async function fuzzAction(named: string | undefined, flags: FuzzFlags): Promise<
         firstSeed: seed,
         shard: flags.shard ?? { index: 1, count: 1 },
         timeMs: budget,
-        screen: standardScreen(),
+        screen: standardScreen('stdout'),
       }),
   );
   process.exitCode = exitCode;

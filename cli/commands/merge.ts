@@ -4,7 +4,6 @@ import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { forSeed } from '../../conformance/reports/baseline/baseline.ts';
 import { faultIn, merged } from '../../conformance/reports/merge/merge.ts';
-import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
@@ -14,6 +13,7 @@ import {
   formatHelp,
   formatOption,
   prepareTargets,
+  resultScreen,
   writeTargets,
 } from '../io/write-formats.ts';
 import { endingText } from '../run/run-ending.ts';
@@ -72,7 +72,7 @@ function merge(paths: string[], { out, format, baseline }: MergeFlags): void {
   };
   const outcome = writeReport(out, whole, { frames, strict });
   writeTargets(format, outcome.report);
-  const screen = standardScreen();
+  const screen = resultScreen(format);
   screen.write(endingText(outcome, screen));
   process.exitCode = outcome.exitCode;
 }

@@ -5,7 +5,6 @@ import { Command } from 'commander';
 import { digest } from '../../conformance/driver/chance.ts';
 import { recheckText } from '../../conformance/reports/recheck-text.ts';
 import { evidencePath } from '../../conformance/reports/report-folder.ts';
-import { standardScreen } from '../../conformance/reports/terminal.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { suiteFacts } from '../../conformance/runner/execution/header.ts';
@@ -20,6 +19,7 @@ import {
   formatHelp,
   formatOption,
   prepareTargets,
+  resultScreen,
   writeTargets,
 } from '../io/write-formats.ts';
 import { endingText } from '../run/run-ending.ts';
@@ -94,7 +94,7 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
     { frames: stored, strict: header.invocation.argv.includes('--strict') },
   );
   writeTargets(format, outcome.report);
-  const screen = standardScreen();
+  const screen = resultScreen(format);
   screen.write(`${recheckText(results, left)}${endingText(outcome, screen)}`);
   process.exitCode = outcome.exitCode;
 }

@@ -10,8 +10,8 @@ import { isViolation } from '../../conformance/checks/checks.ts';
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { accountLines, frameTitle } from '../../conformance/reports/account-text.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
-import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
-import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
+import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { totalsText, verdictWords } from '../../conformance/reports/verdict-words.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { asTyped, repeatFolder } from '../../conformance/runner/command-line.ts';
@@ -23,6 +23,7 @@ import { CheckedAttempts } from '../repro/checked-exchanges.ts';
 import { shortStory } from '../repro/short-story.ts';
 import { addDebugFlags, type DebugFlags } from '../run/debug-flags.ts';
 import { reproChoice } from '../run/repro-choice.ts';
+import { totalLines } from '../run/run-ending.ts';
 import { runSubject } from '../run/run-subject.ts';
 import { describedRequest } from '../subjects/described-request.ts';
 import { addSubjectFlags, isFile, type SubjectFlags, usualName } from '../subjects/subject-flags.ts';
@@ -50,10 +51,7 @@ interface ReproFlags extends SubjectFlags, DebugFlags, ClaimFlags {
 export function reproCommand(): Command {
   return addDebugFlags(addClaims(addSubjectFlags(withOwnCases(new Command('repro')))))
     .description('run one case and show what it sent, received and checked')
-    .argument(
-      '<case>',
-      'id of the case, optionally with axis values in brackets; or a requirement, or an API',
-    )
+    .argument('<case>', 'id of the case, optionally with parameters in brackets; or a requirement, or an API')
     .argument(
       '[subject]',
       'what to test (default: builtin:reference, in the mode and release that the case needs)',
@@ -100,16 +98,14 @@ async function reproAction(pattern: string, address: string | undefined, flags: 
     jobs: 1,
     keepEveryFrame: true,
     ...(!showsFrames && { moreEvidence: attempts.keep }),
-    progress: new Progress(screen, [], { showsFailures: flags.hold ?? false }),
+    progress: new Progress(screen),
     argv: process.argv.slice(2),
   });
   const results = outcome.report?.cases ?? [];
   const shown = note ? mostTelling(results) : results;
   if (showsFrames) for (const result of shown) process.stdout.write(story(result, outcome.frames));
   else process.stdout.write(shortStories(shown, attempts, outcome.frames));
-  const notice = nothingAppliesText(outcome.report?.cases ?? []);
-  if (notice) screen.write(`${notice}\n`);
-  screen.write(`${summaryLine(outcome.summary, `${outcome.folder}/report.html`)}\n`);
+  process.stdout.write(totalLines(outcome, standardScreen('stdout')));
   process.exitCode = outcome.exitCode;
 }
 
@@ -120,23 +116,18 @@ function mostTelling(results: readonly CaseResult[]): readonly CaseResult[] {
   return shown ? [shown] : results;
 }
 
-/** One result of each case stands for its other axis values. */
+/** One result of each case stands for its other parameters. */
 function shortStories(
   results: readonly CaseResult[],
   attempts: CheckedAttempts,
   frames: ReadonlyMap<string, Uint8Array>,
 ): string {
-  const { isTTY = false, columns } = process.stdout;
-  const standard = standardScreen();
-  const screen = { ...standard, colour: isTTY && standard.colour, columns: columns || 120 };
+  const screen = standardScreen('stdout');
   const stories = [...grouped(results, ({ caseId }) => caseId).values()].map((own) => {
     const result = mostTelling(firstValuesLast(own))[0]!;
     const told = shortStory({ result, attempt: attempts.of(result), frames }, screen);
-    const counts = [...grouped(own, ({ verdict }) => verdict)].map(
-      ([verdict, { length }]) => `${length} ${verdict}`,
-    );
     return own.length > 1
-      ? `${told}This is one of ${own.length} runs, one for each axis value: ${counts.join(', ')}.\n`
+      ? `${told}This is one of ${own.length} tests with different parameters: ${totalsText(own)}.\n`
       : told;
   });
   const checks = results.flatMap((result) => result.checks);
@@ -153,7 +144,7 @@ function firstValuesLast(results: readonly CaseResult[]): CaseResult[] {
 
 /** One run of a case as text: its accounts, requirements, frames, checks and the verdict. */
 function story(result: CaseResult, frames: ReadonlyMap<string, Uint8Array>): string {
-  const lines = [`# ${caseName(result.caseId, result.axes)}: ${result.verdict}`, ''];
+  const lines = [`# ${caseName(result.caseId, result.axes)}: ${verdictWords[result.verdict]}`, ''];
   for (const evidence of result.evidence.filter(({ account }) => account))
     lines.push(...accountLines({ evidence: [evidence] }), '');
   for (const id of result.reqs) lines.push(`${id}  ${requirements[id as RequirementId].text}`, '');
@@ -171,7 +162,8 @@ function story(result: CaseResult, frames: ReadonlyMap<string, Uint8Array>): str
       lines.push(renderFrame(trace ?? { nodes: [], end: frame.bytes.length }, frame.bytes, marks));
     lines.push('');
   }
-  for (const check of result.checks) lines.push(`${check.verdict.padEnd(12)} ${check.req}  ${check.message}`);
+  for (const check of result.checks)
+    lines.push(`${verdictWords[check.verdict].padEnd(12)} ${check.req}  ${check.message}`);
   if (result.reason) lines.push(result.reason);
   return `${lines.join('\n')}\n\n`;
 }

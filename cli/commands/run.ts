@@ -24,6 +24,7 @@ import {
   formatHelp,
   formatOption,
   prepareTargets,
+  resultScreen,
   writeTargets,
 } from '../io/write-formats.ts';
 import { continuedRun } from '../run/continued-run.ts';
@@ -56,6 +57,7 @@ interface RunFlags extends DebugFlags, SelectionFlags, ClaimFlags {
   allowCrash?: boolean;
   topic: string[];
   failFast?: boolean;
+  verbose?: boolean;
   subject?: string;
   adapter?: string;
   commandConfig?: string;
@@ -103,12 +105,12 @@ Formats for --format NAME=FILE:
 ${formatHelp}
 FILE may be - for standard output.
 
-A pattern is a feature (see ktck list features), or a case id, in which * stands for any text, optionally with axis values in brackets. @FILE reads one pattern per line.
+A pattern is a feature (see ktck list features), or a case id, in which * stands for any text, optionally with parameters in brackets. @FILE reads one pattern per line.
 
 Exit codes:
   0    no checked MUST is violated
   1    a MUST is violated, a claimed feature is missing, or the subject crashed or stopped answering
-  2    undecided: a precondition failed, or a claimed capability was not exercised (see also --strict)
+  2    inconclusive: a precondition failed, or a claimed capability was not exercised (see also --strict)
   3    a known failure of the baseline no longer occurs, and nothing else is wrong
   64   wrong usage
   65   unreadable input
@@ -127,10 +129,13 @@ export function runCommand(): Command {
     )
     .option('--seed <n>', 'random seed', integer)
     .option('--out <dir>', 'folder for the report (default: .ktck/<subject>)')
-    .option('--strict', 'exit with 2 if a case of a MUST is untestable, or no selected case applies')
+    .option(
+      '--strict',
+      'exit with 2 if a case of a MUST cannot run on the subject, or no selected case applies',
+    )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
-    .option('--shard <i/n>', 'only one of n parts that take about the same time (see ktck merge)', shard)
+    .option('--shard <i/n>', 'run shard i of n (see ktck merge)', shard)
     .addOption(
       new Option(
         '--budget <time>',
@@ -161,6 +166,7 @@ export function runCommand(): Command {
       patterns,
       [],
     )
+    .option('--verbose', 'print each test when it ends, and all failures in detail')
     .option('--fail-fast', 'stop after the first failure')
     .option(
       '--cluster <address>',
@@ -249,7 +255,7 @@ export function refuseUnused(
 }
 
 async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
-  const screen = standardScreen();
+  const screen = resultScreen(flags.format);
   const {
     cases: _cases,
     level: _level,
@@ -265,6 +271,7 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     continue: continued,
     adapter: file,
     commandConfig,
+    verbose,
     ...rest
   } = flags;
   const isClient = isClientAddress(named);
@@ -305,9 +312,8 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     ...(profile ? { profiles: profile } : {}),
     ...(known ? { known } : {}),
     ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
-    // With a baseline or in a repetition, each single failure decides something.
     ...rest,
-    progress: new Progress(screen, process.argv.slice(2)),
+    progress: new Progress(standardScreen(), { verbose }),
     argv: process.argv.slice(2),
   };
   keepOpenFailures(request);
@@ -324,7 +330,9 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
   if (known && outcome.report)
     screen.write(`\n${comparisonText(known.baseline, outcome.report.cases, known.path)}`);
   const changes = known ? baselineChanges(known.baseline, outcome.report?.cases ?? []) : [];
-  screen.write(endingText(outcome, screen, [...changes, ...settleOpenFailures(outcome)]));
+  screen.write(
+    endingText(outcome, screen, { changes: [...changes, ...settleOpenFailures(outcome)], verbose }),
+  );
   process.exitCode = outcome.exitCode;
   // Cases that were running may wait for minutes.
   if (outcome.report?.footer.complete === false) process.exit();

@@ -6,8 +6,10 @@ import type { ClientKey } from '../../conformance/emulated-clients/clients.ts';
 import { columnCase } from '../../conformance/emulated-clients/column-case.ts';
 import { clientFeatures, columnOf, columns } from '../../conformance/emulated-clients/columns.ts';
 import { cellOf } from '../../conformance/reports/client-cells.ts';
-import { clientsText, Progress, standardScreen } from '../../conformance/reports/terminal.ts';
-import type { CaseResult, ClientCell } from '../../conformance/result.ts';
+import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { clientsText } from '../../conformance/reports/terminal-clients.ts';
+import { verdictWords } from '../../conformance/reports/verdict-words.ts';
+import type { CaseResult } from '../../conformance/result.ts';
 import { caseName, hasFailed } from '../../conformance/result.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
@@ -78,7 +80,7 @@ async function smoke(named: string | undefined, flags: SmokeFlags): Promise<void
     argv: process.argv.slice(2),
   });
   const results = outcome.report?.cases ?? [];
-  showClients(outcome.summary.clients);
+  process.stdout.write(clientsText(outcome.summary.clients, standardScreen('stdout')));
   // One broken cell of each column stands for the others.
   const broken = Object.values(columns).flatMap(
     ({ caseId }) => results.find((result) => result.caseId === caseId && hasFailed(result)) ?? [],
@@ -116,16 +118,10 @@ async function withRealClients(
   return { adapter: { ...adapter, open }, moreCases: realCases(commands), jobs: jobs.real };
 }
 
-function showClients(cells: readonly ClientCell[] | undefined): void {
-  const { isTTY = false, columns: width = 100 } = process.stdout;
-  const screen = standardScreen();
-  process.stdout.write(clientsText(cells, { ...screen, colour: screen.colour && isTTY, columns: width }));
-}
-
 /** One line for the verdict, and for a failure its cause and the command that repeats it. */
 function textOf(result: CaseResult): string {
   const { caseId, axes, verdict, reqs, checks, reason, repro } = result;
-  const line = `${verdict.padEnd(13)} ${caseName(caseId, axes).padEnd(38)} ${requirements[reqs[0] as RequirementId].title}\n`;
+  const line = `${verdictWords[verdict].padEnd(13)} ${caseName(caseId, axes).padEnd(38)} ${requirements[reqs[0] as RequirementId].title}\n`;
   if (verdict === 'pass') return line;
   const broken = checks.find((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const why = broken?.message ?? reason ?? 'no reason was given';

@@ -1,17 +1,18 @@
 /** `ktck verify [entry…]`: runs one quick case for entries of a report, and says which of them are fixed. */
+
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { patternOfCell } from '../../conformance/reports/client-cells.ts';
-import { listed, someOf } from '../../conformance/reports/finding-text.ts';
+import { listed, someOf } from '../../conformance/reports/phrases.ts';
 import {
-  indentedAccount,
   Progress,
   paint,
   paragraph,
   type Screen,
   standardScreen,
 } from '../../conformance/reports/terminal.ts';
+import { indentedAccount } from '../../conformance/reports/terminal-failures.ts';
 import {
   caseOf,
   defaultBudgetMs,
@@ -44,33 +45,33 @@ interface VerifyFlags extends SubjectFlags, DebugFlags {
 }
 
 const examples = `
-For each entry of "What is wrong" it runs the quickest case that has shown it, with the seed and the profiles of the report, and emulates the
+For each failure of a report it runs the quickest case that has shown it, with the seed and the profiles of the report, and emulates the
 clients that it breaks. A case that has lost records, or has failed only in some attempts, must pass several times. The report stays as it is.
 ktck run --rerun-failed runs all failed cases.
 
 Examples:
   ktck verify GUA-014                 with ktck.subject.yaml in this folder
-  ktck verify produce/invalid-acks    the entries of this case
+  ktck verify produce/invalid-acks    the failures of this case
   ktck verify 1 2 tcp:127.0.0.1:9092
-  ktck verify --report report         all entries
+  ktck verify --report report         all failures
 
 Exit codes:
-  0    the entries are fixed
-  1    an entry is not fixed
-  2    undecided: a check was not reached under the same faults, or an entry was left out
+  0    the failures are fixed
+  1    a failure is not fixed
+  2    undecided: a check was not reached under the same faults, or a failure was skipped
   others as for ktck run`;
 
 /** The command. */
 export const verifyCommand = (): Command =>
   addDebugFlags(addSubjectFlags(withOwnCases(new Command('verify'))))
-    .description('check quickly whether entries of a report are fixed')
+    .description('check quickly whether failures of a report are fixed')
     .argument(
-      '[entries...]',
-      'requirements, numbers or cases of entries (default: all), and the address of the subject',
+      '[failures...]',
+      'requirements, numbers or cases of failures (default: all), and the address of the subject',
     )
     .option(
       '--report <dir>',
-      'the report with the entries (default: the reports of the subject, newest first)',
+      'the report whose failures to rerun (default: the reports of the subject, newest first)',
     )
     .option(
       '--out <dir>',
@@ -78,7 +79,7 @@ export const verifyCommand = (): Command =>
     )
     .option(
       '--budget <time>',
-      'leave out entries whose cases do not fit (default: 60s, plus a first entry that takes longer; no limit if entries are named)',
+      'skip failures whose cases do not fit (default: 60s, plus a first failure that takes longer; no limit if failures are named)',
       duration,
     )
     .option('--timeout-scale <x>', 'multiplier for all timeouts', positiveNumber)
@@ -88,13 +89,13 @@ export const verifyCommand = (): Command =>
     .action(verifyAction);
 
 async function verifyAction(words: readonly string[], flags: VerifyFlags): Promise<void> {
-  const screen = standardScreen();
+  const screen = standardScreen('stdout');
   const names = words.filter(isEntryName);
   const [address, surplus] = words.filter((word) => !isEntryName(word));
   if (surplus !== undefined)
     throw new CommandError(
       exitCodes.usage,
-      `Name one subject, not ${address} and ${surplus}. An entry is a requirement, a number or a case.`,
+      `Name one subject, not ${address} and ${surplus}. A failure is named by its requirement, number or case.`,
     );
   refuseUnused(flags, isClientAddress(address));
   const subject = await describedRequest(address, flags);
@@ -106,11 +107,11 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (flags.out !== undefined && folders.some((each) => resolve(folderOf(each)) === resolve(out)))
     throw new CommandError(
       exitCodes.usage,
-      `--out ${out} has the report with the entries: choose another folder.`,
+      `--out ${out} has the report with the failures: choose another folder.`,
     );
   const wanted = entriesNamed(names, sources);
   const have = `${listed(folders)} ${folders.length === 1 ? 'has' : 'have'}`;
-  if (wanted.length === 0) return screen.write(`${have} no entries: nothing has to be verified.\n`);
+  if (wanted.length === 0) return screen.write(`${have} no failures: nothing has to be verified.\n`);
   const entries = entriesToRun(
     wanted,
     budget ?? (names.length > 0 ? Infinity : defaultBudgetMs(wanted)),
@@ -119,7 +120,7 @@ async function verifyAction(words: readonly string[], flags: VerifyFlags): Promi
   if (entries.length < wanted.length) process.exitCode = 2;
   if (entries.length === 0) return;
   const argv = process.argv.slice(2);
-  const progress = new Progress(screen, argv, { showsFailures: flags.hold ?? false });
+  const progress = new Progress(standardScreen());
   const request = {
     ...rest,
     ...subject,
@@ -169,9 +170,9 @@ function entriesToRun(wanted: readonly Entry[], budgetMs: number, screen: Screen
       20,
     );
   if (ofSeed.length < wanted.length)
-    screen.write(`Left out because they need another seed: ${namesOf(wanted, ofSeed)}. Name their cases.\n`);
+    screen.write(`Skipped because they need another seed: ${namesOf(wanted, ofSeed)}. Name their cases.\n`);
   if (entries.length < ofSeed.length)
-    screen.write(`Left out to end in time: ${namesOf(ofSeed, entries)}. Name them, or raise --budget.\n`);
+    screen.write(`Skipped for lack of time: ${namesOf(ofSeed, entries)}. Name them, or raise --budget.\n`);
   return entries;
 }
 

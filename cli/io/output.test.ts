@@ -186,7 +186,5 @@ test.each([
 test.each(['saved', 'saved/*.json'])('--cases %s runs each scenario', (files) => {
   const scenario = JSON.stringify({ schemaVersion: 1, model: 'one-partition', steps: [] });
   sh(`mkdir -p saved; echo '${scenario}' | tee saved/a.json >saved/b.json`);
-  expect(sh(`ktck run --cases ${files} builtin:reference --select 'own/*'`).stderr).toContain(
-    '2 passed; exit 0',
-  );
+  expect(sh(`ktck run --cases ${files} builtin:reference --select 'own/*'`).stdout).toContain('2 passed\n');
 });

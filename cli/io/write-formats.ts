@@ -10,6 +10,7 @@ import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
 import { isSpecialFile, replaceFile } from '../../conformance/reports/replace-file.ts';
+import { type Screen, standardScreen } from '../../conformance/reports/terminal.ts';
 import type { Report } from '../../conformance/result.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { makeDirectories } from '../run/report-folder.ts';
@@ -35,6 +36,12 @@ export const formatHelp: string = Object.entries(readers)
   .join('\n');
 
 const standardOutput = '-';
+
+const namesOfStandardOutput = [standardOutput, '/dev/stdout', '/dev/fd/1', '/proc/self/fd/1'];
+
+/** Results for people go to standard output, unless a format uses it. */
+export const resultScreen = (targets: readonly FormatTarget[]): Screen =>
+  standardScreen(targets.some(({ file }) => namesOfStandardOutput.includes(file)) ? 'stderr' : 'stdout');
 
 /** Reads one value of the flag. */
 function collectTarget(value: string, previous: FormatTarget[]): FormatTarget[] {

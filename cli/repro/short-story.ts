@@ -3,6 +3,7 @@
 import { grouped } from '../../conformance/driver/grouped.ts';
 import { accountLines } from '../../conformance/reports/account-text.ts';
 import { paint, type Screen } from '../../conformance/reports/terminal.ts';
+import { verdictWords } from '../../conformance/reports/verdict-words.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { secondsText } from '../../conformance/timeline/account.ts';
@@ -24,8 +25,12 @@ export interface Story {
 }
 
 export function shortStory({ result, attempt, frames }: Story, screen: Screen): string {
+  const purpose = result.reqs[0] as RequirementId;
   const blocks = [
-    [paint(screen, 'bold', `${caseName(result.caseId, result.axes)}: ${result.verdict}`)],
+    [
+      paint(screen, 'bold', `${caseName(result.caseId, result.axes)}: ${verdictWords[result.verdict]}`),
+      harmless(`It tests ${purpose}: ${requirements[purpose].title}.`),
+    ],
     result.verdict !== 'pass' || attempt?.needsTimeline ? accountLines(result) : [],
     attempt ? checkLines(attempt, screen) : logLines(result, frames, screen),
     requirementLines(result, attempt?.checks ?? [], screen),
@@ -98,11 +103,11 @@ function requirementLines({ checks }: CaseResult, shown: readonly ShownCheck[], 
     const isTold = verdict === 'pass' || shown.some((each) => each.requirement === id && !each.passed);
     const marks = marksOfRequirement(id).slice(0, 1);
     return [
-      harmless(`${verdict} ${id} ${requirements[id as RequirementId].title}`),
+      harmless(`${verdictWords[verdict]} ${id} ${requirements[id as RequirementId].title}`),
       ...(isTold ? [] : [`     ${harmless(message)}`]),
       ...marks.map((mark) => paint(screen, 'grey', `     ${placeOf(mark)}`)),
     ];
   });
   const more = byRequirement.length - listed.length;
-  return more > 0 ? [...lines, `pass ${more} more`] : lines;
+  return more > 0 ? [...lines, `${more} more passed`] : lines;
 }

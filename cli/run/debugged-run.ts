@@ -88,7 +88,7 @@ export class DebuggedRun {
         progress.note('After this copy, data is kept only if records are lost.');
       progress.note(await copyData(subject, keepData, name));
     }
-    if (hold) this.#heldAt = name;
+    if (hold) this.#heldAt = failed[0] ? `${name} (${failed[0].req}: ${failed[0].message})` : name;
     return hold;
   }
 }

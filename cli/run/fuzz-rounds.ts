@@ -6,7 +6,7 @@
  * Units   real milliseconds.
  */
 
-import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
+import { Progress, type Screen, standardScreen } from '../../conformance/reports/terminal.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
@@ -23,6 +23,7 @@ export interface Fuzzing {
   readonly firstSeed: number;
   readonly shard: Shard;
   readonly timeMs: number;
+  /** For the results. */
   readonly screen: Screen;
 }
 
@@ -47,8 +48,8 @@ class TimedProgress extends Progress {
   readonly #endMs: number;
   readonly #end: () => void;
 
-  constructor({ screen, request }: Fuzzing, endMs: number, end: () => void) {
-    super(screen, request.argv);
+  constructor(endMs: number, end: () => void) {
+    super(standardScreen());
     this.#endMs = endMs;
     this.#end = end;
   }
@@ -73,7 +74,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
   let passed = 0;
   for (let round = 1; ; round++) {
     const seed = seedOf(fuzzing, round);
-    const progress = new TimedProgress(fuzzing, endMs, () => limit.abort(timeIsUp));
+    const progress = new TimedProgress(endMs, () => limit.abort(timeIsUp));
     const outcome = await runSubject({
       ...request,
       seed,
@@ -93,7 +94,7 @@ export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
     if (judged !== 0 && judged !== knownFailureGone) {
       screen.write(endingText({ ...outcome, summary: { ...outcome.summary, exitCode: judged } }, screen));
       if (judged === failed) screen.write(baselineAdvice(outcome.folder, request.known?.path));
-      await shrinkOnNewClusters({ ...request, seed, progress: new Progress(screen) }, outcome);
+      await shrinkOnNewClusters({ ...request, seed, progress: new Progress(standardScreen()) }, outcome);
       return { exitCode: judged, wasCutOff };
     }
     if (results.every(isNotPlayed) && round === 1) {
@@ -119,8 +120,7 @@ function notPlayedText(results: readonly CaseResult[]): string {
   const lines = results
     .filter(isNotPlayed)
     .map(
-      ({ caseId, verdict, reason }) =>
-        `  ${caseId} is ${verdict}: ${reason ?? 'none of its requirements applies'}\n`,
+      ({ caseId, reason }) => `  ${caseId} was skipped: ${reason ?? 'none of its requirements applies'}\n`,
     );
   return harmlessLines([...new Set(lines)].join(''));
 }

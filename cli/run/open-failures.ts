@@ -48,7 +48,7 @@ export function settleOpenFailures({ report, folder }: SubjectRun): string[] {
   if (count === 0) return [];
   const command = verifyCommandOf(undefined, header.subject.address, header.invocation);
   return [
-    `Still open from earlier runs: ${count} ${count === 1 ? 'failure' : 'failures'}. Check with ${command}`,
+    `Still open from earlier runs: ${count} ${count === 1 ? 'failure' : 'failures'}. A test that is random or lost data must pass three times. Check with ${command}`,
   ];
 }
 

@@ -1,63 +1,92 @@
-/** What stands on the terminal after the last case of a run, or after a merge. */
+/** The results of a run on the terminal: the features, the failures, and the totals. */
 
+import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { featureTable } from '../../conformance/reports/feature-table.ts';
-import { leftOutText, nothingAppliesText, notRunNotice } from '../../conformance/reports/not-run.ts';
-import {
-  findingsText,
-  knownFaultsText,
-  lastScreenText,
-  paint,
-  paragraph,
-  type Screen,
-  summaryLine,
-} from '../../conformance/reports/terminal.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
+import { faultsIn } from '../../conformance/reports/known-faults.ts';
+import { leftOutText, nothingTestedText, notRunNotice } from '../../conformance/reports/not-run.ts';
+import { someOf } from '../../conformance/reports/phrases.ts';
+import { paint, paragraph, type Screen } from '../../conformance/reports/terminal.ts';
+import { clientsText, clientTotals } from '../../conformance/reports/terminal-clients.ts';
+import { findingsText } from '../../conformance/reports/terminal-failures.ts';
+import { outcomeOf, totalsText } from '../../conformance/reports/verdict-words.ts';
+import { caseName, type Report } from '../../conformance/result.ts';
 import { runCommand, withoutFlags } from '../../conformance/runner/command-line.ts';
 import { harmless } from '../../conformance/wire/harmless.ts';
 import type { SubjectRun } from './run-report.ts';
 
-const shownLeftovers = 5;
 const knownFailureGone = 3;
 
-/** The details, then what should stay on the screen. `changes` are lines about a baseline. */
-export function endingText(
-  { summary, report, folder, nextStep }: SubjectRun,
-  screen: Screen,
-  changes: readonly string[] = [],
-): string {
-  const results = report?.cases ?? [];
-  const parts = [
-    report ? `\n${featureTable(report, screen)}\n` : '',
-    leftoversText(summary.leftovers),
-    knownFaultsText(results, screen),
-    findingsText(report ?? { cases: [] }, screen),
-    lastScreenText(report ?? { cases: [] }, screen, nextStep && paragraph(nextStep, screen, '')),
+interface EndingOptions {
+  /** Lines about a baseline or about earlier runs. */
+  readonly changes?: readonly string[];
+  /** Text below the features. */
+  readonly moreRows?: string;
+  readonly verbose?: boolean | undefined;
+}
+
+export function endingText(run: SubjectRun, screen: Screen, options: EndingOptions = {}): string {
+  const { report, summary } = run;
+  const { changes = [], moreRows = '', verbose } = options;
+  if (report === undefined) return totalLines(run, screen);
+  const detail = verbose ? 'all' : summary.exitCode === 0 ? 'brief' : 'usual';
+  return [
+    `\n${featureTable(report, screen)}${moreRows}\n`,
+    verbose ? clientsText(summary.clients, screen) : '',
+    findingsText(findingsOf(report), screen, detail),
     ...changes.map((line) => `${line}\n`),
-  ];
-  const baseline = report?.header.baseline?.path;
-  if (baseline !== undefined && summary.exitCode === knownFailureGone)
-    parts.push(
-      `Remove the fixed failures: ${runCommand(['baseline', 'prune', folder, '--baseline', baseline])}\n`,
-    );
-  const notRun = report && notRunNotice(summary, report.header.subject);
-  if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);
-  if (notRun?.command) parts.push(`  ${notRun.command}\n`);
-  for (const notice of [leftOutText(summary), nothingAppliesText(results)])
-    if (notice) parts.push(`${paint(screen, 'yellow', harmless(notice))}\n`);
-  const { argv = [], shard } = report?.header.invocation ?? {};
-  if (summary.leftOut && argv[0] === 'run' && shard === undefined)
-    parts.push(`Run the rest: ${continueCommand(argv, folder)}\n`);
-  return `${parts.join('')}${summaryLine(summary, `${folder}/report.html`)}\n`;
+    ...rowsOf(remarksOn(report, run), (lead, text) => paragraph(text, screen, lead)),
+    // A wrapped command cannot be pasted.
+    ...rowsOf(commandsAfter(report, run), (lead, text) => `${lead}${text}\n`),
+    totalLines(run, screen),
+  ].join('');
 }
 
-/** The report has the selection. */
-function continueCommand(argv: readonly string[], folder: string): string {
+/** The last two lines of a run, and why it has tested nothing if that is so. */
+export function totalLines({ report, summary: { exitCode }, folder }: SubjectRun, screen: Screen): string {
+  const results = report?.cases ?? [];
+  const nothing = nothingTestedText(results);
+  const total = `${totalsText(results)}${exitCode === 0 ? '' : `; exit ${exitCode}`}`;
+  return [
+    nothing ? paragraph(harmless(nothing), screen, leadOf('Skipped')) : '',
+    `${leadOf('Tests')}${paint(screen, exitCode !== 0 ? 'red' : nothing ? 'yellow' : 'green', total)}\n`,
+    report ? `${leadOf('Report')}${folder}/report.html\n` : '',
+  ].join('');
+}
+
+type Rows = Readonly<Record<string, string | false | undefined>>;
+
+const leadOf = (label: string): string => `  ${label.padEnd(10)}`;
+
+const rowsOf = (rows: Rows, format: (lead: string, text: string) => string): string[] =>
+  Object.entries(rows).flatMap(([label, text]) => (text ? format(leadOf(label), harmless(text)) : []));
+
+function remarksOn(report: Report, { nextStep }: SubjectRun): Rows {
+  const { cases, summary, header } = report;
+  const bugs = faultsIn(cases).map(({ id }) => id);
+  const flaky = cases.filter((each) => outcomeOf(each) === 'flaky');
+  return {
+    Data: durabilityOf(report)?.text,
+    Clients: clientTotals(summary.clients),
+    Flaky: someOf(flaky.map(({ caseId, axes }) => caseName(caseId, axes))),
+    Expected: bugs.length > 0 && `Known bugs of this release do not fail the run: ${someOf(bugs, 5)}.`,
+    Cleanup:
+      summary.leftovers.length > 0 && `Topics that could not be deleted: ${someOf(summary.leftovers, 1)}`,
+    Next: nextStep,
+    Budget: leftOutText(summary),
+    Stopped: notRunNotice(summary, header.subject)?.text,
+  };
+}
+
+function commandsAfter({ header }: Report, { summary, folder }: SubjectRun): Rows {
+  const { argv, shard } = header.invocation;
+  const baseline = summary.exitCode === knownFailureGone ? header.baseline?.path : undefined;
+  const canContinue = summary.leftOut !== undefined && argv[0] === 'run' && shard === undefined;
+  // The report has the selection.
   const dropped = ['--budget', '--select', '--skip', '--rerun-failed', '--continue'];
-  return runCommand([...withoutFlags(argv, dropped), '--continue', folder]);
-}
-
-function leftoversText(leftovers: readonly string[]): string {
-  if (leftovers.length === 0) return '';
-  const hidden = leftovers.length - shownLeftovers;
-  const more = hidden > 0 ? ` and ${hidden} more (see the report)` : '';
-  return `Topics that could not be deleted: ${leftovers.slice(0, shownLeftovers).join(', ')}${more}\n\n`;
+  return {
+    Run: notRunNotice(summary, header.subject)?.command,
+    Continue: canContinue && runCommand([...withoutFlags(argv, dropped), '--continue', folder]),
+    Prune: baseline && runCommand(['baseline', 'prune', folder, '--baseline', baseline]),
+  };
 }

@@ -74,10 +74,7 @@ export async function runOnClient(
       },
       judged: report.judged,
       note: (line) => progress.note(line),
-      keepScenario: (scenario) =>
-        progress.note(
-          `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
-        ),
+      keepScenario: report.keepScenario,
       store: report.folder,
       keepEveryFrame: request.keepEveryFrame ?? false,
     });

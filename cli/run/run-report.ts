@@ -158,8 +158,15 @@ export class RunReport {
     this.#request.progress.judged(result);
   };
 
-  readonly failing = (attempt: CaseResult): void =>
-    this.#request.progress.showFailure(this.#compared(attempt));
+  readonly failing = (attempt: CaseResult): void => this.#request.progress.failing(this.#compared(attempt));
+
+  /** The first path also tells where the others are. */
+  readonly keepScenario = (scenario: { readonly model: string }): void => {
+    const path = this.folder.scenario(scenario);
+    const { progress } = this.#request;
+    if (this.folder.scenarios.length > 1) progress.detail(`Saved ${path}`);
+    else progress.note(`Saved ${path}: copy it, and replay it with --cases FILE --select 'own/*'`);
+  };
 
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();

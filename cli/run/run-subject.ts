@@ -249,10 +249,7 @@ function listenerOf(
     keepEvidence: (judged) => {
       const { scenarios = [] } = judged.executed;
       // A case fails if the run is ended under it.
-      for (const scenario of stop.signal.aborted ? [] : scenarios)
-        progress.note(
-          `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
-        );
+      for (const scenario of stop.signal.aborted ? [] : scenarios) report.keepScenario(scenario);
       return [
         ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
         ...timelineEvidence(judged, report.folder, keepEveryFrame),
@@ -299,10 +296,7 @@ async function runOnLibrary(
     },
     judged: report.judged,
     store: (bytes) => report.folder.store(bytes),
-    keepScenario: (scenario) =>
-      progress.note(
-        `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
-      ),
+    keepScenario: report.keepScenario,
   });
   return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
 }

@@ -6,7 +6,7 @@
 
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
-import { someOf } from '../../conformance/reports/finding-text.ts';
+import { someOf } from '../../conformance/reports/phrases.ts';
 import type { CaseResult, CheckResult } from '../../conformance/result.ts';
 import { caseName, hasFailed, isGone } from '../../conformance/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';

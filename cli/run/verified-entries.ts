@@ -5,9 +5,9 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { someOf } from '../../conformance/reports/finding-text.ts';
 import { type Finding, findingsOf } from '../../conformance/reports/findings.ts';
 import { openIn } from '../../conformance/reports/open-entries.ts';
+import { someOf } from '../../conformance/reports/phrases.ts';
 import type { CaseResult, Header, Report } from '../../conformance/result.ts';
 import { defaultFolder } from '../../conformance/runner/command-line.ts';
 import { parsePatterns, wantsAxis } from '../../conformance/runner/plan.ts';
@@ -79,7 +79,7 @@ export function entriesNamed(names: readonly string[], { folders, numbered, open
     const known = someOf([...new Set(all.map((each) => each.name))], 20) || 'none';
     throw new CommandError(
       exitCodes.usage,
-      `${folders[0]} has no entry ${name}; it has ${known}. Name another report with --report.`,
+      `${folders[0]} has no failure ${name}; it has ${known}. Name another report with --report.`,
     );
   });
 }

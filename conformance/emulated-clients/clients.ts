@@ -27,8 +27,6 @@ export type ClientKey =
 export interface PlayedClient {
   readonly key: ClientKey;
   readonly name: string;
-  /** Its name in spec/protocol/client-usage.json. */
-  readonly recordedAs: string;
   /** It sends its highest version even if the range of the broker begins above it. */
   readonly ignoresMinVersion?: boolean;
   /** It turns a feature off unless the broker advertises these versions, although it then sends newer ones. */
@@ -94,7 +92,6 @@ export const playedClients: readonly PlayedClient[] = [
     // The versions that Apache Kafka 4.3.1 defines; the classic consumer names topics in its commits.
     key: 'java',
     name: 'Java 4.3.1',
-    recordedAs: 'Apache Kafka Java clients + Streams 4.3.1',
     producerId: 'required',
     acks: -1,
     codecs,
@@ -107,7 +104,6 @@ export const playedClients: readonly PlayedClient[] = [
     // src/rdkafka_request.c, rdkafka_fetcher.c and rdkafka_feature.c of 2.15
     key: 'librdkafka',
     name: 'librdkafka 2.16',
-    recordedAs: 'confluent-kafka 2.16.1 (librdkafka 2.16.0)',
     acks: -1,
     codecs,
     commitsAsMember: true,
@@ -118,7 +114,6 @@ export const playedClients: readonly PlayedClient[] = [
     // The same files and rdkafka_msgset_writer.c of librdkafka 2.0.2
     key: 'kcat',
     name: 'kcat 1.7.1',
-    recordedAs: 'kcat 1.7.1 (librdkafka 2.0.2)',
     detects: {
       'format 1': { Produce: '2', Fetch: '2' },
       'format 2': { Produce: '3', Fetch: '4' },
@@ -138,7 +133,6 @@ export const playedClients: readonly PlayedClient[] = [
     // pkg/kgo/broker.go, producer.go and consumer_group_848.go
     key: 'franz-go',
     name: 'franz-go 1.22',
-    recordedAs: 'franz-go kgo 1.22.2 + kadm 1.19.0',
     producerId: 'optional',
     acks: -1,
     codecs,
@@ -151,7 +145,6 @@ export const playedClients: readonly PlayedClient[] = [
     // broker.go, api_versions.go, encoder_decoder.go, and the versions that its requests take for the default release 2.8
     key: 'sarama',
     name: 'sarama 1.62',
-    recordedAs: 'IBM/sarama 1.61.1',
     ignoresMinVersion: true,
     transactsAlone: true,
     acks: 1,
@@ -162,7 +155,6 @@ export const playedClients: readonly PlayedClient[] = [
     // kafka/producer/kafka.py, sender.py and transaction_manager.py, consumer/fetcher.py, coordinator/base.py and consumer.py
     key: 'kafka-python',
     name: 'kafka-python 3.0',
-    recordedAs: 'kafka-python 3.0.12',
     producerId: 'required',
     acks: -1,
     codecs,
@@ -174,7 +166,6 @@ export const playedClients: readonly PlayedClient[] = [
     // aiokafka/protocol
     key: 'aiokafka',
     name: 'aiokafka 0.14',
-    recordedAs: 'aiokafka 0.14.0',
     acks: 1,
     codecs,
     joinsPartitions: true,
@@ -183,7 +174,6 @@ export const playedClients: readonly PlayedClient[] = [
     // src/protocol/requests, src/broker/index.js and src/producer/eosManager/index.js
     key: 'kafkajs',
     name: 'kafkajs 2.2.4',
-    recordedAs: 'kafkajs 2.2.4',
     ignoresMinVersion: true,
     acks: -1,
     codecs: ['gzip', 'snappy'],
@@ -196,7 +186,6 @@ export const playedClients: readonly PlayedClient[] = [
     // conn.go, transport.go, consumergroup.go and protocol/
     key: 'kafka-go',
     name: 'kafka-go 0.4',
-    recordedAs: 'segmentio/kafka-go 0.4.51',
     ignoresMinVersion: true,
     acks: -1,
     codecs,

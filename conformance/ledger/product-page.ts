@@ -1,7 +1,7 @@
 /**
  * A page for each tested product: what works and what does not, by feature. Pure: committed verdicts in, Markdown out.
  *
- * Shape   failures with the same remedy have one cause and stand together, each cause with the bytes of one example.
+ * Shape   failures with the same remedy have one cause and stand together, each cause with one example.
  */
 
 import { type Feature, featureOf, features } from '../../spec/features/index.ts';
@@ -10,6 +10,7 @@ import { evidenceLines, faultTitle, violatedBy } from '../reports/known-faults.t
 import type { ClientCell, KnownFault } from '../result.ts';
 import { quoted } from '../runner/command-line.ts';
 import { knownFaults } from '../verdict/known-faults.ts';
+import { harmless } from '../wire/harmless.ts';
 import { parseCaseLine } from './case-line.ts';
 import type { Ledger, Product } from './model.ts';
 import { flowed, type Page, requirementLink } from './render.ts';
@@ -52,7 +53,7 @@ const heads: Readonly<Record<string, string>> = {
   'covered-fail': 'MUST violated',
   'known-fault': 'known faults',
   'covered-warn': 'SHOULD violated',
-  untestable: 'not testable',
+  untestable: 'skipped',
 };
 
 export function productPages(ledger: Ledger): Page[] {
@@ -78,7 +79,7 @@ function introduction({ verdicts }: Product): string {
   const profiles = claims.profiles.length === 1 ? 'profile' : 'profiles';
   return `# ${productName(verdicts)}
 
-How this broker differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
+How this product differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
 ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The numbers are requirements; the [matrix](../matrix.md) has each of them for all products.
 \`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` In a separate measurement, with the cases of that time, ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
 }
@@ -153,7 +154,7 @@ function failureList(ledger: Ledger, { verdicts }: Product): string {
 
 /** Failures with the same remedy have one cause. */
 const keyOf = ({ knownFault, action, requirement }: CommittedFailure): string =>
-  knownFault ?? action ?? requirement;
+  knownFault ?? (action || requirement);
 
 function knownFaultText(ledger: Ledger, fault: KnownFault): string {
   const links = violatedBy(fault).map((id) => requirementLink(ledger, id, toRoot));
@@ -164,7 +165,7 @@ function knownFaultText(ledger: Ledger, fault: KnownFault): string {
 }
 
 function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
-  const { action = '', affects, verdict, example, knownFault } = cause[0]!;
+  const { action = '', verdict, example, knownFault } = cause[0]!;
   const fault = knownFaults.find(({ id }) => id === knownFault);
   if (fault) return `${knownFaultText(ledger, fault)}${exampleText(example)}`;
   const kinds: Readonly<Record<string, string>> = {
@@ -176,20 +177,15 @@ function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
     const { title = '' } = ledger.requirements.get(requirement) ?? {};
     return `${requirementLink(ledger, requirement, toRoot)} ${flowed(title)}`;
   });
-  return `${kinds[verdict] ?? ''}**${titles.join('; ')}.** ${flowed(action)}${affects ? `\nAffects ${affects}.` : ''}${exampleText(example)}`;
+  return `${kinds[verdict] ?? ''}**${titles.join('; ')}.** ${flowed(action)}${exampleText(example)}`;
 }
 
 export function exampleText(example: CommittedFailure['example']): string {
   if (!example) return '';
-  return `
-
-<details><summary>Example: ${example.case}</summary>
-
-\`\`\`text
-${example.frames.join('\n') || 'The broker sent nothing.'}
-\`\`\`
-
-</details>`;
+  const { case: name, found, exchange = [] } = example;
+  if (found === undefined) return `\nIt fails in \`${name}\`.`;
+  const lines = [`Test: ${name}`, `Found: ${found}`, ...exchange].map(harmless);
+  return `\n\n\`\`\`text\n${lines.join('\n')}\n\`\`\``;
 }
 
 function versionTable({ verdicts: { apis } }: Product): string {

@@ -1,6 +1,6 @@
 /**
  * Goal    a committed verdict blames the requirement that was broken, and a repeated run changes nothing.
- * Method  results made here, with the evidence of one exchange.
+ * Method  results made here.
  */
 
 import { describe, expect, test } from 'vitest';
@@ -9,12 +9,6 @@ import { summarise } from '../runner/summary.ts';
 import { isSameProduct, renewedVerdicts, runsOf, staleCases } from './renewed-verdicts.ts';
 import { committedVerdicts, differences, withKnownFacts } from './verdict-file.ts';
 
-const request = new Uint8Array([0, 11, 0, 6, 0, 0, 0, 1, 0, 0]);
-const frames = [
-  { kind: 'frame', path: 'a', bytes: 10, direction: 'sent', at: 0, label: 'a frame on connection 3' },
-  { kind: 'frame', path: '', bytes: 0, direction: 'received', at: 1, label: 'connection 3 was closed' },
-];
-
 const result = (caseId: string, req: string, check: object): CaseResult =>
   ({
     caseId,
@@ -22,7 +16,6 @@ const result = (caseId: string, req: string, check: object): CaseResult =>
     axes: {},
     level: 'MUST',
     verdict: 'fail',
-    evidence: frames,
     checks: [{ checkId: `${caseId}#${req}-1`, req, verdict: 'fail', diag: 'equals', ...check }],
   }) as unknown as CaseResult;
 
@@ -34,7 +27,7 @@ const closed = result('groups/leaving', 'PIPE-011', {
 });
 const wrongCode = (run: string): CaseResult =>
   result('produce/acks', 'PRD-002', {
-    message: 'x',
+    message: `the error code at 17${run} is 0`,
     expected: '21',
     actual: '0',
     path: `error code of ktck-${run}-000000-acks at 17${run}`,
@@ -54,8 +47,7 @@ const reportOf = (...cases: readonly CaseResult[]): Report =>
     summary: { counts: {}, requirements: [{ id: 'PIPE-011' }, { id: 'PRD-002' }] },
     cases,
   }) as unknown as Report;
-const committed = (cases: readonly CaseResult[], bytes = request) =>
-  committedVerdicts(reportOf(...cases), () => bytes);
+const committed = (cases: readonly CaseResult[]) => committedVerdicts(reportOf(...cases));
 
 test('an API that is never answered is one failure, with its exchange', () => {
   const { requirements, failures } = committed([closed]);
@@ -71,45 +63,19 @@ test('an API that is never answered is one failure, with its exchange', () => {
       api: 'JoinGroup',
       verdict: 'fail',
       cases: ['groups/leaving'],
-      action: 'Answer JoinGroup instead of closing the connection, or do not advertise this version',
-      affects: expect.stringMatching(/^6 of 15 known clients/),
+      action: 'Answer JoinGroup instead of closing the connection, or do not advertise this version.',
       example: {
         case: 'groups/leaving',
-        frames: ['→ JoinGroupRequest v6, 10 bytes: 000b0006000000010000', '← the connection was closed'],
+        found: 'the connection was closed instead of answering JoinGroup v6',
+        exchange: ['Sent: JoinGroup v6 {}'],
       },
     },
   ]);
 });
 
-test('the example is the last exchange before the topics are deleted, on the connection where it took place', () => {
-  const sent = (at: number, connection: number) => ({
-    kind: 'frame',
-    path: `request ${at}`,
-    bytes: 10,
-    direction: 'sent',
-    at,
-    label: `FetchRequest v4 on connection ${connection}`,
-  });
-  const answer = (at: number, label: string) => ({ ...frames[1], at, label });
-  const evidence = [
-    ...[sent(0, 1), answer(1, 'connection 1 was closed')],
-    ...[sent(2, 2), sent(3, 3), answer(4, 'no answer on connection 2')],
-  ];
-  const cleanup = { ...sent(5, 2), label: 'DeleteTopicsRequest v5 on connection 2' };
-  const deleted = answer(6, 'DeleteTopicsResponse v5 on connection 2');
-  const all = [...evidence, cleanup, deleted];
-  const silent = { ...result('purgatory/lost', 'GRP-016', { message: 'x' }), evidence: all };
-  const read: string[] = [];
-  committedVerdicts(reportOf(silent as unknown as CaseResult), (path) => {
-    read.push(path);
-    return request;
-  });
-  expect(read).toEqual(['request 2']);
-});
-
-test('a repeated run keeps the text and bytes of the same failure', () => {
+test('a repeated run keeps the example of the same failure', () => {
   const first = committed([wrongCode('aaaaaaa1')]);
-  const second = committed([wrongCode('bbbbbbb2')], request.with(7, 2));
+  const second = committed([wrongCode('bbbbbbb2')]);
   expect(second).not.toEqual(first);
   expect(withKnownFacts(second, first)).toEqual(first);
   expect(differences(first, second)).toEqual([]);
@@ -125,9 +91,9 @@ test('the table of clients is kept without the requests and the topic names of o
   const clients = [
     { ...cell, cause: 'ktck-0123abcd-produce-1 has no leader', exchange: { api: 'Metadata' } },
   ];
-  expect(
-    committedVerdicts({ ...report, summary: { ...report.summary, clients } }, () => request).clients,
-  ).toEqual([{ ...cell, cause: 'produce-1 has no leader' }]);
+  expect(committedVerdicts({ ...report, summary: { ...report.summary, clients } }).clients).toEqual([
+    { ...cell, cause: 'produce-1 has no leader' },
+  ]);
 });
 
 describe('a run of the changed cases', () => {
@@ -140,12 +106,11 @@ describe('a run of the changed cases', () => {
     const report = reportOf(...cases);
     const count = (verdict: string): number => cases.filter((each) => each.verdict === verdict).length;
     Object.assign(report.summary, { counts: { pass: count('pass'), fail: count('fail') } });
-    return committedVerdicts(
-      report,
-      () => request,
-      {},
-      (id) => ({ digest: `of-${id}`, date: '2026-12-26', commit: '0123abcd' }),
-    );
+    return committedVerdicts(report, {}, (id) => ({
+      digest: `of-${id}`,
+      date: '2026-12-26',
+      commit: '0123abcd',
+    }));
   }
   const before = withDigests(closed, failing('a/one'), failing('a/two'), passing('a/three'));
   const ids = Object.keys(before.cases);
@@ -173,12 +138,7 @@ describe('a run of the changed cases', () => {
 
   test('leaves the other cases with the commit of their own run', () => {
     const later = { date: '2026-12-27', commit: '4567cdef' };
-    const found = committedVerdicts(
-      reportOf(passing('a/two')),
-      () => request,
-      {},
-      () => ({ digest: 'new', ...later }),
-    );
+    const found = committedVerdicts(reportOf(passing('a/two')), {}, () => ({ digest: 'new', ...later }));
     expect(runsOf(renewedVerdicts(found, before, new Set(ids)))).toEqual([
       { date: '2026-12-26', commit: '0123abcd', cases: 3 },
       { ...later, cases: 1 },
@@ -209,11 +169,4 @@ describe('a run of the changed cases', () => {
     const renewed = renewedVerdicts(withDigests(passing('a/three')), before, new Set(ids.slice(1)));
     expect(renewed).toEqual(withDigests(failing('a/one'), failing('a/two'), passing('a/three')));
   });
-});
-
-test.each(['CreateTopics', 'DeleteTopics'])('the example of a failed %s shows this API', (api) => {
-  const evidence = ['CreateTopics', 'DeleteTopics'].map((label, at) => ({ ...frames[1], label, at }));
-  const check = { checkId: 'topics/lost#unexpected', diag: 'timed-out', message: 'x', exchange: { api } };
-  const { failures } = committed([{ ...result('topics/lost', 'GUA-061', check), evidence }]);
-  expect(failures[0].example.frames).toEqual([`← ${api}`]);
 });

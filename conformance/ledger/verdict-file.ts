@@ -2,27 +2,27 @@
  * The results of one product as they are committed in `docs/generated/verdicts`: without times, ports and names of topics, so that a repeated
  * run changes a file only where a verdict changed.
  *
- * Shape   one failure for each requirement and kind of verdict, with one example: the message, and the bytes both ways.
- * Units   frames are hexadecimal, without their length, and cut after `mostBytes`.
+ * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and found, and the exchange.
  */
 
-import { apiName } from '../../spec/protocol/api-keys.ts';
-import { isCutShort, readableResponse } from '../checks/checks.ts';
+import { isViolation, readableResponse } from '../checks/checks.ts';
 import { grouped } from '../driver/grouped.ts';
-import { affectedText, type Senders, sendersIn } from '../reports/affected-clients.ts';
-import { correction, remedy } from '../reports/causes.ts';
+import { adviceFor } from '../reports/causes.ts';
+import { exchangeLines } from '../reports/finding-text.ts';
+import { foundIn } from '../reports/found-text.ts';
 import { isViolatedByKnownFaults } from '../reports/known-faults.ts';
 import { leftOutText } from '../reports/not-run.ts';
-import type { CaseResult, CheckResult, ClientCell, Evidence, Report } from '../result.ts';
-import { caseName } from '../result.ts';
+import type { CaseResult, CheckResult, ClientCell, Exchange, Report } from '../result.ts';
+import { caseName, isGone } from '../result.ts';
 import { stateOf } from '../verdict/requirement-state.ts';
 import { type CaseOrigin, caseLine } from './case-line.ts';
 
 export interface FailureExample {
   /** The case with its axis values. */
   readonly case: string;
-  /** For example `→ FetchRequest v12, 75 bytes: 0001000c…`. */
-  readonly frames: readonly string[];
+  /** What was found and expected, and the request with its response. Verdicts of older runs lack both. */
+  readonly found?: string;
+  readonly exchange?: readonly string[];
 }
 
 /** What a product does against a requirement. */
@@ -30,10 +30,8 @@ export interface CommittedFailure {
   readonly requirement: string;
   readonly verdict: string;
   readonly cases: readonly string[];
-  /** What to do about it, in one line. Verdicts of older runs have neither this nor an example. */
+  /** The violated rule, or a hint. Verdicts of older runs have neither this nor an example. */
   readonly action?: string;
-  /** Clients that were seen to send such requests. */
-  readonly affects?: string;
   readonly example?: FailureExample;
   /** The id of the known fault of the release that causes it. */
   readonly knownFault?: string;
@@ -79,14 +77,11 @@ export interface CommittedVerdicts {
   readonly repeated?: { readonly runs: number; readonly differing: readonly string[] };
 }
 
-const mostBytes = 96;
-
 type Apis = Readonly<Record<string, ApiFacts>>;
 
-/** Takes from a report what does not change from run to run; `read` returns the bytes of a piece of evidence. With `originOf` the verdicts can be renewed in part. */
+/** Takes from a report what does not change from run to run. With `originOf` the verdicts can be renewed in part. */
 export function committedVerdicts(
   { header, summary, cases }: Report,
-  read: (path: string) => Uint8Array,
   apis: Apis = {},
   originOf?: (caseId: string) => CaseOrigin,
 ): CommittedVerdicts {
@@ -123,7 +118,7 @@ export function committedVerdicts(
         .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
         .map(({ id }) => stateIn(results, id)),
     ),
-    failures: failuresOf(results, sendersIn(results, header.subject.identity?.apiVersions), read),
+    failures: failuresOf(results),
     ...(originOf && { cases: Object.fromEntries(lines) }),
     ...(summary.clients && { clients: summary.clients.map(committedCell) }),
   };
@@ -140,55 +135,35 @@ interface Violation {
   readonly cause?: string | undefined;
   readonly verdict: string;
   readonly action: string;
-  readonly clients: readonly string[];
+  readonly found: string;
+  readonly exchange?: Exchange | undefined;
   readonly result: CaseResult;
-  /** Of the exchange that the check is about. */
-  readonly api?: string | undefined;
-  /** Whether the case ended with it, and whether it is the last one of the case. */
-  readonly isEnd: boolean;
-  readonly isLast: boolean;
 }
 
-function violationsOf(result: CaseResult, senders: Senders): Violation[] {
-  const { verdict, reqs, checks } = result;
-  if (verdict === 'crash' || verdict === 'timeout')
-    return [
-      {
-        requirement: reqs[0]!,
-        verdict,
-        action: remedy(result),
-        clients: senders(result),
-        result,
-        isEnd: true,
-        isLast: true,
-      },
-    ];
-  return checks
-    .filter((check) => check.verdict === 'fail' || check.verdict === 'warn')
-    .map((check, at, violated) => ({
+function violationsOf(result: CaseResult): Violation[] {
+  const { verdict, reqs, checks, reason = verdict } = result;
+  if (isGone(result)) return [{ requirement: reqs[0]!, verdict, action: '', found: reason, result }];
+  return checks.filter(isViolation).map((check) => {
+    const { rule, hint } = adviceFor(check);
+    return {
       requirement: check.req,
       verdict: check.verdict,
       cause: result.knownFault?.id ?? apiOf(check),
-      action: correction(check),
-      clients: senders(result, check),
+      action: rule ?? hint ?? '',
+      found: foundIn(check),
+      exchange: check.exchange,
       result,
-      api: check.exchange?.api,
-      isEnd: isCutShort(check),
-      isLast: at === violated.length - 1,
-    }));
+    };
+  });
 }
 
 /** Each API that is not served is a violation of its own. */
 const apiOf = ({ req, exchange }: CheckResult): string | undefined =>
   req === 'META-002' || req === readableResponse ? exchange?.api : undefined;
 
-function failuresOf(
-  results: readonly CaseResult[],
-  senders: Senders,
-  read: (path: string) => Uint8Array,
-): CommittedFailure[] {
+function failuresOf(results: readonly CaseResult[]): CommittedFailure[] {
   const groups = grouped(
-    results.flatMap((result) => violationsOf(result, senders)),
+    results.flatMap(violationsOf),
     (each) => `${each.requirement} ${each.verdict} ${each.cause}`,
   );
   return [...groups.entries()]
@@ -197,62 +172,22 @@ function failuresOf(
       const shown = mostFrequent(violations);
       const { requirement, verdict, action, result } = shown;
       const cases = [...new Set(violations.map((each) => each.result.caseId))].sort();
-      const example = { case: caseName(result.caseId, result.axes), frames: framesOf(shown, read) };
-      const affects = affectedText([...new Set(violations.flatMap(({ clients }) => clients))]);
+      const lines = shown.exchange ? exchangeLines(shown.exchange) : [];
+      const example = {
+        case: caseName(result.caseId, result.axes),
+        found: withoutNames(shown.found),
+        exchange: lines.map(({ label, text }) => `${label}: ${withoutNames(text)}`),
+      };
       const known = result.knownFault && { knownFault: result.knownFault.id };
       const cause = known ?? { api: shown.cause };
-      return { requirement, verdict, cases, action: withoutNames(action), affects, example, ...cause };
+      return { requirement, verdict, cases, action, example, ...cause };
     });
 }
 
 /** The first violation of those that say the same most often. */
 function mostFrequent(violations: readonly Violation[]): Violation {
-  const same = grouped(violations, ({ action }) => shapeOf(action));
+  const same = grouped(violations, ({ found }) => shapeOf(found));
   return [...same.values()].reduce((most, each) => (each.length > most.length ? each : most))[0]!;
-}
-
-/** The exchange that shows the violation: the one with a marked field, else the last, or the first if other violations follow. */
-function framesOf(violation: Violation, read: (path: string) => Uint8Array): string[] {
-  const { isEnd, isLast } = violation;
-  const frames = framesBeforeCleanup(violation);
-  const answers = frames.filter(({ direction }) => direction === 'received');
-  const marked = isEnd ? undefined : answers.find(({ range: field }) => field);
-  const answer = marked ?? answers.at(isLast ? -1 : 0);
-  const earlier = frames.filter(
-    ({ direction, at }) => direction === 'sent' && (answer === undefined || at! < answer.at!),
-  );
-  const asked = earlier.findLast((frame) => connectionOf(frame) === connectionOf(answer)) ?? earlier.at(-1);
-  return [asked, answer].filter((frame) => frame !== undefined).map((frame) => frameText(frame, read));
-}
-
-/** A case ends with the deletion of its topics, which shows no violation of anything else. */
-function framesBeforeCleanup({ result, api }: Violation): Evidence[] {
-  const frames = result.evidence.filter(({ kind }) => kind === 'frame');
-  const isDeletion = ({ label = '' }: Evidence): boolean => label.startsWith('DeleteTopics');
-  const last = frames.findLastIndex((frame) => !isDeletion(frame));
-  return last === -1 || api === 'DeleteTopics' ? frames : frames.slice(0, last + 1);
-}
-
-const connectionOf = (frame: Evidence | undefined): string | undefined =>
-  /connection \d+/.exec(frame?.label ?? '')?.[0];
-
-function frameText(frame: Evidence, read: (path: string) => Uint8Array): string {
-  const { bytes: size, path, direction, label = '' } = frame;
-  const arrow = direction === 'sent' ? '→' : '←';
-  const name = label.replace(/ on connection \d+/, '').replace(/^connection \d+/, 'the connection');
-  if (size === 0) return `${arrow} ${name}`;
-  const bytes = read(path);
-  const hex = Buffer.from(bytes.subarray(0, mostBytes)).toString('hex');
-  const rest = size > mostBytes ? ` and ${size - mostBytes} more` : '';
-  return `${arrow} ${(direction === 'sent' && requestName(bytes)) || name}, ${size} bytes: ${hex}${rest}`;
-}
-
-/** The API and version in the header of a request that a case sent as bytes. */
-function requestName(bytes: Uint8Array): string | undefined {
-  if (bytes.length < 8) return undefined;
-  const view = new DataView(bytes.buffer, bytes.byteOffset);
-  const api = apiName(view.getInt16(0));
-  return api && `${api}Request v${view.getInt16(2)}`;
 }
 
 /** Names of topics contain the run. */
@@ -262,15 +197,11 @@ const withoutNames = (text: string): string => text.replace(/ktck-[0-9a-f]{8}-[0
 const shapeOf = (text: string): string =>
   text.replace(/[\w-]*\d[\w-]*/g, (word) => (word.length > 4 ? '#' : word));
 
-/** What an example shows, without its bytes. */
-const exchangeOf = ({ example }: CommittedFailure): string =>
-  (example?.frames ?? []).map((frame) => frame.replace(/, \d+ bytes.*/, '')).join(' ');
-
 /** The found verdicts, with the committed text and example of each failure that is still the same, and what repeated runs have shown. */
 export function withKnownFacts(found: CommittedVerdicts, committed: CommittedVerdicts): CommittedVerdicts {
   const keyOf = (failure: CommittedFailure): string => {
-    const { requirement, verdict, cases, action = '', knownFault } = failure;
-    return [requirement, verdict, cases, knownFault, shapeOf(action), exchangeOf(failure)].join(' ');
+    const { requirement, verdict, cases, action, example, knownFault } = failure;
+    return [requirement, verdict, cases, knownFault, action, shapeOf(example?.found ?? '')].join(' ');
   };
   const known = new Map(committed.failures.map((failure) => [keyOf(failure), failure]));
   const { repeated } = committed;

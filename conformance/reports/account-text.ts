@@ -1,18 +1,21 @@
 /** The account of a result, and its frames' node and time, as text for every format. */
 import type { Attempt, Evidence } from '../result.ts';
-import { accountText, secondsText } from '../timeline/account.ts';
+import { type Account, accountText, secondsText } from '../timeline/account.ts';
 import { harmless } from '../wire/harmless.ts';
 
-/** The account of this requirement, or without one that of the worst failure. No lines if there is none. */
-export function accountLines(
+/** The account of this requirement, or without one that of the worst failure. */
+export const accountOf = (
   { evidence }: Pick<Attempt, 'evidence'>,
   requirement?: string,
   symptom?: string,
-): string[] {
-  const accounts = evidence
+): Account | undefined =>
+  evidence
     .flatMap(({ account }) => account ?? [])
-    .filter((each) => symptom === undefined || each.symptom === symptom);
-  const found = accounts.find(({ reqs }) => requirement === undefined || reqs.includes(requirement));
+    .filter((each) => symptom === undefined || each.symptom === symptom)
+    .find(({ reqs }) => requirement === undefined || reqs.includes(requirement));
+
+export function accountLines(...wanted: Parameters<typeof accountOf>): string[] {
+  const found = accountOf(...wanted);
   return found ? accountText(found).map(harmless) : [];
 }
 

@@ -2,6 +2,7 @@
 
 import type { Attempt, CaseResult } from '../result.ts';
 import { attemptCounts, caseName, isIntermittent, isNoteworthy } from '../result.ts';
+import { outcomeOf, verdictWords } from './verdict-words.ts';
 
 /** For example `1 of 2 attempts`, if the case has also passed. */
 export function frequencyText(result: CaseResult): string | undefined {
@@ -10,13 +11,16 @@ export function frequencyText(result: CaseResult): string | undefined {
   return `${failures} of ${attempts} attempts`;
 }
 
-/** The verdict, with the first failed check or the reason. */
-export function attemptText({ verdict, checks, reason, disturbance }: Attempt): string {
+/** The first failed check, or why the case was skipped or ended early. */
+export function reasonOf({ verdict, checks, reason }: Attempt): string | undefined {
   const failed = checks.find((check) => check.verdict === verdict && check.diag !== 'held');
-  const why = failed ? `${failed.req}: ${failed.message}` : reason;
-  return why === undefined
-    ? verdict
-    : `${verdict} (${why}${disturbance ? `; meanwhile ${disturbance}` : ''})`;
+  return failed ? `${failed.req}: ${failed.message}` : reason;
+}
+
+export function attemptText(attempt: Attempt): string {
+  const [word, why] = [verdictWords[attempt.verdict], reasonOf(attempt)];
+  const meanwhile = attempt.disturbance ? `; meanwhile ${attempt.disturbance}` : '';
+  return why === undefined ? word : `${word} (${why}${meanwhile})`;
 }
 
 /** One line for each attempt that does not count, and one for a failure of the run that this one continues. */
@@ -25,12 +29,12 @@ export const otherAttemptLines = ({ otherAttempts = [], replaces }: CaseResult):
   ...otherAttempts.filter(isNoteworthy).map((each) => `Attempt ${each.attempt}: ${attemptText(each)}`),
 ];
 
-export const repeatedTitle = 'Passed only when repeated';
+export const repeatedTitle = 'Flaky tests, which passed on a retry';
 
 /** The results that would otherwise look like any pass. */
 export const repeatedPasses = (results: readonly CaseResult[]): { caseId: string; text: string }[] =>
   results
-    .filter((result) => result.verdict === 'pass' && otherAttemptLines(result).length > 0)
+    .filter((result) => outcomeOf(result) === 'flaky')
     .map((result) => ({
       caseId: result.caseId,
       text: `${caseName(result.caseId, result.axes)}. ${otherAttemptLines(result).join('. ')}`,

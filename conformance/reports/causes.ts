@@ -4,12 +4,10 @@
  * Shape   pure functions. The sentences are made from codes and differences.
  */
 import { clausesOf } from '../../spec/requirements/clauses.ts';
-import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isCutShort } from '../checks/checks.ts';
-import { faultOfTheClient, sentenceIn } from '../client/expect-none.ts';
 import type { Cause } from '../driver/endings.ts';
-import type { CaseResult, CheckResult, ClientCell, Exchange } from '../result.ts';
+import type { CaseResult, CheckResult, Exchange } from '../result.ts';
 
 type Texts = readonly [title: string, remedy: string];
 
@@ -28,7 +26,7 @@ function textsOf(
       ];
     case 'undecodable':
       return [
-        `the answer to ${api} cannot be read`,
+        `the response to ${api} cannot be read`,
         'Write the response with exactly the fields of the requested version',
       ];
     case 'undecodable-records':
@@ -72,33 +70,23 @@ function textsOf(
 export const causeTitle = (cause: string | undefined, exchange: Exchange | undefined): string | undefined =>
   textsOf(cause, exchange)?.[0];
 
-/** What to change about a violated requirement, in one line: the error code if that is wrong, and the clause that failed. */
-export function correction(check: CheckResult): string {
-  const { message, req, diag, difference, exchange, clause } = check;
-  const ofEnding = isCutShort(check) && textsOf(diag, exchange);
-  if (ofEnding) return ofEnding[1];
-  const requirement = requirements[req as RequirementId];
-  if (requirement === undefined) return message;
-  const rule = ruleOf(requirement, clause);
-  if (requirement.profile === 'client')
-    return `Correct the client: ${check.path === faultOfTheClient ? sentenceIn(check.actual) : check.message}. ${rule}`;
-  if (difference?.errors === undefined) return rule;
-  const { actual, expected, errors } = difference;
-  if (errors.includes('NONE')) return `Serve this request instead of returning ${actual}. ${rule}`;
-  return `Return ${expected} instead of ${actual === 'NONE' ? 'success' : actual}. ${rule}`;
+export function hintFor(cause: string | undefined, exchange: Exchange | undefined): string | undefined {
+  const texts = textsOf(cause, exchange);
+  return texts && `${texts[1]}.`;
 }
 
-/** The clause, or all of them if the check names none, without the last full stop. */
-function ruleOf(requirement: Requirement, clause = 0): string {
+/** The clause, or all of them if the check names none. */
+export function ruleOf(id: string | undefined, clause = 0): string | undefined {
+  const requirement = requirements[id as RequirementId];
+  if (requirement === undefined) return undefined;
   const clauses = clausesOf(requirement);
-  return (clauses[clause - 1] ?? (clauses.join(' ') || requirement.text)).replace(/\.$/, '');
+  return clauses[clause - 1] ?? (clauses.join(' ') || requirement.text);
 }
 
-/** What to change about the cause that breaks an emulated client. */
-export function remedyOfCell({ diagnosis = 'refused', requirement, clause, exchange }: ClientCell): string {
-  const violated = requirements[requirement as RequirementId];
-  if (violated) return ruleOf(violated, clause);
-  return textsOf(diagnosis, exchange)?.[1] ?? 'Return a response that lets the client continue';
+/** The violated rule, or a hint if the case ended before it could check its rules. */
+export function adviceFor(check: CheckResult): { rule?: string | undefined; hint?: string } {
+  const hint = isCutShort(check) && hintFor(check.diag, check.exchange);
+  return hint ? { hint } : { rule: ruleOf(check.req, check.clause) };
 }
 
 /** For example `Fetch v4, Metadata v4/v5`. */
@@ -111,31 +99,21 @@ export function lacksText(lacks: readonly string[]): string {
     .join('');
 }
 
-/** What to do about a case that ended in another way. */
-export function remedy({ verdict, caseId, ending, reason = 'no reason was given' }: CaseResult): string {
-  switch (verdict === 'inconclusive' ? ending?.cause : verdict) {
-    case 'crash':
-      return `Find out why the broker ${ending?.exit ? 'ended' : 'ended or closed its connections'} during ${caseId}: ${ending?.exit ?? reason}`;
-    case 'timeout':
-      return `Find out why the broker stopped answering during ${caseId}: ${reason}`;
-    case 'harness-fault':
-      return `Correct the adapter, not the subject: ${reason}`;
-    case 'kit-fault':
-      return `Report this bug in ktck: ${reason}`;
-    case 'time-limit':
-      return 'Find out which responses are slow; if your broker needs that time, use a larger --timeout-scale';
-    case 'machine':
-      return `Run these cases again, because ${reason}`;
-    case 'not-read':
-      return 'Serve Metadata, Fetch and OffsetFetch again once all nodes are back; if that takes over a minute, state waits.failoverMs';
-    case 'leader-moved':
-    case 'stalled':
-      return 'Find out why nodes stall or leaders move without a fault';
-    case 'not-repeated':
-      return 'Look for a race: run the case several times with --jobs 1, where every failure counts';
-    case 'no-topic':
-      return 'Make CreateTopics accept the topic, or create empty topics yourself and name each with --topic';
-    default:
-      return `Make the setup of the case succeed: ${reason}`;
-  }
-}
+const hintsOfEndings: Readonly<Record<string, string>> = {
+  'harness-fault': 'The adapter has failed, not the subject.',
+  'kit-fault': 'Please report this bug in ktck.',
+  'time-limit':
+    'Find out which responses are slow; if your broker needs that time, use a larger --timeout-scale.',
+  machine: 'Run these cases again.',
+  'not-read':
+    'Serve Metadata, Fetch and OffsetFetch again once all nodes are back; if that takes over a minute, state waits.failoverMs.',
+  'leader-moved': 'Find out why leaders move although no fault was injected.',
+  stalled: 'Find out why nodes stall although no fault was injected.',
+  'not-repeated': 'Look for a race: run the case several times with --jobs 1.',
+  'no-topic':
+    'Make CreateTopics accept the topic, or create empty topics yourself and name each with --topic.',
+};
+
+/** What to do about a case that ended without a failed check. */
+export const remedy = ({ verdict, ending }: CaseResult): string | undefined =>
+  hintsOfEndings[verdict === 'inconclusive' ? (ending?.cause ?? '') : verdict];

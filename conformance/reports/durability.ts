@@ -6,8 +6,8 @@ import { totalReadBack } from '../result.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { stateOf } from '../verdict/requirement-state.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';
-import { someOf } from './finding-text.ts';
 import type { Findable } from './findings.ts';
+import { counted, listed, someOf } from './phrases.ts';
 
 /** The requirements that records survive a restart, or the loss of a node or a disk. */
 const durability: readonly string[] = [
@@ -42,16 +42,18 @@ const ofKilledLibrary: Durability = {
 
 /** `undefined` if nothing was lost and no selected case is about durability. */
 export function durabilityOf({ cases, summary }: Findable): Durability | undefined {
-  const losses = [
-    ...cases.flatMap((result) => failuresOf(result, () => [])),
-    ...(summary?.clients ?? []).flatMap(failuresOfCell),
-  ].filter(isLoss);
+  const losses = [...cases.flatMap(failuresOf), ...(summary?.clients ?? []).flatMap(failuresOfCell)].filter(
+    isLoss,
+  );
   const readBack = totalReadBack(cases);
   const counts = readBack ? ` ${countsText(readBack)}` : '';
   if (losses.length > 0) return { state: 'lost', text: `${lossText(losses)}${counts}` };
   const wrong = ofAcknowledgedData.filter((id) => stateOf(id, cases) === 'covered-fail');
   if (wrong.length > 0)
-    return { state: 'unclear', text: `Acknowledged data was served WRONGLY: ${wrong.join(', ')}.${counts}` };
+    return {
+      state: 'unclear',
+      text: `Acknowledged data was served incorrectly: ${wrong.join(', ')}.${counts}`,
+    };
   const selected = cases.filter(
     ({ reqs, verdict }) => verdict !== 'inapplicable' && reqs.some(isAboutDurability),
   );
@@ -77,7 +79,7 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
     return { state: 'not tested', text: `No loss was seen so far, but the run is incomplete.${counts}` };
   if (found > 0) return { state: 'survived', text: `Acknowledged records survived.${counts}` };
   if (selected.length === 0) return undefined;
-  const blocking = selected.flatMap((result) => failuresOf(result, () => []));
+  const blocking = selected.flatMap(failuresOf);
   const cause = blocking.length > 0 ? `their cases ended at ${namesOf(blocking)}` : 'see ktck doctor';
   const hasHeld = durability.some((id) => stateOf(id, selected) === 'covered-pass');
   return {
@@ -96,7 +98,7 @@ function lossText(losses: readonly Failure[]): string {
   const open = losses.filter(({ result }) => !result || !isKnownFailure(result));
   const known = new Set(
     losses.map(({ result }) =>
-      result?.knownFault ? `known fault ${result.knownFault.id}` : 'listed in the baseline',
+      result?.knownFault ? `known bug ${result.knownFault.id}` : 'listed in the baseline',
     ),
   );
   const why = open.length === 0 ? [...known].join(', ') : 'only a warning';
@@ -109,8 +111,12 @@ function lossText(losses: readonly Failure[]): string {
 }
 
 function countsText({ found, lost, unread, faults, withoutEffect = [] }: ReadBack): string {
-  const count = (number: number): string => number.toLocaleString('en');
-  const missing = lost > 0 ? `${count(lost)} missing, ` : '';
+  const kinds = faults.map((kind) => (kind === 'partition' ? 'network partition' : kind));
+  const parts = [
+    `${counted(found, 'record')} read back`,
+    ...(lost > 0 ? [`${lost.toLocaleString('en')} missing`] : []),
+    ...(unread > 0 ? [`${unread.toLocaleString('en')} could not be read`] : []),
+  ];
   const remark = withoutEffect.map((kind) => ` The ${kind} found nothing to remove.`).join('');
-  return `After ${new Intl.ListFormat('en-GB').format(faults) || 'the faults'}: ${count(found)} read back, ${missing}${count(unread)} could not be read.${remark}`;
+  return `After ${listed(kinds) || 'the faults'}: ${parts.join(', ')}.${remark}`;
 }

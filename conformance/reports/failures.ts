@@ -13,14 +13,13 @@ import { wrongResponse } from '../checks/first-cause.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import { grouped } from '../driver/grouped.ts';
-import { playedClients } from '../emulated-clients/clients.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../result.ts';
 import { isGone } from '../result.ts';
+import type { Account } from '../timeline/account.ts';
 import { printedCause } from '../timeline/node-output.ts';
-import { accountLines } from './account-text.ts';
-import type { Senders } from './affected-clients.ts';
+import { accountLines, accountOf } from './account-text.ts';
 import { frequencyText } from './attempts-text.ts';
-import { causeTitle, correction, remedy, remedyOfCell } from './causes.ts';
+import { adviceFor, causeTitle, hintFor, remedy, ruleOf } from './causes.ts';
 import { cellOf } from './client-cells.ts';
 import { foundIn } from './found-text.ts';
 import { ownCheckFor } from './same-cause.ts';
@@ -63,16 +62,19 @@ export interface Failure {
   readonly call?: CheckResult['call'];
   /** The lines of its account. */
   readonly account?: readonly string[] | undefined;
-  readonly action: string;
-  readonly clients: readonly string[];
+  /** The account, where it shows the failure better than one exchange does. */
+  readonly timeline?: Account | undefined;
+  /** The violated sentences of the requirement. */
+  readonly rule?: string | undefined;
+  /** What to do, where no rule says it. */
+  readonly hint?: string | undefined;
+  /** The requirements under which the checker of acknowledged data has found the same. */
+  readonly alsoViolates?: readonly string[];
   /** The cause, if the case ended before it could check its requirements. */
   readonly endedBy?: string | undefined;
   /** The other requirements of the case that it has left without a verdict. */
   readonly unchecked?: readonly string[];
 }
-
-const recordedNamesOf = ({ client }: ClientCell): string[] =>
-  playedClients.filter(({ name }) => name === client).map(({ recordedAs }) => recordedAs);
 
 export function failuresOfCell(cell: ClientCell): Failure[] {
   const { state, cause = '', diagnosis, consequence = 'stall', requirement, lacks, exchange } = cell;
@@ -90,8 +92,8 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
       consequence,
       found: cause,
       exchange,
-      action: remedyOfCell(cell),
-      clients: recordedNamesOf(cell),
+      rule: ruleOf(requirement, cell.clause),
+      hint: hintFor(diagnosis, exchange),
     },
   ];
 }
@@ -99,7 +101,7 @@ export function failuresOfCell(cell: ClientCell): Failure[] {
 /** It explains whatever else its case has seen after the fault. */
 const lostTopic: RequirementId = 'ACK-001';
 
-export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
+export function failuresOf(result: CaseResult): Failure[] {
   const { caseId, verdict, checks } = result;
   const hasEnded = verdict !== 'fail' && verdict !== 'warn';
   // The end of a broker explains other failed checks, but no wrong records.
@@ -115,10 +117,10 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
   );
   const failures: Failure[] = [
     ...[...byRequirement.values()].map((own) => ({
-      ...failureOf(result, own, senders),
+      ...failureOf(result, own),
       followUpOf: isFollowUp(own[0]!) ? own[0]!.followUpOf : undefined,
     })),
-    ...endingOf(result, senders),
+    ...endingOf(result),
   ];
   // A failed check may also stop its case.
   const firsts = failures.filter(({ followUpOf }) => followUpOf === undefined);
@@ -131,7 +133,7 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
   const cell = cellOf(result);
   return failures.map((failure) => ({
     ...failure,
-    ...(cell?.state === 'breaks' && { cell, clients: recordedNamesOf(cell) }),
+    ...(cell?.state === 'breaks' && { cell }),
     caseId,
     result,
     frequency: frequencyText(result),
@@ -147,13 +149,14 @@ export function failuresOf(result: CaseResult, senders: Senders): Failure[] {
 
 const undecided: readonly Verdict[] = ['kit-fault', 'harness-fault', 'inconclusive'];
 
-function endingOf(result: CaseResult, senders: Senders): Failure[] {
+function endingOf(result: CaseResult): Failure[] {
   const { caseId, verdict, reason = 'no reason was given', exchange, ending } = result;
   const { cause = verdict, exit = caseId, trigger = 'fault', isRace } = ending ?? {};
   const ended = {
     verdict,
     found: reason,
-    action: remedy(result),
+    hint: remedy(result),
+    timeline: accountOf(result),
     endedBy: cause,
     account: accountLines(result),
   };
@@ -165,7 +168,7 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
     } as const;
     const printed = printedCause(result.evidence.flatMap(({ account }) => account?.lines ?? []));
     const title = printed ?? (ending?.exit ? `the broker ${ending.exit}` : caseId);
-    return [{ ...ended, ...crash, key: `${verdict} ${exit}`, title, clients: senders(result) }];
+    return [{ ...ended, ...crash, key: `${verdict} ${exit}`, title }];
   }
   if (!undecided.includes(verdict)) return [];
   const isRefused = ['refused', 'no-topic', 'inconclusive'].includes(cause);
@@ -186,7 +189,6 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
       ...ended,
       ...(refusal ? { key: refusal, exchange, isRefusal: true } : own),
       trigger: 'fault',
-      clients: [],
     },
   ];
 }
@@ -194,7 +196,7 @@ function endingOf(result: CaseResult, senders: Senders): Failure[] {
 const topicChanges: readonly (string | undefined)[] = ['CreateTopics', 'DeleteTopics'];
 
 /** One failure for the checks of one requirement. */
-function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: Senders): Failure {
+function failureOf(result: CaseResult, checks: readonly CheckResult[]): Failure {
   // What a case sees after a request that should have been refused follows from that request.
   const acceptedAt = checks.findIndex((check) => consequenceOfCheck(check) === 'accepted');
   const accepted = checks[acceptedAt];
@@ -233,10 +235,27 @@ function failureOf(result: CaseResult, checks: readonly CheckResult[], senders: 
     found: foundIn(check),
     call: check.call,
     exchange,
-    action: correction(check),
-    clients: trigger === 'invalid' ? [] : senders(result, check),
+    timeline: timelineOf(result, check),
+    ...adviceFor(check),
+    alsoViolates: result.checks
+      .filter((each) => isViolation(each) && checks.includes(ownCheckFor(each, result)!))
+      .map((each) => each.req),
     endedBy: isCutShort(check) ? diag : undefined,
   };
+}
+
+/** One wrong response needs only its exchange. What a client does, and what follows a fault or contradicts an earlier response, needs more. */
+function timelineOf(
+  result: CaseResult,
+  { req, symptom, exchange, isAfterFault, diag }: CheckResult,
+): Account | undefined {
+  const account = accountOf(result, req, symptom);
+  const hasContradiction = account?.lines.some(({ mark }) => mark === 'contradiction');
+  const isOfOneResponse =
+    exchange !== undefined &&
+    result.surface !== 'client' &&
+    (diag === wrongResponse || exchange.field !== undefined || !isAfterFault);
+  return hasContradiction || !isOfOneResponse ? account : undefined;
 }
 
 /** A rule may also ask for a response at all, or for a value that harms no application. */
@@ -248,7 +267,7 @@ function asideHeading(
   if (diag === wrongResponse && actual === exchange?.error) return causeTitle('refused', exchange);
   const isAside = consequence === 'detail' && requirements[req as RequirementId]?.harm === 'data';
   if (!isAside || exchange === undefined) return undefined;
-  return `${exchange.api} is answered with ${exchange.field ?? 'a wrong detail'}`;
+  return `${exchange.api} returns a wrong value${exchange.field ? ` in ${exchange.field}` : ''}`;
 }
 
 /** A refusal or a missing response is one cause, under whichever requirement a case has met it. */

@@ -1,8 +1,10 @@
 /** The features of a run on a terminal: a line for each one with a result, and one line for each kind of skipped ones. */
+
 import type { FeatureId } from '../../spec/features/index.ts';
 import { grouped } from '../driver/grouped.ts';
 import { type FeatureResult, featureResults, type Results, resultText } from '../runner/feature-results.ts';
 import { harmless } from '../wire/harmless.ts';
+import { counted } from './phrases.ts';
 import { paint, paragraph, type Screen } from './terminal.ts';
 
 /** For the reference these come first. */
@@ -29,11 +31,10 @@ export function featureTable(report: Results, screen: Screen): string {
   const width = Math.max(...shown.map(({ title }) => title.length));
   const skipped = results.filter((each) => each.isSelected && !hasLine(each));
   return [
-    shown.length > 0 ? paint(screen, 'bold', `${'Feature'.padEnd(width + 4)}  Requirements\n`) : '',
     ...shown.map((result) => lineOf(result, width, screen)),
     ...[...grouped(skipped, ({ state }) => state)].map(([state, own]) => {
       const names = own.length === 1 ? nameWithReason(own[0]!) : own.map(({ title }) => title).join(', ');
-      return paint(screen, 'grey', paragraph(harmless(names), screen, `  - ${state}: `));
+      return paint(screen, 'grey', paragraph(harmless(names), screen, `  - skipped, ${state}: `));
     }),
   ].join('');
 }
@@ -45,8 +46,8 @@ function lineOf(result: FeatureResult, width: number, screen: Screen): string {
   const { title, state, met, warned, failed, known, isUnmetClaim } = result;
   const colour = isUnmetClaim || failed > known ? 'red' : failed > 0 ? 'yellow' : 'green';
   const parts = [
-    `${String(met).padStart(3)} met`,
-    ...(warned > 0 ? [`${warned} ${warned === 1 ? 'warning' : 'warnings'}`] : []),
+    `${String(met).padStart(3)} ${met === 1 ? 'requirement' : 'requirements'} met`,
+    ...(warned > 0 ? [counted(warned, 'warning')] : []),
     ...(state === 'conforming' ? [] : [harmless(resultText(result))]),
   ];
   return `  ${paint(screen, colour, state === 'conforming' ? '✓' : '✗')} ${title.padEnd(width)}  ${parts.join(', ')}\n`;

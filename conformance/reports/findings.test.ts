@@ -9,15 +9,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clausesOf } from '../../spec/requirements/clauses.ts';
 import { requirements } from '../../spec/requirements/index.ts';
-import { playedClients } from '../emulated-clients/clients.ts';
 import { checked, ended } from '../faulty-brokers/made-results.ts';
 import type { Header, Summary } from '../result.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
 import { afterSharedEnd } from '../verdict/crashes.ts';
-import { effectText, linesOf } from './finding-text.ts';
+import { linesOf } from './finding-text.ts';
 import { findingsOf } from './findings.ts';
 import { notRunNotice } from './not-run.ts';
-import { findingsText, summaryLine } from './terminal.ts';
+import { findingsText } from './terminal-failures.ts';
 
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
 
@@ -32,7 +31,10 @@ const many = (each) => Array.from({ length: 12 }, (_, at) => ({ ...each, caseId:
 
 const findings = (...cases) => findingsOf({ cases });
 const order = (...cases) => findings(...cases).map(({ requirement, title }) => requirement ?? title);
-const lines = (result) => linesOf(findings(result)[0]).map(({ label, text }) => `${label}: ${text}`);
+const lines = (result) =>
+  Object.values(linesOf(findings(result)[0]))
+    .flat()
+    .map(({ label, text }) => `${label}: ${text}`);
 
 const record = (offset, value = 'a', key = null) => ({ offset: BigInt(offset), key, value });
 const silentMember = refuses('GRP-007.1', 0, 'REBALANCE_IN_PROGRESS');
@@ -56,14 +58,13 @@ test('ranks wrong data first, and ordinary traffic above faults, invalid input a
   expect(order(...all)).toEqual(['IDM-001', 'GRP-007', 'VAL-019', 'LOF-002', 'TXN-003']);
 });
 
-test('lost records come before broken clients, and a lost broker is ordinary', () => {
+test('lost and wrong records come before broken clients', () => {
   const clients = [
     { client: 'kafka-python 3.0', feature: 'groups', state: 'breaks', requirement: 'WIRE-022' },
   ];
   const cases = [silentMember, differs('GUA-019', ['x'], [], 'records'), inLog('GUA-014', [])];
   const all = findingsOf({ cases, summary: { clients } });
-  expect(all.map(({ requirement }) => requirement)).toEqual(['GUA-014', 'WIRE-022', 'GUA-019', 'GRP-007']);
-  expect(effectText(all[0])).toBe('When a broker is lost or restarts, acknowledged records are lost.');
+  expect(all.map(({ requirement }) => requirement)).toEqual(['GUA-014', 'GUA-019', 'WIRE-022', 'GRP-007']);
 });
 
 test.each([
@@ -95,7 +96,7 @@ test('shows the worst check of a requirement, and where long lists differ', () =
   );
 });
 
-test('says what differs, what was sent and came back, what an application sees and what to change', () => {
+test('says what differs, what was sent and came back, the rule and its reason', () => {
   const error = 'MEMBER_ID_REQUIRED';
   const seen = {
     request: '{groupId: "g"}',
@@ -109,15 +110,13 @@ test('says what differs, what was sent and came back, what an application sees a
     'Sent: JoinGroup v5 {groupId: "g"}',
     'Received: errorCode: MEMBER_ID_REQUIRED in {…}',
     'Message: no id',
-    expect.stringMatching(
-      /^Effect: In ordinary traffic, an application gets an error for a valid request\. Affects 14 of 15/,
-    ),
-    expect.stringMatching(/^Change: Serve this request instead of returning MEMBER_ID_REQUIRED\. .*MUST/),
+    expect.stringMatching(/^Rule: .*MUST/),
+    `Why: ${requirements['GRP-004'].why}`,
   ]);
 });
 
 test('quotes the clause that failed, and all clauses if the check names none', () => {
-  const quoted = (req) => findings(refuses(req, 25, 'NONE'))[0].action.match(/MUST (be removed|stay)/g);
+  const quoted = (req) => findings(refuses(req, 25, 'NONE'))[0].rule.match(/MUST (be removed|stay)/g);
   expect(['GRP-007.2', 'GRP-007'].map(quoted)).toEqual([['MUST stay'], ['MUST be removed', 'MUST stay']]);
 });
 
@@ -149,62 +148,28 @@ test('each requirement follows only from requirements that exist', () => {
   expect(causes.filter((id) => !(id in requirements))).toEqual([]);
 });
 
-test('counts a client with the version that it would negotiate with this broker', () => {
-  const at = (version, each) => ({ ...each, axes: { version } });
-  const cases = [
-    at(1, differs('LOF-001', 2n, 3n, {}, exchange('ListOffsets', 1))),
-    at(0, differs('LOF-001', 3n, 3n)),
-  ];
-  const affects = (ListOffsets) =>
-    findingsOf({ cases, header: { subject: { identity: { apiVersions: { ListOffsets } } } } })[0].affects;
-  expect([affects('0-1'), affects('0-9')]).toEqual(['every client', 'kafka-go 0.4']);
-  expect(findings(differs('WIRE-004', 2, 3, {}, exchange('ListOffsets', 1)))[0].clients).toBe(1);
-  expect(effectText(findings(unchecked)[0])).not.toContain('Affects');
-});
-
 test('requests that are not answered are one cause for all requirements and versions', () => {
   const closed = (req, version) => cutShort(req, 'closed', exchange('Fetch', version));
   expect(findings(closed('FET-001', 4), closed('FET-003', 5))).toMatchObject([
     {
       title: 'the connection was closed instead of answering Fetch',
       failures: 2,
-      action: 'Answer Fetch instead of closing the connection, or do not advertise this version',
+      hint: 'Answer Fetch instead of closing the connection, or do not advertise this version.',
     },
   ]);
 });
 
-test('no entry says that ordinary traffic fails where the table says that it works', () => {
-  const clients = playedClients.map(({ name }) => ({ client: name, feature: 'consume', state: 'works' }));
-  const header = { subject: { identity: { apiVersions: { ApiVersions: '0-3', Fetch: '0-11' } } } };
-  const effects = (result) =>
-    [[], clients].map((cells) =>
-      effectText(findingsOf({ cases: [result], header, summary: { clients: cells } })[0]),
-    );
-  const [alone, beside] = effects(cutShort('FET-001', 'no-answer', exchange('Fetch', 11)));
-  expect([alone, beside]).toEqual([
-    expect.stringMatching(/^In ordinary/),
-    expect.stringMatching(/rare request/),
-  ]);
-  expect(effects(differs('META-001', 'closed', 'answer')).map((text) => text.includes('Java 4.3.1'))).toEqual(
-    [true, false],
-  );
-});
-
-test('a cause that blocks many cases comes first, once, with the message of the broker', () => {
+test('a cause that blocks many cases is shown once, with the message of the broker', () => {
   const seen = exchange('CreateTopics', 7, {
     error: 'INVALID_TOPIC_EXCEPTION',
     errorMessage: 'partitions must be positive',
   });
   const blocked = many(ended({ kind: 'inconclusive', cause: 'no-topic', reason: 'x' }, seen));
-  const text = findingsText({ cases: [silentMember, ...blocked] }, screen);
+  const text = findingsText(findings(silentMember, ...blocked), screen);
   expect(text).toMatch(
-    /^What is wrong\n 1\. inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It leaves 12 cases.*--topic.* 2\. fail GRP-007/s,
+    /^ 1\) GRP-007.* 2\) inconclusive: CreateTopics is answered with INVALID_TOPIC_EXCEPTION.*partitions must be positive.*--topic.*and 11 more tests/s,
   );
   expect(text.split('\n').filter((line) => line.startsWith('    ') && line.length > 80)).toEqual([]);
-});
-
-test('a single failure gets a full entry', () => {
-  expect(findingsText({ cases: [silentMember] }, screen)).toMatch(/1\. fail GRP-007.*Found.*Effect.*Change/s);
 });
 
 test('a harmless cause or a time limit does not come first for the cases that it keeps from a verdict', () => {
@@ -222,7 +187,7 @@ test('what needs a rare or an invalid request comes after a duplicate that a ret
   const rare = differs('FET-004', 0, 61, { trigger: 'fault' });
   const negative = refuses('FET-001', 0, 'OFFSET_OUT_OF_RANGE', { trigger: 'invalid' });
   const crashed = crash('produce/b', { checks: ['PRD-007', 'PRD-013'] });
-  expect(order(negative, crashed, rare, duplicate)).toEqual(['IDM-001', 'FET-004', 'produce/b', 'FET-001']);
+  expect(order(negative, crashed, rare, duplicate)).toEqual(['IDM-001', 'produce/b', 'FET-004', 'FET-001']);
 });
 
 test('missing versions are one cause, and so are missing markers and the aborted records that follow', () => {
@@ -242,7 +207,7 @@ test('a crash that no case causes alone needs a race', () => {
 test('crashes with the same exit are one cause', () => {
   const exit = 'ended with code 2 (panic: no such key)';
   expect(findings(crash('fetch/a', {}, exit), crash('produce/b', {}, exit))).toMatchObject([
-    { failures: 2, affects: 'every client', action: expect.stringContaining(exit) },
+    { failures: 2, title: expect.stringContaining(exit) },
   ]);
 });
 
@@ -260,9 +225,9 @@ test('what breaks an emulated client comes first', () => {
     cell('kafka-python 3.0', 'transactions', 'not offered', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'),
   ];
   const [first] = findingsOf({ cases: [silentMember], summary: { clients } });
-  expect([first.action, effectText(first)]).toEqual([
-    'Advertise and serve InitProducerId',
-    expect.stringContaining('It breaks produce for kafka-python 3.0.'),
+  expect(linesOf(first).explanation.map(({ text }) => text)).toEqual([
+    'Advertise and serve InitProducerId.',
+    'produce for kafka-python 3.0',
   ]);
 });
 
@@ -282,7 +247,6 @@ test('counts the cases that did not run, with reason and next step', () => {
     notRun: { cases: 324, reason, cause: 'subject-gone' },
   } as unknown as Summary;
   const subject = (kind: string) => ({ kind, address: 'tcp:127.0.0.1:9092' }) as Header['subject'];
-  expect(summaryLine(summary, 'r.html')).toBe('2 passed, 324 cases not run; exit 1; report: r.html');
   expect(notRunNotice(summary, subject('attached'))).toEqual({
     text: expect.stringMatching(/^324 cases were not run: the subject ended during a\/b .*"launch"/),
     command: 'npm run ktck -- run tcp:127.0.0.1:9092 --subject FILE',
@@ -301,18 +265,11 @@ test.each([
     cutShort('GUA-011', 'closed', exchange('InitProducerId', 0)),
   ],
   [
-    'Produce is answered with baseOffset: 0',
+    'Produce returns a wrong value in baseOffset: 0',
     differs('ISR-022', 0n, -1n, 'detail', exchange('Produce', 7, { field: 'baseOffset: 0' })),
   ],
   [requirements['ISR-022'].title, refuses('ISR-022', 0, 'NOT_LEADER_OR_FOLLOWER', exchange('Produce', 7))],
 ])('the heading says what was seen: %s', (title, result) => expect(findings(result)[0].title).toBe(title));
-
-test('the last line counts three groups, and names the other verdicts as their reasons', () => {
-  const counts = { pass: 3, warn: 1, fail: 1, crash: 1, untestable: 2 };
-  expect(summaryLine({ counts, exitCode: 1 }, 'r')).toBe(
-    '4 passed (1 warn), 2 failed (1 crash), 2 not decided (2 untestable); exit 1; report: r',
-  );
-});
 
 test.each([
   [

@@ -1,12 +1,8 @@
 /**
- * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
- *
- * Shape   first lost records, then features whose first test fails, other wrong data and crashes, then what breaks the emulated clients, then a cause that blocks many cases, then
- *         the rest by trigger and consequence (failures.ts).
- *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients. What the baseline lists comes last.
+ * The failures of a run, grouped by cause and sorted, for the terminal, the page and the summary in Markdown.
  */
 
-import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
+import type { Feature } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isHarmless } from '../driver/checks/consequences.ts';
 import { grouped } from '../driver/grouped.ts';
@@ -14,7 +10,6 @@ import type { CaseResult, ClientCell, Header, Summary } from '../result.ts';
 import { verifyCommandOf } from '../runner/command-line.ts';
 import { brokenFeatures } from '../runner/first-tests.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
-import { affectedText, sendersIn, servedClients } from './affected-clients.ts';
 import { lacksText } from './causes.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss, isWrongData, severityOf } from './failures.ts';
 import { groupedByCause, underFirstTests } from './follow-ups.ts';
@@ -32,13 +27,14 @@ export interface Finding
     | 'exchange'
     | 'call'
     | 'account'
-    | 'action'
-    | 'isAfterFault'
+    | 'timeline'
+    | 'rule'
+    | 'hint'
   > {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
   readonly title: string;
-  /** Runs of cases, one for each value of their axes. */
+  /** The number of failed tests. */
   readonly failures: number;
   /** That of the example first, then by their failures. Each has the axis values of a result that shows it. */
   readonly cases: readonly {
@@ -50,20 +46,12 @@ export interface Finding
   readonly cells: readonly ClientCell[];
   /** Other requirements whose failures follow from it. */
   readonly followers: readonly string[];
-  /** How many clients it affects, and in words which. */
-  readonly clients: number;
-  readonly affects: string;
-  /** How many cases it has ended before their other checks, and the requirements that no case has decided for it. */
-  readonly blocked: number;
+  /** The requirements that no test has decided, because this failure has ended their cases. */
   readonly unchecked: readonly string[];
-  /** Whether these cases are many, or would have shown whether records survive a fault. */
-  readonly isBlocking: boolean;
-  /** Whether a known client can miss records or get wrong ones. */
+  /** Whether a correct application can miss records or get wrong ones. */
   readonly showsWrongData: boolean;
   /** Whether the baseline has all its failures. */
   readonly isListed: boolean;
-  /** The failure by which it ranks, if the example is milder. */
-  readonly worst: Failure | undefined;
   /** Its requirement, or else its number in the list. */
   readonly name: string;
   /** The failure that is best to repeat; absent if only emulated clients fail. */
@@ -85,48 +73,22 @@ export interface Findable {
   readonly summary?: Pick<Summary, 'clients' | 'leftOut' | 'notRun'>;
 }
 
-/** A cause blocks from this number of cases on. */
-const manyCases = 10;
-const severalFaultCases = 3;
-const fewClients = 2;
-
 /** The findings, worst first. */
 export function findingsOf({ cases, header, summary }: Findable): Finding[] {
-  const senders = sendersIn(cases, header?.subject.identity.apiVersions);
   const cells = summary?.clients ?? [];
-  const ofCases = cases
-    .filter((result) => !isKnownFailure(result))
-    .flatMap((result) => failuresOf(result, senders));
+  const ofCases = cases.filter((result) => !isKnownFailure(result)).flatMap(failuresOf);
   const failures = underOwnRules([
     // The other cells have failed cases.
     ...cells.filter((cell) => cell.lacks || !cell.case).flatMap(failuresOfCell),
-    ...ofCases.map((each) => agreeingWith(cells, each)),
+    ...ofCases,
   ]);
   const decided = new Set(cases.flatMap(({ checks }) => checks.map(({ req }) => req)));
   const broken = brokenFeatures(cases);
   const byCause = groupedByCause(withListed(failures, cases, header?.baseline?.wholeRows));
-  const placeOf = ({ cases: own }: Unranked): number =>
-    [...broken, undefined].findIndex((each) => !each || own.some(({ id }) => id === each.firstTest?.case));
-  const ranked = [...underFirstTests(byCause, broken)]
-    .map(([key, group]) => findingOf(key, group, decided))
-    .sort(
-      (a, b) =>
-        Number(b.verdict === 'kit-fault') - Number(a.verdict === 'kit-fault') ||
-        Number(a.isListed) - Number(b.isListed) ||
-        Number(isWarningOfClient(a)) - Number(isWarningOfClient(b)) ||
-        Number(isLoss(b)) - Number(isLoss(a)) ||
-        placeOf(a) - placeOf(b) ||
-        Number(b.showsWrongData) - Number(a.showsWrongData) ||
-        Number(isCrash(b)) - Number(isCrash(a)) ||
-        b.cells.length - a.cells.length ||
-        blockedBy(b) - blockedBy(a) ||
-        rankOf(a) - rankOf(b) ||
-        Number(a.verdict === 'warn') - Number(b.verdict === 'warn') ||
-        b.blocked - a.blocked ||
-        b.clients - a.clients ||
-        b.failures - a.failures,
-    );
-  return causesFirst(ranked).map((finding, at, all) => {
+  const findings = [...underFirstTests(byCause, broken)].map(([key, group]) =>
+    findingOf(key, group, decided),
+  );
+  return findings.sort(worstFirst(broken)).map((finding, at, all) => {
     const isFirst = all.findIndex(({ requirement }) => requirement === finding.requirement) === at;
     const name = (isFirst && finding.requirement) || String(at + 1);
     return {
@@ -137,29 +99,26 @@ export function findingsOf({ cases, header, summary }: Findable): Finding[] {
   });
 }
 
-/** A milder entry cannot absorb a worse one. But if that needed no fault, the more basic violation is the first to fix. */
-function causesFirst(ranked: readonly Unranked[]): Unranked[] {
-  const causes = ranked.filter(
-    ({ trigger, consequence, isListed, verdict }) =>
-      !isListed && verdict !== 'warn' && trigger !== 'invalid' && !isHarmless(consequence),
-  );
-  const withCauses = ranked.flatMap((finding) => {
-    const { followsFrom = [] } = requirements[finding.requirement as RequirementId] ?? {};
-    const own = causes.filter(({ requirement }) => followsFrom.some((id) => id === requirement));
-    return (finding.worst ?? finding).isAfterFault === false ? [...own, finding] : [finding];
-  });
-  return [...new Set(withCauses)];
-}
-
-/** If the emulated clients get their responses, a request without one is not ordinary. They all play ApiVersions in full. */
-function agreeingWith(cells: readonly ClientCell[], failure: Failure): Failure {
-  const { trigger, consequence, requirement, exchange, endedBy, clients } = failure;
-  const api = requirement === 'META-001' ? 'ApiVersions' : exchange?.api;
-  if (trigger !== 'ordinary' || api === undefined) return failure;
-  const served = servedClients(cells, api).filter((name) => clients.includes(name));
-  if (api === 'ApiVersions') return { ...failure, clients: clients.filter((name) => !served.includes(name)) };
-  const isUnserved = consequence === 'error' || endedBy === 'no-answer' || endedBy === 'closed';
-  return isUnserved && served.length > 0 ? { ...failure, trigger: 'fault' } : failure;
+/**
+ * Lost records come first, then missing features, wrong data, crashes, what breaks the most clients, and the rest by severity; warnings
+ * and known failures come last. A bug in ktck puts everything else in doubt, and so precedes it.
+ */
+function worstFirst(broken: readonly Feature[]): (a: Unranked, b: Unranked) => number {
+  const firstTestOf = ({ cases }: Unranked): number =>
+    [...broken, undefined].findIndex((each) => !each || cases.some(({ id }) => id === each.firstTest?.case));
+  const keys: ((finding: Unranked) => number | boolean)[] = [
+    ({ verdict }) => verdict !== 'kit-fault',
+    ({ isListed }) => isListed,
+    ({ verdict }) => verdict === 'warn',
+    (finding) => !isLoss(finding),
+    firstTestOf,
+    ({ showsWrongData }) => !showsWrongData,
+    ({ verdict }) => verdict !== 'crash',
+    ({ cells }) => -cells.length,
+    severityOf,
+    ({ failures }) => -failures,
+  ];
+  return (a, b) => keys.map((key) => Number(key(a)) - Number(key(b))).find(Boolean) ?? 0;
 }
 
 /** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. An unreadable response is not. */
@@ -174,77 +133,23 @@ function underOwnRules(failures: readonly Failure[]): Failure[] {
   );
 }
 
-/** A request that no known client sends does not put an entry first, except for acknowledged data. */
-const reachesClients = (failure: Failure): boolean =>
-  isWrongData(failure) &&
-  (failure.clients.length > 0 || ofAcknowledgedData.some((id) => id === failure.requirement));
-
-/** A client meets each requirement in a fault of the runner's choice, so only the level says which is worse. */
-const isWarningOfClient = ({ verdict, sample }: Unranked): boolean =>
-  verdict === 'warn' && sample?.symptom !== undefined;
-
-/** The process ends without invalid input. */
-const isCrash = ({ verdict, trigger }: Unranked): boolean => verdict === 'crash' && trigger !== 'invalid';
-
-const blockedBy = ({ isBlocking, blocked }: Unranked): number => (isBlocking ? blocked : 0);
-
-function isAboutFaults(id: string): boolean {
-  const { harm, trigger } = requirements[id as RequirementId] ?? {};
-  return harm === 'data' && trigger === 'node-loss';
-}
-
-function blockingOf(
-  group: readonly Failure[],
-  decided: ReadonlySet<string>,
-): Pick<Finding, 'blocked' | 'unchecked' | 'isBlocking'> {
-  const casesIn = (some: readonly Failure[]): number => new Set(some.map(({ caseId }) => caseId)).size;
-  // Cases that run into their time limit have no cause in common.
-  const stopped = group.filter(
-    ({ endedBy, unchecked = [], key, requirement }) =>
-      endedBy !== 'time-limit' && (unchecked.length > 0 || (endedBy !== undefined && key !== requirement)),
-  );
-  const harmful = stopped.filter(
-    ({ consequence, clients }) =>
-      consequence === undefined || (clients.length > 0 && !isHarmless(consequence)),
-  );
-  const ofFaults = stopped.filter(({ unchecked = [] }) => unchecked.some(isAboutFaults));
-  return {
-    blocked: casesIn(stopped),
-    unchecked: [...new Set(stopped.flatMap(({ unchecked = [] }) => unchecked))].filter(
-      (id) => !decided.has(id),
-    ),
-    isBlocking:
-      (harmful.length > 0 && casesIn(stopped) >= manyCases) || casesIn(ofFaults) >= severalFaultCases,
-  };
-}
-
-/** A request is rare if few of the known clients send it to this broker, and counts as invalid if none does. */
-function rankOf({ worst, clients, ...example }: Unranked): number {
-  const finding = worst ?? example;
-  const { exchange, trigger } = finding;
-  if (isLoss(finding)) return severityOf(finding);
-  if ((exchange || trigger === 'ordinary') && clients === 0)
-    return severityOf({ ...finding, trigger: 'invalid' });
-  return severityOf(
-    trigger === 'ordinary' && clients <= fewClients ? { ...finding, trigger: 'fault' } : finding,
-  );
-}
-
 function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<string>): Unranked {
   const isListed = group.every((failure) => failure.isListed);
   const open = group.filter((failure) => isListed || !failure.isListed);
   const own = open.filter((failure) => failure.key === key && failure.followUpOf === undefined);
   const shown = own.length > 0 ? own : open;
-  const { example, worst } = examplesOf(shown);
-  const { verdict, trigger, consequence, found, frequency, exchange, account, action, title, heading } =
-    example;
+  const example = exampleOf(shown);
+  const { verdict, trigger, consequence, found, frequency, exchange, account, title, heading } = example;
   const cells = [
     ...new Map(group.flatMap(({ cell }) => (cell ? [[cell.case ?? cell, cell] as const] : []))).values(),
   ];
   const cases = casesOf(group, example);
-  const violated = [...new Set(group.flatMap((failure) => failure.requirement ?? []))];
+  const violated = [
+    ...new Set(
+      group.flatMap(({ requirement, alsoViolates = [] }) => [requirement ?? [], alsoViolates].flat()),
+    ),
+  ];
   const requirement = example.symptom ? example.requirement : violated.find((id) => id === key);
-  const clients = [...new Set(shown.flatMap((failure) => failure.clients))];
   const lacks = cells.flatMap((cell) => cell.lacks ?? []);
   return {
     verdict,
@@ -261,14 +166,14 @@ function findingOf(key: string, group: readonly Failure[], decided: ReadonlySet<
     exchange,
     call: example.call,
     account,
-    action: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}` : action,
-    clients: clients.length,
-    affects: affectedText(clients),
-    ...blockingOf(group, decided),
+    timeline: example.timeline,
+    rule: example.rule,
+    hint: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}.` : example.hint,
+    unchecked: [...new Set(group.flatMap(({ unchecked = [] }) => unchecked))].filter(
+      (id) => !decided.has(id),
+    ),
     isListed,
-    showsWrongData: own.some(reachesClients),
-    isAfterFault: example.isAfterFault,
-    worst: worst.consequence === consequence ? undefined : worst,
+    showsWrongData: own.some(isWrongData),
     sample: sampleOf(shown),
   };
 }
@@ -299,23 +204,20 @@ const simplerFirst = (a: Failure, b: Failure): number =>
   Number(!a.cell) - Number(!b.cell) ||
   Number(a.result?.isDrawn ?? false) - Number(b.result?.isDrawn ?? false) ||
   isIncidental(a) - isIncidental(b) ||
-  b.clients.length - a.clients.length ||
   (a.result?.reqs.length ?? 0) - (b.result?.reqs.length ?? 0);
 
-/** What also fails without a fault is shown without it. A loss is always shown. */
-function examplesOf(failures: readonly Failure[]): Record<'example' | 'worst', Failure> {
-  const sorted = failures.toSorted((a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b));
-  const worst = sorted[0]!;
+/** The simplest of the worst failures. Only wrong data is more telling than a response whose wrong field is known. */
+function exampleOf(failures: readonly Failure[]): Failure {
+  const violations = failures.filter(({ verdict }) => verdict !== 'warn');
+  const sorted = (violations.length > 0 ? violations : failures).toSorted(
+    (a, b) => severityOf(a) - severityOf(b) || simplerFirst(a, b),
+  );
   const wrongField = sorted.find((each) => each.isWrongResponse && !isHarmless(each.consequence));
-  const ordinary = sorted.find((each) => each.trigger === 'ordinary' && !isHarmless(each.consequence));
-  const wrongData = sorted.find(reachesClients);
-  return { example: isLoss(worst) ? worst : (wrongData ?? wrongField ?? ordinary ?? worst), worst };
+  return sorted.find(isWrongData) ?? wrongField ?? sorted[0]!;
 }
 
 function casesOf(group: readonly Failure[], example: Failure): Finding['cases'] {
-  const results = [example, ...group.filter((each) => each !== example)].flatMap(
-    ({ result }) => result ?? [],
-  );
+  const results = [...new Set([example, ...group].flatMap(({ result }) => result ?? []))];
   return [...grouped(results, ({ caseId }) => caseId)]
     .map(([id, own]) => ({ id, axes: own[0]!.axes, failures: own.length }))
     .sort(

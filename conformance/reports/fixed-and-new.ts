@@ -14,7 +14,7 @@ import {
   whyUndecided,
 } from '../verdict/comparison.ts';
 import { harmless } from '../wire/harmless.ts';
-import { someOf } from './finding-text.ts';
+import { someOf } from './phrases.ts';
 
 /** A failed check of an earlier run. */
 export interface Violation {

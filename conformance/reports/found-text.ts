@@ -29,9 +29,9 @@ function comparisonIn(check: CheckResult): string {
   const statement = statementOfQuestion(label, check.actual);
   if (statement !== undefined) return statement;
   const { path, records } = difference;
-  const values = withoutUndefined(valuesText(check, difference));
+  const values = plainValues(valuesText(check, difference));
   const found = records && path !== undefined ? `${countsText(records)}; ${values}` : values;
-  return label.length <= shortLabel ? `${label}: ${found}` : `${found}: ${label}`;
+  return label.length <= shortLabel ? `${label}: ${found}` : `${found}, in ${label}`;
 }
 
 function valuesText(check: CheckResult, difference: Difference): string {
@@ -54,9 +54,11 @@ function nameOfPart({ exchange }: CheckResult, { path, records }: Difference): s
   return position ? `${name} of record ${position}` : name;
 }
 
-/** Quoted text stays as it is. */
-const withoutUndefined = (text: string): string =>
-  text.replace(/"(?:[^"\\]|\\.)*"|\bundefined\b/g, (word) => (word === 'undefined' ? 'none' : word));
+/** Without `undefined`, and without the fractions of measured times. Quoted text stays as it is. */
+const plainValues = (text: string): string =>
+  text.replace(/"(?:[^"\\]|\\.)*"|\bundefined\b|(?<=\d{3})\.\d{4,}/g, (word) =>
+    word.startsWith('"') ? word : word === 'undefined' ? 'none' : '',
+  );
 
 function countsText({ missing, extra, changed }: RecordCounts): string {
   const counts = Object.entries({ missing, unexpected: extra, changed }).filter(([, count]) => count > 0);

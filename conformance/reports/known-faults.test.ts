@@ -16,12 +16,12 @@ import { judge } from '../verdict/attempt.ts';
 import { knownFaultOf, knownFaults, withKnownFault } from '../verdict/known-faults.ts';
 import { changed, marked } from './baseline/baseline.ts';
 import { failedCases } from './failed-cases.ts';
+import { findingsOf } from './findings.ts';
 import { formats } from './formats/formats.ts';
 import { renderHtml } from './html/html.ts';
 import { violatedBy } from './known-faults.ts';
-import { findingsText, knownFaultsText, summaryLine } from './terminal.ts';
+import { totalsText } from './verdict-words.ts';
 
-const screen = { write: () => undefined, isTTY: false, colour: false, columns: 10_000 };
 const claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
 const isResult = new Ajv2020({ strict: true, strictRequired: false })
   .addSchema([resultSchema, challengeSchema])
@@ -135,15 +135,15 @@ describe.each(knownFaults)('$id', async (fault) => {
   test('is shown with its evidence in every format', () => {
     const report = reportOf();
     const { badge, statement: _, ...others } = formats;
-    const texts = [knownFaultsText(report.cases, screen), renderHtml(report, new Map())];
+    const texts = [renderHtml(report, new Map())];
     for (const text of [...texts, ...Object.values(others).map((format) => format(report))]) {
       expect(text).toMatch(/known fault/i);
       expect(text).toContain(fault.id);
       expect(text).toContain(fault.evidence[0].shows);
     }
     expect(JSON.parse(badge(report))).toMatchObject({ color: 'yellow' });
-    expect(findingsText(report, screen)).toBe('');
-    expect(summaryLine(report.summary, 'x')).toBe('1 known fault; exit 0; report: x');
+    expect(findingsOf(report)).toEqual([]);
+    expect(totalsText(report.cases)).toBe('1 failed as expected');
   });
 
   test('is a state of its own in the committed verdicts, on Apache Kafka only', () => {

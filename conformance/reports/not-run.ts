@@ -1,8 +1,11 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
+
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseResult, Header, Summary } from '../result.ts';
 import { asTyped, quoted } from '../runner/command-line.ts';
+import { isSkipped } from '../runner/first-tests.ts';
 import { lacksFailover } from '../runner/summary.ts';
+import { counted, someOf } from './phrases.ts';
 
 /** A sentence, and the command that helps where there is one. */
 export interface NotRunNotice {
@@ -23,20 +26,20 @@ export function notRunNotice({ notRun }: Summary, subject: Header['subject']): N
   };
 }
 
-/** If no selected case applies to the subject: why, and with which address or flag they run. */
-export function nothingAppliesText(results: readonly CaseResult[]): string | undefined {
+/** If all tests were skipped: why, and with which address or flag they run. */
+export function nothingTestedText(results: readonly CaseResult[]): string | undefined {
   const [first] = results;
-  if (first === undefined || results.some(({ verdict }) => verdict !== 'inapplicable')) return undefined;
+  if (first === undefined || !results.every(isSkipped)) return undefined;
+  const untestable = results.find(({ verdict }) => verdict === 'untestable');
+  if (untestable) return `Nothing was tested: ${untestable.reason}.`;
   const checked = first.reqs.flatMap((id) => requirements[id as RequirementId] ?? []);
   const isZk = checked.every(({ applies }) => !applies.modes.includes('kraft'));
   const isOld = checked.some(({ applies }) => applies.until !== undefined);
   const apache = isZk ? "'apache-kafka@3.9.2?mode=zk'" : `apache-kafka@${isOld ? '3.9.2' : '4.3.1'}`;
   const why =
     first.reason ?? `its requirements have the profile ${checked[0]?.profile}, or belong to another release`;
-  return `No selected case applies here: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
+  return `Nothing was tested, because no selected case applies: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
 }
-
-const shownNames = 10;
 
 /** What a run with a time limit left out, and what that means. */
 export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | undefined {
@@ -46,16 +49,13 @@ export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | und
   const parts = [...(cases.length === 0 ? [] : [counted(cases.length, 'case')]), ...some];
   const effect =
     requirements.length === 0
-      ? 'no requirement lacks a verdict for this reason'
-      : `${counted(requirements.length, 'requirement')} not checked: ${someNames(requirements)}`;
+      ? 'other tests have checked their requirements'
+      : `${counted(requirements.length, 'requirement')} not checked: ${someOf(requirements)}`;
   return [
-    `Left out to end in time (${reason}): ${parts.join(' and ')}; ${effect}.`,
-    ...(unfinished.length === 0 ? [] : [`Began and did not end: ${someNames(unfinished)}.`]),
-    ...(lacksFailover(leftOut) ? ['No failover was decided in this time, so the run is undecided.'] : []),
+    `Skipped for lack of time (${reason}): ${parts.join(' and ')}; ${effect}.`,
+    ...(unfinished.length === 0 ? [] : [`Started but not finished: ${someOf(unfinished)}.`]),
+    ...(lacksFailover(leftOut)
+      ? ['No test of a failover finished in this time, so the run is inconclusive.']
+      : []),
   ].join(' ');
 }
-
-const someNames = (names: readonly string[]): string =>
-  `${names.slice(0, shownNames).join(', ')}${names.length > shownNames ? ', …' : ''}`;
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -9,18 +9,19 @@ const differs = (req, actual, expected, meaning?, more?) =>
 const accepts = (req) => differs(req, 0, 2, 'error');
 const findings = (...cases) => findingsOf({ cases });
 const lines = (...cases) =>
-  Object.fromEntries(linesOf(findings(...cases)[0]).map(({ label, text }) => [label, text]));
+  Object.fromEntries(
+    Object.values(linesOf(findings(...cases)[0]))
+      .flat()
+      .map(({ label, text }) => [label, text]),
+  );
 const ordinary = differs('LOF-003', -1n, 2n, {}, { id: 'a/plain' });
 
-test('what also fails without a fault is shown without it, unless records are lost or wrong', () => {
+test('what also fails without a fault is shown without it, unless the fault makes it worse', () => {
   const afterFault = (consequence) => differs('LOF-003', 1, 2, { consequence, trigger: 'node-loss' });
-  expect(lines(afterFault('offset'), ordinary).Effect).toMatch(/^In ordinary/);
-  expect(lines(afterFault('records'), ordinary).Effect).toMatch(/^When a broker is lost.*wrong ones/);
-  expect(lines(afterFault('stall'), ordinary)).toMatchObject({
-    Effect: expect.stringMatching(/^In ordinary/),
-    Worst: expect.stringMatching(/^When a broker is lost.*a\/b/),
-  });
-  expect(lines(afterFault('lost'), ordinary).Effect).toMatch(/^When a broker is lost.*are lost/);
+  const shown = ['offset', 'records', 'lost'].map(
+    (each) => findings(afterFault(each), ordinary)[0].cases[0].id,
+  );
+  expect(shown).toEqual(['a/plain', 'a/b', 'a/b']);
 });
 
 test.each([
@@ -37,8 +38,7 @@ test('an entry that ends cases before their faults says so, and only wrong data 
   const others = [differs('TXN-004', ['x'], [], 'records'), differs('GUA-014', 0, 1, 'lost-records')];
   expect(findings(...others, ...blocked).map(({ name }) => name)).toEqual(['GUA-014', 'TXN-004', 'GUA-064']);
   expect(lines(...blocked)).toMatchObject({
-    Effect: expect.stringContaining('It leaves 3 cases'),
-    Blocks: 'No case has checked GUA-016.',
+    Blocks: 'the checks of GUA-016',
   });
 });
 

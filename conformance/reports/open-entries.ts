@@ -22,8 +22,6 @@ import { type Failure, failuresOf } from './failures.ts';
 import { fixesOf } from './fixed-and-new.ts';
 import { isSameCell, nameOf } from './verification.ts';
 
-const entriesIn = (result: CaseResult): Failure[] => failuresOf(result, () => []);
-
 function isWhole({ header, summary, footer }: Report): boolean {
   const { argv, select, skip } = header.invocation;
   const isNarrow =
@@ -39,7 +37,7 @@ export function openIn(report: Report, later?: Report, settling: 'fixes' | 'all'
   const isPlayed = (cell: ClientCell): boolean =>
     (later?.summary.clients ?? []).some((each) => isSameCell(cell, each) && closing.includes(each.state));
   const cases = report.cases
-    .filter((each) => !isKnownFailure(each) && entriesIn(each).some((failure) => !isSettled(failure, each)))
+    .filter((each) => !isKnownFailure(each) && failuresOf(each).some((failure) => !isSettled(failure, each)))
     .map((each) => ({ ...each, evidence: each.evidence.filter(({ account }) => account) }));
   const clients = (report.summary.clients ?? []).filter(
     (cell) => cell.state === 'breaks' && !cell.case && !isPlayed(cell),
@@ -65,7 +63,7 @@ function settledBy(
     if (now === undefined) return false;
     const isEnding = !failsCheckOf(requirement, before);
     const failsAgain = isEnding
-      ? entriesIn(now).some(({ endedBy }) => endedBy)
+      ? failuresOf(now).some(({ endedBy }) => endedBy)
       : failsCheckOf(requirement, now);
     if (failsAgain) return replaces;
     if (whyUndecided(seenIn(before, requirement, isEnding), now) !== undefined) return false;

@@ -19,7 +19,7 @@ function shown(isTTY: boolean): string[] {
       caseId: 'a/quick',
       axes: { as: verdict },
       verdict,
-      checks: [],
+      checks: [{ req: 'PRD-002', verdict }],
       reqs: [],
       evidence: [],
       repro: { command: '' },
@@ -33,13 +33,13 @@ function shown(isTTY: boolean): string[] {
 
 test('a log gets a line every 15 seconds, also while no case ends', () => {
   expect(shown(false)).toEqual([
-    '2 of 3 done, 1 failed, 15 s; running a/slow\n',
-    '2 of 3 done, 1 failed, 30 s; running a/slow\n',
+    '2 tests done (66 %), 1 failed (PRD-002), 15 s; running a/slow\n',
+    '2 tests done (66 %), 1 failed (PRD-002), 30 s; running a/slow\n',
   ]);
 });
 
 test('a terminal gets one line that is written again every second', () => {
-  expect(shown(true).at(-1)).toBe('2 of 3 done, 1 failed, 31 s; running a/slow');
+  expect(shown(true).at(-1)).toBe('2 tests done (66 %), 1 failed (PRD-002), 31 s; running a/slow');
 });
 
 test.each([
@@ -47,7 +47,8 @@ test.each([
   ['progress that slows down', (done) => done ** 2, 0, undefined],
   ['a failure', (done) => done, 1, undefined],
 ])('the time left after %s', (_, secondsAt, failed, text) => {
-  const tally = Object.assign(new Tally(), { failed });
+  const tally = new Tally();
+  if (failed) tally.failed.set('a/one', 'PRD-002');
   tally.plan('a/one', 100, 1);
   const lines = Array.from({ length: 50 }, (_, at) => {
     tally.judged({ caseId: 'a/one', axes: {} });
@@ -57,21 +58,15 @@ test.each([
   expect(/about .* left/.exec(lines.at(-1))?.[0]).toBe(text);
 });
 
-test('a loss gets its details once, also after many small failures', () => {
+test.each([
+  [false, []],
+  [true, [expect.stringMatching(/^failed a\/b: GUA-014: /), '  Skipped a power loss\n']],
+])('with verbose=%s a result prints %j', (verbose, lines) => {
   const written: string[] = [];
-  const progress = new Progress({
-    write: (text) => written.push(text),
-    isTTY: false,
-    colour: false,
-    columns: 200,
-  });
-  for (let at = 0; at < 14; at++)
-    progress.judged(
-      checked((check) => check('GUA-014', 0, 'x', at < 12 ? 'detail' : 'lost-records').equals(1), {
-        id: `a/${at}`,
-      }),
-    );
-  expect(written.filter((text) => text.includes('Serious'))).toEqual([
-    expect.stringMatching(/^fail a\/12\n.*acknowledged records are lost.*--select/s),
-  ]);
+  const failed = checked((check) => check('GUA-014', 0, 'x').equals(1));
+  const progress = new Progress({ write: (text) => written.push(text) }, { verbose });
+  progress.failing(failed);
+  progress.judged({ ...failed, leftOut: ['a power loss'] });
+  expect(written).toEqual(lines);
+  expect(progress.tally.line(0)).toBe('1 test done, 1 failed (GUA-014), 0 s');
 });

@@ -22,7 +22,6 @@ import { summarise } from '../runner/summary.ts';
 import { formats } from './formats/formats.ts';
 import { renderHtml } from './html/html.ts';
 import { ReportFolder } from './report-folder.ts';
-import { Progress } from './terminal.ts';
 
 const ajv = new Ajv2020({ strict: true, strictRequired: false }).addSchema([resultSchema, challengeSchema]);
 const claims = { profiles: ['protocol'] as const, release: '4.3.1' };
@@ -125,23 +124,4 @@ test('a challenge stands beside the failure, and its evidence with the requireme
   expect(text.split('Challenge CHA-001 (open): Clients accept this order.').length).toBeGreaterThan(2);
   expect(text).toContain('the order that clients accept: KIP-1');
   expect(formats.junit(disputed)).toContain('Challenge CHA-001 (open)');
-});
-
-test('equal failures on several axis values are shown once', () => {
-  const failed = report.cases.find(({ verdict, checks }) => verdict === 'fail' && checks.length > 0)!;
-  const [check] = failed.checks.filter(({ verdict }) => verdict === 'fail');
-  const written: string[] = [];
-  const write = (more: string): void => void written.push(more);
-  const progress = new Progress({ write, isTTY: false, colour: false, columns: 80 });
-  progress.judged({ ...failed, axes: { version: 3 } });
-  progress.judged({ ...failed, axes: { version: 4 } });
-  progress.judged({
-    ...failed,
-    axes: { version: 5 },
-    checks: [{ ...check!, req: 'PRD-002', message: 'something else' }],
-  });
-  const text = written.join('');
-  expect(text.split(check!.message).length - 1).toBe(1);
-  expect(text).not.toContain('version=4');
-  expect(text).toContain(`fail ${failed.caseId}[version=5]\n  PRD-002: something else\n`);
 });

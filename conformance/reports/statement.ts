@@ -20,8 +20,8 @@ import { losesRecords } from '../verdict/comparison.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { causeText } from './baseline/diagnoses.ts';
 import { wholeRowOf } from './baseline/whole-rows.ts';
-import { listed } from './finding-text.ts';
 import { faultTitle } from './known-faults.ts';
+import { listed } from './phrases.ts';
 
 export const standings = [
   'conforms',

@@ -1,7 +1,8 @@
 /**
  * How far a run is: its results so far, those that are to come, and the cases that are running.
  *
- * Shape   a case is planned with an estimate of its results, until its axes are known. The rest of the time follows from the planned times
+ * Shape   a case is planned with an estimate of its results, until its parameters are known, so no total is shown.
+ *         The rest of the time follows from the planned times
  *         of the cases that are done. It is shown only while it agrees with an earlier estimate and nothing has failed, because
  *         failures wait for deadlines.
  * Units   real milliseconds.
@@ -9,12 +10,13 @@
 
 import type { CaseResult } from '../result.ts';
 import { caseName } from '../result.ts';
+import { counted, someOf } from './phrases.ts';
 
 /** An estimate from less than this share of the work is worth nothing. */
 const leastShare = 0.25;
 /** By how much of the remaining time the estimated end may have moved in the last quarter of the run. */
 const mostDrift = 0.2;
-const shownCases = 3;
+const shownCases = 2;
 
 interface Count {
   /** For all its results. */
@@ -24,7 +26,9 @@ interface Count {
 }
 
 export class Tally {
-  failed = 0;
+  /** The failed tests, each with a requirement that it violates. */
+  readonly failed = new Map<string, string>();
+  #done = 0;
   readonly #cases = new Map<string, Count>();
   /** In the order of their starts. */
   readonly #running = new Set<string>();
@@ -54,11 +58,12 @@ export class Tally {
   judged({ caseId, axes }: CaseResult): void {
     this.ended(caseName(caseId, axes));
     const count = this.#countOf(caseId);
-    // A case that was planned, and then found unable to run, is in neither number.
-    if (count.planned > 0 || count.ms === 0) count.done++;
+    this.#done++;
+    // A skipped case is no part of the planned work.
+    if (count.planned > 0) count.done++;
   }
 
-  /** For example `120 of 800 done, 0 failed, 45 s, about 3 min left; running log/killed and 7 more`. */
+  /** For example `120 tests done (15 %), 1 failed (LOG-012), 45 s, about 3 min left; running log/killed and 7 more`. */
   line(elapsedMs: number): string {
     const counts = [...this.#cases.values()];
     const sum = (of: (count: Count) => number): number => counts.reduce((all, each) => all + of(each), 0);
@@ -66,9 +71,12 @@ export class Tally {
     const total = sum((count) => Math.max(count.done, count.planned));
     const doneMs = sum((count) => count.planned && count.ms * Math.min(1, count.done / count.planned));
     const share = doneMs / sum((count) => count.planned && count.ms);
+    const percent =
+      total > 0 && this.#limitMs === undefined ? ` (${Math.floor((100 * done) / total)} %)` : '';
+    const violated = [...new Set(this.failed.values())];
     const parts = [
-      sum((count) => count.planned) > 0 ? `${done} of ${total} done` : `${done} done`,
-      `${this.failed} failed`,
+      `${counted(this.#done, 'test')} done${percent}`,
+      `${this.failed.size} failed${violated.length > 0 ? ` (${someOf(violated, 2)})` : ''}`,
       timeText(elapsedMs),
       ...(done < total ? this.#timeLeft(elapsedMs, share) : []),
     ];
@@ -83,7 +91,7 @@ export class Tally {
     if (elapsedMs >= 1.05 * (this.#estimates.at(-1)?.atMs ?? 0))
       this.#estimates.push({ atMs: elapsedMs, endMs });
     const isSteady = earlier && Math.abs(endMs - earlier.endMs) <= mostDrift * (endMs - elapsedMs);
-    return isSteady && share >= leastShare && this.failed === 0
+    return isSteady && share >= leastShare && this.failed.size === 0
       ? [`about ${timeText(endMs - elapsedMs)} left`]
       : [];
   }

@@ -19,6 +19,7 @@ import {
 } from '../verdict/comparison.ts';
 import { type Failure, failuresOf, failuresOfCell } from './failures.ts';
 import type { Findable, Finding } from './findings.ts';
+import { verdictWords } from './verdict-words.ts';
 
 export interface Verification {
   readonly state: 'fixed' | 'not fixed' | 'undecided';
@@ -111,7 +112,7 @@ function ofCase(sample: Sample, cases: readonly CaseResult[]): Verification {
 function ofResult(sample: Sample, result: CaseResult): Verification {
   const { key, requirement = '', endedBy } = sample;
   const name = nameOf(result);
-  const failures = failuresOf(result, () => []);
+  const failures = failuresOf(result);
   const checks = sample.result.checks.filter((check) => isViolation(check) && check.req === requirement);
   const isEnding = checks.every(isEarlyEnd);
   const hasSymptom = ({ symptom }: Failure): boolean => (sample.symptom ?? symptom) === symptom;
@@ -128,9 +129,10 @@ function ofResult(sample: Sample, result: CaseResult): Verification {
     return { state: 'not fixed', detail: `${name}: ${part}${same.found}`, account: same.account };
   }
   const why = whyUndecided(seenIn(sample.result, requirement, isEnding), result);
-  if (why !== undefined) return { state: 'undecided', detail: `${name} (${result.verdict}): ${why}` };
+  if (why !== undefined)
+    return { state: 'undecided', detail: `${name} (${verdictWords[result.verdict]}): ${why}` };
   const others = failures.map((each) => (each.endedBy ? each.found : each.requirement)).join(', ');
-  const rest = others ? `gets past it (${result.verdict}: ${others})` : 'passes';
+  const rest = others ? `gets past it (${verdictWords[result.verdict]}: ${others})` : 'passes';
   return { state: 'fixed', detail: `${name} ${rest}` };
 }
 

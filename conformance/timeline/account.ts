@@ -16,6 +16,8 @@ export interface AccountLine {
   readonly who: string;
   readonly text: string;
   readonly mark?: Mark;
+  /** An injected fault, or the end of a process. */
+  readonly isFault?: true;
 }
 
 export interface Account {
@@ -63,7 +65,7 @@ export function markedEvents(focus: Focus, faults: readonly FaultEvent[]): Marke
     (kind === 'write' || kind === 'read') &&
     stops.some((stop) => stop.node === node && stop.atMs < atMs && atMs < stop.untilMs!);
   return condensed([...others, ...faults, ...marked.values()], new Set(marked.values())).map((event) =>
-    isReadLate(event) ? { ...event, text: `${event.text} (sent before it ended)` } : event,
+    isReadLate(event) ? { ...event, text: `${event.text} (response sent before the node stopped)` } : event,
   );
 }
 
@@ -127,6 +129,19 @@ export const markTexts: Readonly<Record<Mark, string>> = {
   contradiction: 'first contradiction',
   noticed: 'the case fails after this',
 };
+
+/** With at most this many events: the marked ones, the injected faults, and then the latest. */
+export function shortened(account: Account, most: number): Account {
+  const { about, lines } = account;
+  if (lines.length <= most) return account;
+  const weightOf = ({ mark, isFault }: AccountLine): number => (mark ? 2 : Number(isFault ?? false));
+  const kept = lines.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-most);
+  return {
+    ...account,
+    about: `${about} (${most} of ${lines.length} events)`,
+    lines: lines.filter((line) => kept.includes(line)),
+  };
+}
 
 /** The title, the events in columns, and the note. */
 export function accountText({ about, lines, note }: Account): string[] {

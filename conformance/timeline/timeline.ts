@@ -129,6 +129,7 @@ function accountOf(
       who: nameOf(event.node),
       text: eventText(event),
       ...(event.mark && { mark: event.mark }),
+      ...((event.kind === 'fault' || event.kind === 'exit') && { isFault: true as const }),
     })),
     ...(notes.length > 0 && { note: notes.join(' ') }),
   };

@@ -17,8 +17,8 @@ const run = (subject) =>
   );
 
 test('the example client passes it', () => {
-  const { status, stderr } = run(example);
-  expect([status, stderr]).toEqual([0, expect.stringContaining('1 pass')]);
+  const { status, stdout } = run(example);
+  expect([status, stdout]).toEqual([0, expect.stringContaining('1 pass')]);
 });
 
 test('it is refused for a broker', () => {

@@ -86,7 +86,7 @@ async function resultsWith(
     selection: { select, skip: stopping.map((one) => one.id), reqs: [], levels: [] },
     briefly: asked.brief || asked.quick,
     out,
-    progress: new Progress(screen, ['run', address]),
+    progress: new Progress(screen),
     signal: interruption.signal,
     argv: ['run', address],
   });

@@ -61,7 +61,7 @@ function requestFor(name: string): RunRequest {
 async function verdictsOf(name: string): Promise<CommittedVerdicts> {
   const request = requestFor(name);
   const first = values.continue ? request.out! : (await runSubject(request)).folder;
-  const { report, frames } = await continuedRun(
+  const { report } = await continuedRun(
     { ...request, progress: new Progress(screen) },
     first,
     settledVerdicts.ofReleased,
@@ -70,7 +70,7 @@ async function verdictsOf(name: string): Promise<CommittedVerdicts> {
     ({ verdict }) => !['pass', 'inapplicable', 'warn', 'fail'].includes(verdict),
   );
   if (undecided) throw new Error(`${name}: ${undecided.caseId} is ${undecided.verdict}: ${undecided.reason}`);
-  const found = committedVerdicts(report!, (path) => frames.get(path)!);
+  const found = committedVerdicts(report!);
   return { ...found, subject: { ...found.subject, address: name }, commit: currentCommit() };
 }
 

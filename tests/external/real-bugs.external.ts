@@ -53,7 +53,7 @@ async function statesOn(release: string, seed: number, bugs: readonly RealBug[])
     seed,
     hasWholeForms: true,
     out: join('.ktck/real-bugs', `${release}-${seed}`),
-    progress: new Progress(screen, ['run', address]),
+    progress: new Progress(screen),
     signal: interruption.signal,
     argv: ['run', address],
   });

@@ -73,7 +73,7 @@ test('ordinary cases are read back after a restart and a kill, and their topics 
   expect(await run([writing('a/one'), writing('a/two')], { keepsTopics: true })).toMatchObject({
     verdicts: ['pass', 'pass'],
     leftovers: [],
-    text: 'Acknowledged records survived. After kill and restart: 10 read back, 0 could not be read.',
+    text: 'Acknowledged records survived. After kill and restart: 10 records read back.',
   });
 });
 
@@ -181,7 +181,7 @@ test('records that get no answer are neither lost nor have they survived', async
       : undefined;
   const { verdicts, exitCode, text } = await run([writing('a/one', { destructive: true })], { answer });
   expect([verdicts, exitCode]).toEqual([['inconclusive'], 2]);
-  expect(text).toMatch(/^It is unknown.* 0 read back, 3 could not be read/);
+  expect(text).toMatch(/^It is unknown.* 0 records read back, 3 could not be read/);
 });
 
 test.each([
@@ -239,7 +239,7 @@ test('a case owns only its own topics, also if Metadata lists all', async () => 
   const limitations = () => [{ apis: ['Metadata'], request }];
   expect(await run(['a/one', 'a/two', 'a/three'].map(listing), { limitations })).toMatchObject({
     verdicts: ['pass', 'pass', 'pass'],
-    text: expect.stringContaining('survived. After kill and restart: 15 read back'),
+    text: expect.stringContaining('survived. After kill and restart: 15 records read back'),
   });
 });
 
@@ -286,7 +286,7 @@ test('a topic is unavailable, and not lost, if the broker knows no new one eithe
 
 test.each([
   [45_000, 'pass', /survived.* 0 could not/],
-  [Infinity, 'fail', /WRONGLY: ACK-001\. After kill: \d+ read back, 0 could not/],
+  [Infinity, 'fail', /incorrectly: ACK-001\. After kill: \d+ records? read back\.$/],
 ])(
   'two of three nodes that deny their topics for %s ms after a restart give %s',
   async (ms, verdict, text) => {
@@ -318,7 +318,7 @@ test('after a clean stop that fails, the kill is still tried and no case passes'
   const answer = (_, { how }) => (how === 'clean' ? { error: { code: 'FAILED', message: 'x' } } : undefined);
   expect(await run([writing('a/one')], { answer })).toMatchObject({
     verdicts: ['inconclusive'],
-    text: expect.stringMatching(/^It is unknown.* After kill: 0 read back, 5 could not/),
+    text: expect.stringMatching(/^It is unknown.* After kill: 0 records read back, 5 could not/),
   });
 });
 

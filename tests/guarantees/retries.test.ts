@@ -167,7 +167,7 @@ describe('the log decides whether a record is lost', () => {
 
   test('records that are all acknowledged at offset 0 have wrong offsets', async () => {
     const result = await runCase('produce/offsets-in-order', await oneBroker(), [acknowledging(() => 0n)]);
-    expect([result.exitCode, result.text]).toEqual([1, expect.stringContaining('WRONGLY')]);
+    expect([result.exitCode, result.text]).toEqual([1, expect.stringContaining('served incorrectly')]);
   });
 
   test('a record that is acknowledged and not appended is lost, without any fault', async () => {

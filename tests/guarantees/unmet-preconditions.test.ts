@@ -28,7 +28,7 @@ import {
 
 const again = repeating('tests/guarantees/unmet-preconditions.test.ts');
 const steps = 4;
-const aboutData = /LOST|WRONGLY/;
+const aboutData = /LOST|served incorrectly/;
 
 const bugs = {
   emptiedLog,
@@ -180,7 +180,7 @@ describe.each(Object.keys(circumstances))('without the precondition %s', (precon
       attempts[0].checks.map(({ excusedBy }) => excusedBy),
       attempts[0].reason,
     ).toContain(label);
-    expect(`${violated} ${text}`, again).not.toMatch(/ACK-|PRD-|GOF-|IDM-|RCV-|LOST|WRONGLY/);
+    expect(`${violated} ${text}`, again).not.toMatch(/ACK-|PRD-|GOF-|IDM-|RCV-|LOST|served incorrectly/);
     if (!fails) expect(exitCode, again).not.toBe(1);
   });
 

@@ -96,11 +96,11 @@ test.each(globSync('scenario-*.json', { cwd: here }))(
       ]).ended;
     expect(await run('builtin:mutant/GOF-004-a')).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('GOF-004'),
+      stdout: expect.stringContaining('GOF-004'),
     });
     expect(await run('builtin:reference')).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('1 pass'),
+      stdout: expect.stringContaining('1 pass'),
     });
   },
 );

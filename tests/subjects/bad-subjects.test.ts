@@ -77,8 +77,8 @@ test('a subject that crashes during the run is reported, and the run ends', limi
   const run = start(args);
   await finished(run, out, 3);
   await end(subject.child);
-  const { status, stderr } = await run.ended;
-  expect([status, stderr]).toEqual([1, expect.stringContaining('exit 1')]);
+  const { status, stdout } = await run.ended;
+  expect([status, stdout]).toEqual([1, expect.stringContaining('exit 1')]);
   for (const fault of ['kit-fault', 'harness-fault', 'fail']) expect(verdicts(out)).not.toContain(fault);
   expect(events(out).at(-1)).toMatchObject({ event: 'footer', footer: { complete: true } });
 });

@@ -198,8 +198,13 @@ test('a missing API is named in each summary, fails nothing, and survives a merg
   const outcome = await run([noProducerIds], 'produce/known-clients');
   const report = readReport(outcome.folder);
   expect(outcome.exitCode).toBe(0);
-  for (const text of [endingText(outcome, screen), renderMarkdown(report), renderHtml(report, new Map())])
-    expect(text).toMatch(/What works for which client.*needs \(1\).*(What is wrong|Fix first)/s);
+  for (const text of [
+    endingText(outcome, screen, { verbose: true }),
+    renderMarkdown(report),
+    renderHtml(report, new Map()),
+  ])
+    for (const part of [/What works for which client.*needs \(1\)/s, /Advertise and serve/])
+      expect(text).toMatch(part);
   const { clients: _, ...summary } = report.summary;
   const parts = [{ report: { ...report, cases: [], summary } }, { report }];
   const joined = writeReport(join(folder, 'merged'), merged(parts), { frames: new Map(), strict: false });

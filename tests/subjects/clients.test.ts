@@ -387,7 +387,7 @@ test('fuzzing shrinks a failure to a scenario that fails again', { timeout: 600_
   const [, saved] = /Saved (\S+):/.exec(stderr);
   expect(JSON.parse(readFileSync(resolve(folder, saved), 'utf8')).steps.length).toBeLessThan(10);
   const replayed = ktck('run', mutant, '--cases', saved, '--select', 'own/*');
-  expect([replayed.status, replayed.stderr]).toEqual([1, expect.stringContaining('CLT-091')]);
+  expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining('CLT-091')]);
 });
 
 test('every requirement for clients has a case, and the Java client meets each one', () => {

@@ -30,7 +30,7 @@ test('a new adapter works at once, and its mistakes are explained', limits, () =
 
   const smoke = ktck('smoke', '--adapter', './adapter.ts');
   expect(smoke).toMatchObject({ status: 0, stderr: '' });
-  expect(smoke.stdout.match(/^pass /gm)).toHaveLength(2);
+  expect(smoke.stdout.match(/^passed /gm)).toHaveLength(2);
 
   const file = join(folder, 'adapter.ts');
   writeFileSync(file, readFileSync(file, 'utf8').replace('({ checksum: crc32c(', '({ crc: crc32c('));
@@ -42,7 +42,7 @@ test('a new adapter works at once, and its mistakes are explained', limits, () =
 test('the quick cases of a broker are five', limits, () => {
   const { status, stdout } = ktck('smoke', 'builtin:reference');
   expect(status).toBe(0);
-  expect(stdout.match(/^pass /gm)).toHaveLength(5);
+  expect(stdout.match(/^passed /gm)).toHaveLength(5);
   expect(stdout).toMatch(/^What works for which client\n.*\nJava \S+( +works){8}\n/);
   expect(stdout).not.toContain('breaks');
   expect(ktck('doctor', 'builtin:reference').stdout).toMatch(/cases {7}\d+ of \d+ can run/);
@@ -91,6 +91,6 @@ test('doctor and run name the same next stage', limits, () => {
     'is 2, "Write and read records": implement Produce v3, Fetch v4, CreateTopics v2, ListOffsets v1.';
   expect(words(ktck('doctor', 'builtin:limited/stage:1').stdout)).toContain(stage);
   expect(
-    words(ktck('run', 'builtin:limited/stage:1', '--select', 'protocol/joined-frames').stderr),
+    words(ktck('run', 'builtin:limited/stage:1', '--select', 'protocol/joined-frames').stdout),
   ).toContain(stage);
 });

@@ -17,7 +17,10 @@ async function run(names, ids, { isWhole = false, brokers = 1 } = {}) {
   return { results, failed, entries: findingsOf({ cases: results }) };
 }
 
-const lineOf = (entry, wanted) => linesOf(entry).find(({ label }) => label === wanted)?.text;
+const lineOf = (entry, wanted) =>
+  Object.values(linesOf(entry))
+    .flat()
+    .find(({ label }) => label === wanted)?.text;
 
 test.each([
   [[`${fetched}.highWatermark:minus-one:empty`, `${fetched}.lastStableOffset:minus-one:empty`], 1],

@@ -344,11 +344,11 @@ test('the entry for an erased vote has the call, both states, and the risk of tw
   const findings = findingsOf({ cases: await run(subject, casesNamed('decisions/votes')) });
   expect(
     findings
-      .flatMap(linesOf)
+      .flatMap((finding) => Object.values(linesOf(finding)).flat())
       .map(({ label, text }) => `${label} ${text}`)
       .join('\n'),
   ).toMatch(
-    /Before .*votedId: 3.*\nSent quorum.vote .*\nReceived .*\nAfter .*votedId: -1.*\nEffect With two leaders/,
+    /Before .*votedId: 3.*\nSent quorum.vote .*\nReceived .*\nAfter .*votedId: -1.*\nRule .*\nWhy With two leaders/,
   );
 });
 

@@ -28,9 +28,9 @@ afterAll(async () => {
 
 test('the example for a library is loaded by the command', limits, async () => {
   const words = ['--adapter', join(examples, 'library-adapter.ts'), '--out', join(folder, 'report')];
-  const { status, stderr } = await start(['run', ...words]).ended;
-  expect(status, stderr).toBe(0);
-  expect(stderr).toContain('2 passed, ');
+  const { status, stdout } = await start(['run', ...words]).ended;
+  expect(status, stdout).toBe(0);
+  expect(stdout).toContain('2 passed, ');
 });
 
 async function run(file: string, select: string, timeoutScale = 1): ReturnType<typeof runSubject> {

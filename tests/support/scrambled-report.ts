@@ -1,7 +1,6 @@
 /** Shows that nothing is decided by the words of a report. */
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { changed, linesOf, marked } from '../../conformance/reports/baseline/baseline.ts';
-import { effectText } from '../../conformance/reports/finding-text.ts';
 import { type Findable, findingsOf } from '../../conformance/reports/findings.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 import { knownFaultOf } from '../../conformance/verdict/known-faults.ts';
@@ -49,7 +48,8 @@ export function decisionsOf(report: Findable): object {
       each.requirement,
       each.cases,
       each.followers,
-      effectText(each),
+      each.trigger,
+      each.consequence,
     ]),
     faults: results.map((result) => knownFaultOf(result, 'apache-kafka@4.3.1')?.id),
     baseline: linesOf(baseline),

@@ -4,7 +4,7 @@
  * Shape   a new violation is taken only from a run with Apache Kafka behind the proxy; without one its requirement is `unconfirmed`.
  *         Any other requirement changes only if all its cases have a verdict.
  */
-import { readEvidence, readReportSoFar } from '../../cli/io/read-report.ts';
+import { readReportSoFar } from '../../cli/io/read-report.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { type CommittedVerdicts, committedVerdicts } from '../../conformance/ledger/verdict-file.ts';
 import type { CaseResult } from '../../conformance/result.ts';
@@ -22,11 +22,8 @@ function hasAllCases(id: string, results: readonly CaseResult[]): boolean {
     .every((each) => axesOf(each, []).every((axis) => names.has(caseName(each.id, axis))));
 }
 
-function failuresIn(path: string): CommittedVerdicts['failures'] {
-  const report = readReportSoFar(path);
-  const frames = readEvidence(path, report);
-  return committedVerdicts(report, (name) => frames.get(name)!).failures;
-}
+const failuresIn = (path: string): CommittedVerdicts['failures'] =>
+  committedVerdicts(readReportSoFar(path)).failures;
 
 /** Both lists have folders of reports. */
 export function renewedVerdicts(

@@ -43,7 +43,6 @@ function isSettled({ verdict, knownFault }: CaseResult, { mayFail }: ExternalSub
 
 interface Finished {
   readonly report: Report;
-  readonly frames: ReadonlyMap<string, Uint8Array>;
   /** Each case ran with the first value of its axes. */
   readonly isBrief?: boolean;
 }
@@ -51,7 +50,7 @@ interface Finished {
 /** Returns the number of cases that got no digest. */
 export async function commitVerdicts(
   subject: ExternalSubject,
-  { report, frames, isBrief = false }: Finished,
+  { report, isBrief = false }: Finished,
   note: (line: string) => void,
 ): Promise<number> {
   const { header, summary, footer } = report;
@@ -73,12 +72,12 @@ export async function commitVerdicts(
     ...run,
     digest: open.has(id) ? noDigest : digests.get(id)!,
   });
-  const found = committedVerdicts(report, (path) => frames.get(path)!, apis, originOf);
+  const found = committedVerdicts(report, apis, originOf);
   writeVerdicts(folder, subject.file, {
     ...(isSame ? renewedVerdicts(found, committed, new Set(digests.keys())) : found),
     subject: { ...found.subject, address: subject.name },
     ...run,
-    ...(isBrief && { limits: 'Each case ran with one value of its axes.' }),
+    ...(isBrief && { limits: 'Each case ran with one value of each parameter.' }),
   });
   return open.size;
 }

@@ -4,8 +4,8 @@ import { progressLines, progressText } from '../../checks/named-checks.ts';
 import { grouped } from '../../driver/grouped.ts';
 import { runCommand } from '../../runner/command-line.ts';
 import { harmless } from '../../wire/harmless.ts';
-import { someOf } from '../finding-text.ts';
 import { fixedAndNewLines } from '../fixed-and-new.ts';
+import { someOf } from '../phrases.ts';
 import type { Difference, DifferenceKind, Differences, LoneCase } from './differences.ts';
 
 const countedKinds: Partial<Record<DifferenceKind, string>> = {

@@ -132,7 +132,7 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
           ...otherAttemptLines(result),
           ...disputes,
           ...evidence,
-          `Repeat: ${repeatCommand(repro.command, argv)}`,
+          `Rerun: ${repeatCommand(repro.command, argv)}`,
         ],
   };
 }

@@ -153,7 +153,7 @@ test('tap is read in strict mode with the same results', () => {
       isSkipped,
       false,
     ]);
-    if (verdict === 'crash') expect(diag!.details).toEqual([expect.stringMatching(/^Repeat: .* run x /)]);
+    if (verdict === 'crash') expect(diag!.details).toEqual([expect.stringMatching(/^Rerun: .* run x /)]);
     if (!isSkipped && verdict !== 'pass')
       expect(diag!.message).toBe(withText(verdict, text).replace(/\p{Surrogate}/gu, '\ufffd'));
   }
@@ -194,8 +194,8 @@ test('markdown shows each failure and keeps text of the subject in code spans', 
   const spans = seen.filter((token) => token.type === 'codespan').map(({ text }) => text);
   expect(spans).toContain('PRD-002: @somebody `code` ``more`` | cell | <img src=x> [a](b)');
   const items = seen.flatMap((token) => (token.type === 'list_item' ? [token.text as string] : []));
-  const isCause = (text: string): boolean => text.includes('- Change: ') || text.includes('more causes');
-  const isFailure = (text: string): boolean => /^\*\*[\w-]+\*\* ` produce\/\S+ `: /.test(text);
+  const isCause = (text: string): boolean => text.includes('- Found: ') || text.includes('more causes');
+  const isFailure = (text: string): boolean => /^\*\*[\w ]+\*\* ` produce\/\S+ `: /.test(text);
   expect([items.filter(isCause).length, items.filter(isFailure).length]).toEqual([11, 48]);
 });
 
@@ -224,7 +224,7 @@ test('every format says what a run with a time limit left out, and none calls it
   const leftOut = { reason: '--budget 60s', cases: ['a/b'], partly: ['a/c'], requirements: ['PRD-001'] };
   const short: Report = { ...passed, summary: { ...passed.summary, leftOut } };
   const text =
-    'Left out to end in time (--budget 60s): 1 case and parts of 1 case; 1 requirement not checked: PRD-001.';
+    'Skipped for lack of time (--budget 60s): 1 case and parts of 1 case; 1 requirement not checked: PRD-001.';
   expect(formats.tap(short)).toContain(`ok 2 - the run ended in time # SKIP ${text}`);
   expect(formats.markdown(short)).toContain(`\n${text}\n`);
   const junit = XmlDocument.fromString(formats.junit(short));

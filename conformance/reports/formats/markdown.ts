@@ -9,11 +9,12 @@ import type { Report } from '../../result.ts';
 import { isKnownFailure } from '../../verdict/exit-code.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
-import { linesOf, timesText } from '../finding-text.ts';
+import { linesOf, testsText } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../known-faults.ts';
 import { leftOutText } from '../not-run.ts';
 import { statementOf } from '../statement.ts';
+import { verdictWords } from '../verdict-words.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { featureLines, statementLines } from './markdown-statement.ts';
 import { code, tableRow as row } from './markdown-text.ts';
@@ -40,7 +41,7 @@ export function renderMarkdown(report: Report): string {
     ...causesOf(report),
     ...repeatedOf(report),
     ...knownFaultsOf(report),
-    ...(failures.length > 0 ? ['### Failures', ''] : []),
+    ...(failures.length > 0 ? ['### Failed tests', ''] : []),
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [`- … and ${failures.length - shownFailures} more`] : []),
     '',
@@ -96,7 +97,7 @@ function causesOf(report: Report): string[] {
   if (findings.length === 0) return [];
   const rest = findings.length - shownFindings;
   return [
-    '### What is wrong',
+    '### Failures by cause',
     '',
     ...findings.slice(0, shownFindings).map(findingOf),
     ...(rest > 0 ? [`1. … and ${rest} more causes`] : []),
@@ -106,12 +107,16 @@ function causesOf(report: Report): string[] {
 
 function findingOf(finding: Finding): string {
   const { verdict, requirement, title } = finding;
-  const times = timesText(finding);
   const name = requirement === undefined ? code(title) : `${requirement} ${title}`;
-  const lines = linesOf(finding).map(
-    ({ label, text }) => `   - ${label}: ${['Effect', 'Why', 'Also'].includes(label) ? text : code(text)}`,
-  );
-  return [`1. **${verdict}** ${name}${times && ` (${times})`}`, ...lines, ...accountOf(finding)].join('\n');
+  const tests = testsText(finding);
+  const lines = Object.values(linesOf(finding))
+    .flat()
+    .map(({ label, text }) => `   - ${label}: ${code(text)}`);
+  return [
+    `1. **${verdictWords[verdict]}** ${name}${tests && ` (${code(tests)})`}`,
+    ...lines,
+    ...accountOf(finding),
+  ].join('\n');
 }
 
 /** A code block in a list item, whose fence is longer than any run of backticks in it. */
@@ -124,4 +129,4 @@ function accountOf({ account = [] }: Finding): string[] {
 }
 
 const failureOf = ({ name, verdict, message }: Entry): string =>
-  `- **${verdict}** ${code(name)}: ${code(message ?? '')}`;
+  `- **${verdictWords[verdict]}** ${code(name)}: ${code(message ?? '')}`;

@@ -10,6 +10,8 @@ import { featureOfResult } from '../../runner/first-tests.ts';
 import { frequencyText } from '../attempts-text.ts';
 import { findingsOf } from '../findings.ts';
 import { faultsIn } from '../known-faults.ts';
+import { counted } from '../phrases.ts';
+import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
 import { knownFaultView } from './known-faults.ts';
@@ -21,7 +23,7 @@ import { accountViews, outputLinks, outputViews } from './timeline-view.ts';
 export function caseList(cases: readonly CaseView[]): VNode {
   const rows = cases.map((each) => {
     const reqs = each.runs[0]!.reqs;
-    const search = `${each.id} ${reqs.join(' ')} ${each.worst}`.toLowerCase();
+    const search = `${each.id} ${reqs.join(' ')} ${verdictWords[each.worst]}`.toLowerCase();
     const took = each.runs.reduce((total, run) => total + run.durationMs, 0);
     const cells = [
       caseLink(each.id),
@@ -33,11 +35,16 @@ export function caseList(cases: readonly CaseView[]): VNode {
     return row(cells, { 'data-choice': each.worst, 'data-search': search });
   });
   const choices = worstFirst.map(
-    (verdict) => [verdict, verdict, cases.filter((each) => each.worst === verdict).length] as const,
+    (verdict) =>
+      [
+        verdict,
+        verdict === 'inapplicable' ? 'does not apply' : verdictWords[verdict],
+        cases.filter((each) => each.worst === verdict).length,
+      ] as const,
   );
   return page('/cases', 'Cases', [
     filters('cases', choices),
-    table('Cases', ['case', 'worst', 'runs', 'requirements', 'time'], rows, 'filtered'),
+    table('Cases', ['case', 'worst result', 'tests', 'requirements', 'time'], rows, 'filtered'),
   ]);
 }
 
@@ -83,19 +90,23 @@ function casePage(
   return page(`/cases/${view.id}`, view.id, [
     h('p', {}, [
       badge(view.worst),
-      ` ${first.level}, feature ${featureOfResult(first)?.id ?? 'none'}, ${view.runs.length === 1 ? '1 run' : `${view.runs.length} runs`}`,
+      ` ${first.level}, feature ${featureOfResult(first)?.id ?? 'none'}, ${counted(view.runs.length, 'test')}`,
     ]),
     ...(hasPicture ? [] : [sentences]),
     ...shown.map((run, i) =>
       failure(run, { frames, argv: header.invocation.argv, open: i === 0, challenges }),
     ),
     ...(failing.length > shown.length
-      ? [h('p', {}, `${failing.length - shown.length} more failing runs are listed below.`)]
+      ? [h('p', {}, `${failing.length - shown.length} more failed tests are listed below.`)]
       : []),
     ...(hasPicture ? [h('h3', {}, 'Requirements'), sentences] : []),
     ...otherAttempts(view, frames),
-    h('h3', {}, 'Runs'),
-    table(`Runs of ${view.id}`, ['axes', 'verdict', 'checks', 'evidence', 'time'], view.runs.map(runRow)),
+    h('h3', {}, 'Tests'),
+    table(
+      `Tests of ${view.id}`,
+      ['parameters', 'result', 'checks', 'evidence', 'time'],
+      view.runs.map(runRow),
+    ),
   ]);
 }
 
@@ -128,12 +139,15 @@ function axesText(run: CaseResult): string {
 function runRow(run: CaseResult): VNode {
   const held = run.checks.filter((check) => check.verdict === 'pass').length;
   const checks =
-    run.reason ?? [`${held} of ${run.checks.length} held`, ...(run.leftOut ?? [])].join('; left out: ');
+    run.reason ?? [`${held} of ${run.checks.length} passed`, ...(run.leftOut ?? [])].join('; skipped ');
   const got = Object.keys(run.vacuity.need).map(
     (name) => `${name} ${run.vacuity.got[name] ?? 0} of ${run.vacuity.need[name]}`,
   );
   const before = run.verdictBefore;
-  const verdict = [badge(run.verdict), ...(before && before !== run.verdict ? [` before: ${before}`] : [])];
+  const verdict = [
+    badge(run.verdict),
+    ...(before && before !== run.verdict ? [` before: ${verdictWords[before]}`] : []),
+  ];
   return row([axesText(run), verdict, checks, got.join(', '), `${run.durationMs} ms`]);
 }
 
@@ -158,7 +172,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
   return h('details', { class: 'failure', open, 'data-axes': caseName('', run.axes) }, [
     h('summary', {}, [badge(run.verdict), ' ', axesText(run), frequency ? ` (${frequency})` : '']),
     ...(run.reason ? [h('p', {}, run.reason)] : []),
-    ...(run.leftOut ?? []).map((part) => h('p', {}, `Left out: ${part}.`)),
+    ...(run.leftOut ?? []).map((part) => h('p', {}, `Skipped ${part}.`)),
     ...(run.baselineRow ? [h('p', {}, `Baseline (${run.expectation}): ${run.baselineRow}`)] : []),
     ...(run.knownFault ? [knownFaultView(run.knownFault)] : []),
     ...accountViews(run.evidence, frames, open),
@@ -166,7 +180,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
     ...disputed.map((challenge) =>
       h('p', {}, [requirementLink(challenge.requirement), ` ${challengeText(challenge)}`]),
     ),
-    h('p', {}, 'Repeat this run of the case:'),
+    h('p', {}, 'Rerun this test:'),
     command(repeatCommand(run.repro.command, argv)),
     ...(open ? outputViews(run.evidence, frames) : outputLinks(run.evidence)),
     ...evidenceView(run, frames),

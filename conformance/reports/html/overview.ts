@@ -1,31 +1,42 @@
-/** The first page: the result in one sentence, the table of clients, the numbers, what is wrong, and what was not checked. */
+/** The first page: the result in one sentence, the failures, the features, the table of clients, and the skipped tests. */
 
 import type { VNode } from 'preact';
+import { grouped } from '../../driver/grouped.ts';
 import type { Report } from '../../result.ts';
+import { isSkipped } from '../../runner/first-tests.ts';
+import { accountText } from '../../timeline/account.ts';
 import { repeatedPasses, repeatedTitle } from '../attempts-text.ts';
-import { claimedPart, unclaimedText } from '../claimed.ts';
 import { clientTable, clientTableTitle } from '../client-table.ts';
 import { durabilityOf } from '../durability.ts';
-import { linesOf, timesText } from '../finding-text.ts';
+import { type FindingLine, linesOf } from '../finding-text.ts';
 import { type Finding, findingsOf } from '../findings.ts';
 import { faultsIn } from '../known-faults.ts';
 import { leftOutText, notRunNotice } from '../not-run.ts';
+import { counted } from '../phrases.ts';
 import { statementOf } from '../statement.ts';
-import { countByGroup, groupLabel } from '../verdict-groups.ts';
+import { type TestOutcome, totalsOf } from '../verdict-words.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
 import { headline } from './model.ts';
 import { badge, caseLink, command, page, requirementLink, resultLink, row, table } from './parts.ts';
 import { featureView } from './statement-page.ts';
 
-const groupTones = { passed: 'good', failed: 'bad', 'not decided': 'calm' } as const;
+const outcomeTones: Readonly<Record<TestOutcome, string>> = {
+  failed: 'bad',
+  inconclusive: 'warn',
+  'failed as expected': 'warn',
+  flaky: 'warn',
+  'passed with warnings': 'warn',
+  passed: 'good',
+  skipped: 'calm',
+};
 
 /** The overview. */
 export function overview(report: Report): VNode {
   const { tone, text } = headline(report);
   const { claims } = report.header.subject;
+  const { leftovers } = report.summary;
   const profiles = claims.profiles.length === 1 ? 'profile' : 'profiles';
-  const claimed = claimedPart(report);
   return page('/', 'Overview', [
     h('p', { class: `headline ${tone}` }, text),
     ...baseline(report),
@@ -35,19 +46,19 @@ export function overview(report: Report): VNode {
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
       'Only a violated MUST within this scope counts as a failure.',
     ]),
-    ...clients(report),
     ...wrongs(report),
-    ...repeated(report),
-    ...knownFaults(report),
     ...featureView(statementOf(report)),
-    h('h3', {}, 'Cases'),
-    tiles(claimed),
-    h('p', { class: 'muted' }, unclaimedText(report, claimed) ?? ''),
-    ...blindSpots(claimed),
+    ...clients(report),
+    ...knownFaults(report),
+    h('h3', {}, 'Tests'),
+    tiles(report),
+    ...repeated(report),
+    ...skipped(report),
+    leftovers.length > 0 && h('p', {}, `Topics that could not be deleted: ${leftovers.join(', ')}`),
   ]);
 }
 
-/** "What is wrong" has no known failures. */
+/** The list of failures leaves out the known ones. */
 function baseline({ header }: Report): VNode[] {
   const link = h('a', { href: '#/compatibility' }, 'compatibility statement');
   const text = [
@@ -116,13 +127,12 @@ function tiles(report: Report): VNode {
   return h(
     'ul',
     { class: 'tiles' },
-    countByGroup(report.summary.counts).map((group) => {
-      const tone = group.count === 0 ? 'none' : groupTones[group.name];
-      return h('li', { class: `tile ${tone}` }, [
-        h('b', {}, String(group.count)),
-        h('span', {}, groupLabel(group)),
-      ]);
-    }),
+    totalsOf(report.cases).map(({ outcome, count }) =>
+      h('li', { class: `tile ${outcomeTones[outcome]}` }, [
+        h('b', {}, count.toLocaleString('en')),
+        h('span', {}, outcome),
+      ]),
+    ),
   );
 }
 
@@ -137,7 +147,7 @@ function wrongs(report: Report): VNode[] {
     h('ol', { class: 'findings', start: from + 1 }, findings.slice(from, to).map(findingItem));
   const rest = findings.length - shownFindings;
   return [
-    h('h3', {}, 'What is wrong'),
+    h('h3', {}, findings.every(({ verdict }) => verdict === 'warn') ? 'Warnings' : 'Failures'),
     list(0, shownFindings),
     ...(rest > 0
       ? [h('details', {}, [h('summary', {}, `${rest} more`), list(shownFindings, findings.length)])]
@@ -152,16 +162,13 @@ function findingItem(finding: Finding): VNode {
   );
   const rest = links.slice(shownCases);
   const more = h('details', {}, [h('summary', {}, `${rest.length} more cases`), h('div', {}, joined(rest))]);
-  const lines = linesOf(finding).flatMap(({ label, text }) => [
-    h('dt', {}, label),
-    h(
-      'dd',
-      { class: 'seen' },
-      ['Sent', 'Received', 'Message', 'Explain', 'Verify'].includes(label) ? h('code', {}, text) : text,
-    ),
-  ]);
+  const { observed, explanation, commands } = linesOf(finding);
+  const timeline = finding.timeline && [
+    h('dt', {}, 'Timeline'),
+    h('dd', {}, h('pre', { tabIndex: 0 }, accountText(finding.timeline).join('\n'))),
+  ];
   const where = [
-    h('dt', {}, 'Cases'),
+    h('dt', {}, 'Tests'),
     h('dd', {}, [...joined(links.slice(0, shownCases)), rest.length > 0 && more]),
   ];
   return h('li', {}, [
@@ -170,36 +177,47 @@ function findingItem(finding: Finding): VNode {
       ' ',
       requirement !== undefined && requirementLink(requirement),
       h('b', {}, ` ${title} `),
-      h('span', { class: 'times' }, timesText(finding)),
     ]),
-    h('dl', { class: 'facts' }, links.length === 0 ? lines : [...lines, ...where]),
+    h('dl', { class: 'facts' }, [
+      ...observed.flatMap(fact('code')),
+      ...(timeline ?? []),
+      ...explanation.flatMap(fact('span')),
+      ...(links.length === 0 ? [] : where),
+      ...commands.flatMap(fact('code')),
+    ]),
   ]);
 }
+
+const fact =
+  (tag: 'code' | 'span') =>
+  ({ label, text }: FindingLine): VNode[] => [
+    h('dt', {}, label),
+    h('dd', { class: 'seen' }, h(tag, {}, text)),
+  ];
 
 const joined = (parts: readonly VNode[]): (VNode | string)[] =>
   parts.flatMap((part, i) => (i === 0 ? [part] : [', ', part]));
 
-/** Cases without a result, by reason: they are no passes. */
-function blindSpots(report: Report): VNode[] {
-  const reasons = new Map<string, Set<string>>();
-  for (const result of report.cases) {
-    if (result.verdict !== 'untestable') continue;
-    const reason = result.reason ?? 'no reason was given';
-    reasons.set(reason, (reasons.get(reason) ?? new Set<string>()).add(result.caseId));
-  }
-  const { leftovers } = report.summary;
-  const left =
-    leftovers.length === 0 ? [] : [h('p', {}, `Topics that could not be deleted: ${leftovers.join(', ')}`)];
-  if (reasons.size === 0) return left;
-  const items = [...reasons]
-    .sort(([, a], [, b]) => b.size - a.size)
-    .map(([reason, ids]) =>
-      h('li', {}, [
-        h('details', { open: ids.size <= shownCases }, [
-          h('summary', {}, `${reason}: ${ids.size === 1 ? '1 case' : `${ids.size} cases`}`),
-          h('div', { class: 'muted' }, joined([...ids].map(caseLink))),
-        ]),
+/** The skipped tests by their reasons, and the checks that other tests have skipped. */
+function skipped({ cases }: Report): VNode[] {
+  const whole = cases
+    .filter(isSkipped)
+    .map(({ caseId, reason = 'its requirements belong to another profile or release' }) => ({
+      caseId,
+      reason,
+    }));
+  const parts = cases.flatMap(({ caseId, leftOut = [] }) => leftOut.map((reason) => ({ caseId, reason })));
+  return [...reasonList('Skipped tests', whole), ...reasonList('Checks that tests have skipped', parts)];
+}
+
+function reasonList(title: string, tests: readonly { caseId: string; reason: string }[]): VNode[] {
+  const items = [...grouped(tests, ({ reason }) => reason)]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .map(([reason, own]) =>
+      h('details', {}, [
+        h('summary', {}, `${reason}: ${counted(own.length, 'test')}`),
+        h('div', { class: 'muted' }, joined([...new Set(own.map(({ caseId }) => caseId))].map(caseLink))),
       ]),
     );
-  return [h('h3', {}, 'What was not checked'), h('ul', { class: 'plain' }, items), ...left];
+  return items.length === 0 ? [] : [h('h3', {}, title), ...items];
 }

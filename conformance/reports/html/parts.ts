@@ -3,6 +3,7 @@
 import type { ComponentChild, VNode } from 'preact';
 import type { CaseResult, RequirementState, Verdict } from '../../result.ts';
 import { caseName } from '../../result.ts';
+import { verdictWords } from '../verdict-words.ts';
 import { h } from './element.ts';
 
 /** A verdict as a coloured word, with a sign for readers who do not see the colour. */
@@ -19,9 +20,10 @@ export function badge(verdict: Verdict | RequirementState | 'breaks'): VNode {
     'covered-warn': '!',
   };
   const words: Readonly<Record<string, string>> = {
-    'covered-pass': 'holds',
+    ...verdictWords,
+    'covered-pass': 'met',
     'covered-fail': 'violated',
-    'covered-warn': 'not followed',
+    'covered-warn': 'warning',
     excluded: 'does not apply',
     'not-selected': 'not checked',
   };

@@ -15,9 +15,9 @@ import { badge, caseLink, filters, page, requirementLink, row, table } from './p
 
 const states: readonly [RequirementState, string][] = [
   ['covered-fail', 'violated'],
-  ['covered-warn', 'not followed'],
-  ['covered-pass', 'holds'],
-  ['untestable', 'untestable'],
+  ['covered-warn', 'warning'],
+  ['covered-pass', 'met'],
+  ['untestable', 'skipped'],
   ['excluded', 'does not apply'],
   ['not-selected', 'not checked'],
 ];
@@ -83,7 +83,7 @@ function requirementPage(
       ? h('p', {}, 'No case of this run checks it.')
       : table(
           `Cases of ${id}`,
-          ['case', 'worst', 'runs', 'result'],
+          ['case', 'worst result', 'tests', 'message'],
           mine.map((each) => caseRow(id, each)),
         ),
   ]);

@@ -27,7 +27,7 @@ main.wrap { padding-bottom:3rem; overflow-wrap:break-word; } h2 { font-size:1.35
 .notice { margin:.6rem 0; padding:.7rem 1.1rem; border-radius:10px; background:var(--warn-back); color:var(--warn); overflow-wrap:anywhere; }
 .tiles { display:grid; grid-template-columns:repeat(auto-fit, minmax(8rem, 1fr)); gap:.8rem; list-style:none; padding:0; margin:1.2rem 0; }
 .tile { background:var(--card); border:1px solid var(--line); border-radius:10px; padding:.8rem 1rem; } .tile b { display:block; font-size:1.8rem; line-height:1.15; font-variant-numeric:tabular-nums; }
-.tile span { color:var(--soft); } .tile.good b { color:var(--good); } .tile.bad b { color:var(--bad); } .tile.warn b { color:var(--warn); } .tile.none b { color:var(--soft); font-weight:400; }
+.tile span { color:var(--soft); } .tile.good b { color:var(--good); } .tile.bad b { color:var(--bad); } .tile.warn b { color:var(--warn); }
 .scroll { overflow-x:auto; background:var(--card); border:1px solid var(--line); border-radius:10px; margin:.6rem 0; }
 table { border-collapse:collapse; width:100%; } th, td { text-align:left; padding:.45rem .8rem; vertical-align:top; border-top:1px solid var(--line); }
 thead th { border-top:0; color:var(--soft); font-weight:600; font-size:.86rem; white-space:nowrap; } tbody th { font-weight:500; }
@@ -52,7 +52,7 @@ pre { margin:0; padding:.8rem; overflow:auto; max-height:26rem; font:13px/1.5 ui
 mark { background:var(--mark); color:var(--mark-ink); border-radius:2px; } .offset { color:var(--soft); } code { font-family:ui-monospace, Consolas, monospace; font-size:.9em; overflow-wrap:anywhere; }
 code.good { color:var(--good); } code.bad { color:var(--bad); }
 .command { display:flex; gap:.8rem; align-items:center; background:var(--calm-back); border-radius:8px; padding:.5rem .5rem .5rem .9rem; } .command code { flex:1; }
-.facts { display:grid; grid-template-columns:max-content 1fr; gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
+.facts { display:grid; grid-template-columns:max-content minmax(0, 1fr); gap:.35rem 1.5rem; } .facts dt { color:var(--soft); } .facts dd { margin:0; overflow-wrap:anywhere; }
 footer { color:var(--soft); border-top:1px solid var(--line); padding:1rem 0 2rem; font-size:.9rem; }
 @media print { nav, .filters, .copy { display:none; } .page[hidden] { display:block !important; } }
 `;

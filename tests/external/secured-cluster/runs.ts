@@ -7,7 +7,7 @@ import { runSubject } from '../../../cli/run/run-subject.ts';
 import { chosenAdapter } from '../../../cli/subjects/chosen-adapter.ts';
 import { choiceOf } from '../../../cli/subjects/subject-flags.ts';
 import { rowsOf } from '../../../conformance/driver/client/destinations.ts';
-import { Progress, standardScreen, summaryLine } from '../../../conformance/reports/terminal.ts';
+import { Progress, standardScreen } from '../../../conformance/reports/terminal.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { caseName } from '../../../conformance/result.ts';
 import { eventually } from '../../support/logins.ts';
@@ -87,7 +87,7 @@ async function run(
     progress: new Progress(screen),
     argv: ['run', address],
   });
-  screen.write(`${name}: ${summaryLine(summary, `${folder}/report.html`)}\n`);
+  screen.write(`${name}: exit ${summary.exitCode}; report: ${folder}/report.html\n`);
   const results = report?.cases ?? [];
   const unsound = results.filter(
     ({ verdict, claimedNotExercised }) =>

@@ -1,0 +1,70 @@
+/** The failures of a run on a terminal: the first five in detail, and the next ten in a line each. */
+
+import { accountText, shortened } from '../timeline/account.ts';
+import { harmless } from '../wire/harmless.ts';
+import { type FindingLine, linesOf, testsText } from './finding-text.ts';
+import type { Finding } from './findings.ts';
+import { colourOf, paint, paragraph, type Screen } from './terminal.ts';
+import { verdictWords } from './verdict-words.ts';
+
+const [detailed, listed] = [5, 10];
+
+/** The lines that the detailed failures share, so that a whole run fits in 120. */
+const sharedLines = 66;
+
+/** How many lines a text may take, and how many events a timeline. The first size that fits is used. */
+const sizes = [
+  { found: 16, rule: 5, other: 3, events: 13 },
+  { found: 4, rule: 3, other: 2, events: 7 },
+  { found: 2, rule: 3, other: 1, events: 5 },
+  { found: 2, rule: 2, other: 1, events: 3 },
+] as const;
+type Size = (typeof sizes)[number];
+
+/** `brief` is for a run that has passed, and so has only warnings. */
+export type Detail = 'brief' | 'usual' | 'all';
+
+export function findingsText(findings: readonly Finding[], screen: Screen, detail: Detail = 'usual'): string {
+  const count = { brief: 0, usual: detailed, all: findings.length }[detail];
+  const share = detail === 'all' ? Infinity : sharedLines / Math.min(count, findings.length);
+  const blocks = findings.slice(0, count).map((finding, at) => {
+    const texts = sizes.map((size) => `${headOf(finding, at, screen, 2)}${bodyOf(finding, screen, size)}`);
+    return texts.find((text) => text.split('\n').length <= share) ?? texts.at(-1)!;
+  });
+  const lines = findings.slice(count, count + listed).map((each, at) => headOf(each, count + at, screen, 1));
+  const rest = findings.length - count - listed;
+  if (rest > 0) lines.push(`    … and ${rest} more in the report\n`);
+  return [...blocks, lines.join('')].map((block) => block && `${block}\n`).join('');
+}
+
+function headOf({ verdict, requirement, title }: Finding, at: number, screen: Screen, lines: number): string {
+  const kind = verdict === 'fail' ? '' : `${verdictWords[verdict]}: `;
+  const text = harmless(`${kind}${requirement ? `${requirement} ` : ''}${title}`);
+  return paint(screen, colourOf(verdict), paragraph(text, screen, `${String(at + 1).padStart(2)}) `, lines));
+}
+
+function bodyOf(finding: Finding, screen: Screen, size: Size): string {
+  const textOf = ({ label, text }: FindingLine): string => {
+    const lead = `    ${label.padEnd(10)}`;
+    // A wrapped command cannot be pasted.
+    if (label === 'Rerun' || label === 'Explain') return `${lead}${harmless(text)}\n`;
+    const most =
+      label === 'Found' ? size.found : label === 'Rule' || label === 'Why' ? size.rule : size.other;
+    return paragraph(harmless(text), screen, lead, most);
+  };
+  const { observed, explanation, commands } = linesOf(finding);
+  const tests: FindingLine[] = finding.cases.length > 0 ? [{ label: 'Test', text: testsText(finding) }] : [];
+  const timeline = finding.timeline ? accountText(shortened(finding.timeline, size.events)) : [];
+  return [
+    ...observed.map(textOf),
+    indentedAccount(timeline.map(harmless)),
+    ...[
+      ...explanation.filter(({ label }) => label !== 'Blocks' || size === sizes[0]),
+      ...tests,
+      ...commands,
+    ].map(textOf),
+  ].join('');
+}
+
+export const indentedAccount = (lines: readonly string[]): string =>
+  lines.map((line, row) => `${row === 0 ? '' : '  '}    ${line}\n`).join('');

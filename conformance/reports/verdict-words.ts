@@ -1,0 +1,54 @@
+/** Verdicts and totals in the words of a test runner. A test is a case with one value for each of its parameters. */
+import { type CaseResult, hasFailed, isNoteworthy, type Verdict } from '../result.ts';
+import { isSkipped } from '../runner/first-tests.ts';
+import { isKnownFailure } from '../verdict/exit-code.ts';
+
+export const verdictWords: Readonly<Record<Verdict | 'breaks', string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  warn: 'warning',
+  inapplicable: 'skipped',
+  untestable: 'skipped',
+  inconclusive: 'inconclusive',
+  crash: 'crashed',
+  timeout: 'timed out',
+  'harness-fault': 'adapter error',
+  'kit-fault': 'bug in ktck',
+  breaks: 'breaks clients',
+};
+
+const outcomes = [
+  'failed',
+  'inconclusive',
+  'failed as expected',
+  'flaky',
+  'passed with warnings',
+  'passed',
+  'skipped',
+] as const;
+export type TestOutcome = (typeof outcomes)[number];
+
+const wasRetried = ({ replaces, otherAttempts = [] }: CaseResult): boolean =>
+  replaces !== undefined || otherAttempts.some((each) => each.verdict !== 'pass' && isNoteworthy(each));
+
+export function outcomeOf(result: CaseResult): TestOutcome {
+  if (isSkipped(result)) return 'skipped';
+  if (result.verdict === 'pass') return wasRetried(result) ? 'flaky' : 'passed';
+  if (result.verdict === 'warn') return 'passed with warnings';
+  if (isKnownFailure(result)) return 'failed as expected';
+  return hasFailed(result) ? 'failed' : 'inconclusive';
+}
+
+/** The outcomes that occur. Each test is counted once. */
+export function totalsOf(results: readonly CaseResult[]): { outcome: TestOutcome; count: number }[] {
+  const all = results.map(outcomeOf);
+  return outcomes
+    .map((outcome) => ({ outcome, count: all.filter((each) => each === outcome).length }))
+    .filter(({ count }) => count > 0);
+}
+
+/** For example `2 failed, 1,366 passed, 4 skipped`. */
+export const totalsText = (results: readonly CaseResult[]): string =>
+  totalsOf(results)
+    .map(({ outcome, count }) => `${count.toLocaleString('en')} ${outcome}`)
+    .join(', ') || 'none ran';
