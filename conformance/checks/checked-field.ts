@@ -83,8 +83,13 @@ function fieldsWith(response: TranscriptFrame | undefined, { kind, actual }: Dif
 const fieldsOf = (frame: TranscriptFrame | undefined): TraceNode[] =>
   frame?.direction === 'received' ? allFieldsOf(frame) : [];
 
-export const allFieldsOf = (frame: TranscriptFrame): TraceNode[] =>
-  withChildren(traceFrame(frame)?.nodes ?? []);
+/** Hundreds of checks can fail on one large response. Decoding it for each would block the other cases. */
+const decoded = new WeakMap<TranscriptFrame, TraceNode[]>();
+
+export function allFieldsOf(frame: TranscriptFrame): TraceNode[] {
+  if (!decoded.has(frame)) decoded.set(frame, withChildren(traceFrame(frame)?.nodes ?? []));
+  return decoded.get(frame)!;
+}
 
 const withChildren = (nodes: readonly TraceNode[]): TraceNode[] =>
   nodes.flatMap((node) => [node, ...withChildren(node.children)]);
