@@ -44,7 +44,7 @@ test('records the failures of a run, accepts them, and notices another cause', (
   const updated = ktck('baseline', 'update', 'report', '--reason', 'answers are "reordered": #1');
   expect([updated.status, updated.stdout]).toEqual([0, expect.stringMatching(/^\+ WIRE-\d+ .* protocol\//m)]);
   const known = run('--baseline', list, '--format', 'tap=-');
-  expect([known.status, known.stdout]).toEqual([0, expect.stringMatching(/: [1-9]\d* known, 0 new, /)]);
+  expect([known.status, known.stderr]).toEqual([0, expect.stringMatching(/: [1-9]\d* known, 0 new, /)]);
   expect(firstPointIn(known.stdout)).toMatchObject({
     ok: false,
     todo: expect.stringMatching(/^known failure/),

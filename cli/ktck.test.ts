@@ -57,7 +57,7 @@ describe('exit codes', () => {
     [
       1,
       ['run', 'builtin:self/out-of-order', '--select', 'protocol/answers-in-order', '--out', out],
-      'report:',
+      'report.html',
     ],
     [0, ['list', '--select', 'protocol/*'], ''],
     [0, ['--help'], ''],

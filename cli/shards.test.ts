@@ -54,7 +54,7 @@ test('three shards are the whole', { timeout: 120_000 }, () => {
 
 test('runs failed cases again, and none if none failed', () => {
   const again = run('again', '--rerun-failed', 'whole');
-  expect([again.status, again.stdout]).toEqual([
+  expect([again.status, again.stderr]).toEqual([
     64,
     expect.stringContaining("cannot be used with option '--select"),
   ]);
@@ -114,7 +114,7 @@ test('judges an earlier attempt as within a run, and replaces it only if its cas
   expect(continued('timeout').status).toBe(0);
   expect(continued('inconclusive', { whyUnread: 'unavailable' }).status).toBe(2);
   expect(continued('timeout', { caseDigest: '0'.repeat(64) }).stderr).toContain(
-    'is now pass. This replaces timeout (gone).',
+    'now has the result "passed". Before: timed out (gone).',
   );
   expect(readReport(file).cases).toMatchObject([{ verdict: 'pass', replaces: { verdict: 'timeout' } }]);
   expect(continued('crash').status).toBe(1);
@@ -166,7 +166,7 @@ test('a time limit that is too short for any case is undecided', () => {
     2,
     expect.stringMatching(/^not ok .* every selected case was decided$/m),
   ]);
-  expect(short.stdout).toContain('not run: the --budget time ran out.');
+  expect(short.stderr).toContain('not run: the --budget time ran out.');
 });
 
 test('a time limit beyond the range of timers does not end the run', () => {

@@ -107,13 +107,13 @@ export async function continuedRun(
   const cases = [...renewed, ...unrepeated(rest.report, renewed, begun, selected)];
   for (const result of cases.filter(({ replaces }) => replaces))
     request.progress.note(
-      `${nameOf(result)} is now ${result.verdict}. This replaces ${attemptText(result.replaces!)}.`,
+      `${nameOf(result)} now has the result "${attemptText(result)}". Before: ${attemptText(result.replaces!)}.`,
     );
   for (const result of earlier.cases.filter(
     (each) => hasFailed(each) && !selected.some(({ id }) => id === each.caseId),
   ))
     request.progress.note(
-      `${nameOf(result)} is not selected. The new report lacks its ${attemptText(result)}.`,
+      `${nameOf(result)} is not selected. The new report lacks its result: ${attemptText(result)}.`,
     );
   const summary = withLeftOut(rest.report.summary, earlier, cases, selected);
   const both = merged([{ report: { ...rest.report, cases, summary } }, { report: known }]);
