@@ -1,6 +1,6 @@
 /** Tests what `ktck run` prints, and to which stream. The simulator makes the output the same in every run. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -27,6 +27,12 @@ test.each([
   const { stdout, stderr } = run(line);
   await expect(stdout).toMatchFileSnapshot(`snapshots/${name}.txt`);
   expect(stderr).toBe('');
+});
+
+test('the failure in the README is an excerpt of the real output', () => {
+  const read = (path) => readFileSync(join(import.meta.dirname, path), 'utf8');
+  const [, excerpt] = /```text\n(.*?)```/s.exec(read('../../README.md'));
+  for (const part of excerpt.split(/^ +…\n/m)) expect(read('snapshots/lost-record.txt')).toContain(part);
 });
 
 test('a format has standard output to itself', () => {

@@ -13,6 +13,7 @@ const movedTo: Readonly<Record<string, string>> = {
   'group-clients': 'clients.html',
   'guides/change-the-voters': 'guides/operate-the-reference.html#add-and-remove-controllers',
   'guides/damage-a-directory': 'guides/inspect-a-directory.html#damage-a-directory',
+  'guides/fix-a-failure': 'guides/read-a-report.html#check-a-fix',
   'guides/migrate-from-zookeeper': 'guides/operate-the-reference.html#migrate-from-zookeeper',
   'guides/mixed-cluster': 'guides/operate-the-reference.html#join-a-cluster-of-apache-kafka',
   'guides/publish-the-site': 'contributing.html#the-site',
@@ -27,7 +28,7 @@ const movedTo: Readonly<Record<string, string>> = {
   'mutation-score': 'detection.html#generated-mutants',
   'source/CONTRIBUTING.md': 'contributing.html',
   'subject-file-score': 'detection.html#generated-mutants',
-  'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#what-is-wrong',
+  'source/conformance/reports/triggers.ts': 'guides/read-a-report.html#failures',
 };
 
 const movedModules: Readonly<Record<string, string>> = {

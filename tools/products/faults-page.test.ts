@@ -5,7 +5,7 @@ import { currentFaults, olderFaults, unconfirmedIn } from './faults-page.ts';
 
 test('the README counts current, unconfirmed and older faults', () => {
   const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-  const [, ...counts] = /(\d+) faults in current.*?confirmed (\d+).*?(\d+) more/s.exec(readme);
+  const [, ...counts] = /(\d+) bugs in current.*?confirmed (\d+).*?(\d+) more/s.exec(readme);
   expect(counts.map(Number)).toEqual([
     currentFaults.length,
     unconfirmedIn(currentFaults),
