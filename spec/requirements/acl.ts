@@ -119,7 +119,7 @@ export const acl = area('ACL', {
     source: [APIS],
   }),
   'ACL-010': must({
-    title: 'Each API needs the permissions of the table',
+    title: 'Each API requires the permissions that the permission table lists for it',
     text: `In every version of an API, the broker MUST refuse a request whose principal lacks a permission of the API's
       row in the table of permissions, with the error code of the first that is lacking:
       TRANSACTIONAL_ID_AUTHORIZATION_FAILED (53) for a transactional id, GROUP_AUTHORIZATION_FAILED (30) for a group,
@@ -144,7 +144,7 @@ export const acl = area('ACL', {
     source: [APIS, CONTROLLER],
   }),
   'ACL-012': must({
-    title: 'Lists leave out what the principal may not describe',
+    title: 'Listings omit the resources that the principal may not describe',
     text: `Metadata, DescribeTopicPartitions and OffsetFetch for all topics, DescribeTransactions, ListGroups and
       ListTransactions MUST list only the topics, groups and transactional ids on which the principal has Describe.
       With Describe on the cluster, ListGroups MUST list all groups.`,
@@ -248,7 +248,7 @@ export const acl = area('ACL', {
     source: [ACL_APIS, 'KIP-140'],
   }),
   'ACL-021': must({
-    title: 'A filter matches by equality, and with MATCH by the patterns that apply',
+    title: 'An ACL filter compares fields exactly, and MATCH selects every applicable pattern',
     text: `In a filter, null and ANY MUST match every value of their field, and any other value only an equal one, without
       wildcards or implied operations. With a name, the pattern type ANY MUST match the literal and the prefixed ACLs
       with this name, and MATCH every ACL whose pattern applies to it.`,

@@ -720,7 +720,7 @@ export const aun = area('AUN', {
     source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-48'],
   }),
   'AUN-056': must({
-    title: 'Two permissions show the tokens of other users',
+    title: 'The permissions Describe and DescribeTokens show the delegation tokens of other users',
     text: `DescribeDelegationToken MUST eventually list a token for a user with Describe on this token or with
       DescribeTokens on its owner. These permissions MUST NOT show other tokens, and MUST NOT allow a renewal.`,
     why: 'An operator lists the tokens of a user without being a super user.',
@@ -785,7 +785,7 @@ export const aun = area('AUN', {
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-061': must({
-    title: 'Three settings limit the life of a delegation token',
+    title: 'The delegation.token settings limit the lifetime of a token',
     text: `With \`delegation.token.secret.key\` an Apache broker MUST create tokens. It MUST limit the lifetime of a
       token to \`delegation.token.max.lifetime.ms\`, and its first expiry and each renewal to
       \`delegation.token.expiry.time.ms\`. A time of 0 or less in a request MUST give these limits. A token that has
@@ -800,7 +800,7 @@ export const aun = area('AUN', {
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-062': must({
-    title: 'Two settings limit a client that has not logged in',
+    title: 'The delay after a failed login and the frame limit before a login are configurable',
     text: `An Apache broker MUST NOT answer a wrong password before \`connection.failed.authentication.delay.ms\` have passed.
       Before the login it MUST read a frame of exactly \`sasl.server.max.receive.size\` bytes.`,
     why: 'The delay slows down the guessing of passwords.',
@@ -839,7 +839,7 @@ export const aun = area('AUN', {
     source: [TOKENS, 'KIP-373'],
   }),
   'AUN-065': must({
-    title: 'A login has the principal of its user in every mechanism',
+    title: 'After a SCRAM or OAUTHBEARER login, the ACLs of the user apply',
     text: `After a login with SCRAM or OAUTHBEARER the broker MUST decide the requests of the connection by the ACLs of this
       user.`,
     why: 'A user keeps its permissions when it changes the mechanism.',

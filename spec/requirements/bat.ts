@@ -234,7 +234,7 @@ export const bat = area('BAT', {
     observed: ['3.9.2, 4.3.1: snapshots of running nodes and of seven ways to format a directory'],
   }),
   'BAT-014': must({
-    title: 'Compressed records may come in several parts',
+    title: 'A compressed batch may consist of several concatenated frames or streams',
     text: `A broker MUST accept a batch whose compressed records are several gzip members, several xerial snappy
       streams or several zstd frames one after another, skippable zstd frames among them. The records are what all
       parts hold together, and a part may end inside a record. Every reader of the batch MUST read all of them.`,

@@ -116,8 +116,8 @@ export const cfg = area('CFG', {
   }),
   'CFG-011': must({
     title: 'Invalid topic configurations are rejected',
-    text: `A change of configurations that DescribeConfigs lists for a topic MUST get INVALID_CONFIG (40) for
-      a value of the wrong type or out of range, and for a min.compaction.lag.ms above
+    text: `For the topic configurations that DescribeConfigs lists, the broker MUST reject a change with INVALID_CONFIG
+      (40) if a value has the wrong type or is out of range, or if min.compaction.lag.ms would exceed
       max.compaction.lag.ms.`,
     why: 'A log with invalid settings can lose data.',
     profile: 'protocol',
@@ -304,7 +304,7 @@ export const cfg = area('CFG', {
     observed: asStated,
   }),
   'CFG-025': must({
-    title: 'Thread counts change in steps',
+    title: 'One change can at most double or halve a thread count',
     text: `An Apache broker MUST answer a change of num.io.threads or log.cleaner.threads with INVALID_REQUEST (42)
       when it is 0, more than double or less than half the number in effect, and MUST accept any other change of
       num.io.threads.`,
@@ -515,7 +515,7 @@ export const cfg = area('CFG', {
     source: ['kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java'],
   }),
   'CFG-040': must({
-    title: 'A running broker refuses changes beyond its limits',
+    title: 'A dynamic broker configuration outside its limits is rejected',
     text: `An Apache broker MUST answer these changes of a broker resource with INVALID_REQUEST (42), and MUST accept the
       nearest values that are not among them: num.network.threads, num.replica.fetchers or background.threads below 1,
       below half or above double the number in effect; max.connections or max.connection.creation.rate of 0; a

@@ -51,7 +51,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#updateTargetAssignment`],
   }),
   'CGP-004': must({
-    title: 'Only a member with its current epoch is answered with success',
+    title: 'A heartbeat with an unknown group, member or member epoch is rejected',
     text: `ConsumerGroupHeartbeat with a member epoch above 0 MUST be answered with GROUP_ID_NOT_FOUND (69) for an unknown group,
       UNKNOWN_MEMBER_ID (25) for an unknown member id, and FENCED_MEMBER_EPOCH (110) for a member epoch that is higher than
       that of the member. The member MUST be able to join again with epoch 0.`,
@@ -155,7 +155,7 @@ export const cgp = area('CGP', {
     source: ['KIP-848'],
   }),
   'CGP-012': must({
-    title: 'New partitions are assigned without a request for them',
+    title: 'New partitions of a subscribed topic are assigned automatically',
     text: `When a topic that members subscribe to gets more partitions, or is created, its new partitions MUST be assigned to members
       that send heartbeats.`,
     why: 'Records of new partitions are read without a restart of the consumers.',
@@ -304,7 +304,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#convertToClassicGroup`],
   }),
   'CGP-024': must({
-    title: 'A member that has given up its partitions in time stays',
+    title: 'A member that revokes its partitions in time stays in the group',
     text: `A member that has confirmed a revocation within its rebalance timeout MUST NOT be removed when this timeout passes.`,
     why: 'It would lose all of its partitions, minutes after each rebalance.',
     profile: 'protocol',
@@ -315,7 +315,7 @@ export const cgp = area('CGP', {
     source: [MANAGER, 'KIP-848'],
   }),
   'CGP-025': must({
-    title: 'A member that has lost one response continues',
+    title: 'A member that missed one heartbeat response can continue with its previous epoch',
     text: `A heartbeat with the previous epoch of the member MUST be accepted if it lists only partitions that are assigned to the member.
       With other partitions, with null as partitions, and with an earlier epoch it MUST get FENCED_MEMBER_EPOCH (110). An unknown
       member that leaves MUST get UNKNOWN_MEMBER_ID (25). A refused heartbeat MUST NOT change the group.`,
@@ -411,7 +411,7 @@ export const cgp = area('CGP', {
     ],
   }),
   'CGP-032': must({
-    title: 'A heartbeat with all fields gets the assignment again',
+    title: 'A full heartbeat returns the current assignment',
     text: `The response to a heartbeat that has the rebalance timeout, the subscription and the partitions MUST have the assignment
       of the member, even if that has not changed.`,
     why: 'A client sends all fields after it has lost a response. The lost response may have been the only one with its new partitions.',
@@ -474,7 +474,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#classicGroupLeaveToConsumerGroup`],
   }),
   'CGP-037': must({
-    title: 'A deleted topic leaves the assignment',
+    title: 'The partitions of a deleted topic are removed from assignments',
     text: `When a topic is deleted, its partitions MUST be taken out of the assignments. When a topic of the same name is
       created, its partitions MUST be assigned with the new topic id, even if no heartbeat came in between.`,
     why: 'Assignments name topics by id. A consumer with the former id reads nothing.',
@@ -524,7 +524,7 @@ export const cgp = area('CGP', {
     source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateOffsetCommit`],
   }),
   'CGP-041': must({
-    title: 'An older epoch is enough for partitions that the member has had since then',
+    title: 'A member can commit with an older epoch for partitions that it has owned since that epoch',
     text: `OffsetCommit with an older epoch of the member MUST be accepted if the member has had each partition of the request
       since that epoch, even while it is giving them up. Otherwise no offset of the request is stored.`,
     why: 'A commit that races with a heartbeat response does not fail.',
@@ -648,7 +648,7 @@ export const cgp = area('CGP', {
     source: [`${MANAGER}#consumerGroupHeartbeat`],
   }),
   'CGP-051': must({
-    title: 'New targets wait for the assignment interval',
+    title: 'A new target assignment is computed only after the assignment interval',
     text: `A group MUST NOT get new targets before its consumer.assignment.interval.ms has passed since the last ones. Its state is
       Assigning meanwhile, and a member that no longer subscribes to a topic MUST be told at once to give up its partitions.`,
     why: 'Many members that join one after the other cause one assignment, not one each.',

@@ -20,7 +20,7 @@ export const ckp = area('CKP', {
       entry: topic, partition and offset in offset checkpoints, epoch and start offset in
       leader-epoch-checkpoint. After a clean stop recovery-point-offset-checkpoint MUST
       contain the log end offset of every partition, and replication-offset-checkpoint its high watermark.`,
-    why: 'Every broker that gets the directory reads these files.',
+    why: 'Any broker that later starts on the log directory has to read its checkpoint files.',
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
@@ -31,7 +31,7 @@ export const ckp = area('CKP', {
   'CKP-002': must({
     title: 'A leftover .tmp file of a checkpoint is ignored',
     text: 'The broker MUST ignore a file <checkpoint>.tmp at startup, whatever it contains.',
-    why: 'A crash between writing and renaming leaves such a file.',
+    why: 'A crash between writing a checkpoint and renaming it leaves a .tmp file behind.',
     profile: 'disk',
     harm: 'crash',
     trigger: 'fault',
@@ -84,7 +84,7 @@ export const ckp = area('CKP', {
       increase from line to line. While the broker runs and after a crash, an epoch that begins above the recovery point
       MAY be missing. If a log start was moved and a crash lost the new value, batches between the older and the newer
       log start MAY have no entry.`,
-    why: 'Truncation after a change of leader is decided by this file.',
+    why: 'After a leader change, leader-epoch-checkpoint determines where replicas truncate their logs.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -122,7 +122,7 @@ export const ckp = area('CKP', {
     title: 'An unreadable quorum-state prevents startup',
     text: `When quorum-state is empty, is not a JSON object, or has no data_version or an unknown one, the broker
       MUST refuse to start.`,
-    why: 'With a guessed epoch the node could act twice in the same one.',
+    why: 'A node that guesses its quorum epoch could vote or lead twice in the same epoch.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -154,7 +154,7 @@ export const ckp = area('CKP', {
     title: 'A bootstrap.checkpoint without metadata.version prevents startup',
     text: `When a file bootstrap.checkpoint exists and no metadata.version can be read from it, the broker MUST
       refuse to start, whatever the metadata log contains. The file may be missing.`,
-    why: `It determines the format in which metadata is written. Other nodes could not read a different one.`,
+    why: 'metadata.version determines the format of metadata records. Other nodes might be unable to read a guessed format.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -181,10 +181,10 @@ export const ckp = area('CKP', {
     ],
   }),
   'CKP-021': must({
-    title: 'The checkpoints of a deleted partition do not apply to the next one',
+    title: 'A recreated partition does not inherit the checkpoints of the deleted one',
     text: `A partition that is created under the name of a deleted one MUST NOT get the log start offset of the deleted
       one, even if the broker is killed before the next regular checkpoint.`,
-    why: 'At startup the broker would remove the records below that offset.',
+    why: "At startup the broker would delete the new partition's records below the old log start offset.",
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',

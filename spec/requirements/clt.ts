@@ -28,7 +28,7 @@ const ofClients = {
 export const clt = area('CLT', {
   'CLT-001': should({
     ...ofClients,
-    title: 'A consumer recovers by itself',
+    title: 'A consumer recovers from a transient fault automatically',
     text: `After a transient fault, a consumer SHOULD resume delivering the records of its partitions without any action by
       the application.`,
     why: 'Leaders move in every rolling restart. An application that has to create a new consumer each time will not do it right.',
@@ -38,7 +38,7 @@ export const clt = area('CLT', {
   }),
   'CLT-002': should({
     ...ofClients,
-    title: 'A producer recovers by itself',
+    title: 'A producer recovers from a transient fault automatically',
     text: `After a fault that ends within its delivery timeout, a producer SHOULD send its records again and not report them
       as failed.`,
     why: 'An application that retries a send itself loses order and idempotence.',
@@ -115,7 +115,7 @@ export const clt = area('CLT', {
   }),
   'CLT-010': must({
     ...ofClients,
-    title: 'A record stays with its partition',
+    title: 'A producer does not redirect a record whose chosen partition has no leader',
     text: `While the partition that the application has named has no leader, a producer MUST NOT write the record to another
       partition, and MUST report results accurately.`,
     why: 'Keys rely on their partition for order and compaction.',
@@ -125,7 +125,7 @@ export const clt = area('CLT', {
   }),
   'CLT-011': must({
     ...ofClients,
-    title: 'A broker can return at another address',
+    title: 'A consumer follows a broker to its new address',
     text: `When a broker closes its connections and Metadata names another port for its id, a consumer MUST continue at that
       port.`,
     why: 'A broker that is started again in a container keeps its id and gets a new address.',
@@ -135,7 +135,7 @@ export const clt = area('CLT', {
   }),
   'CLT-012': must({
     ...ofClients,
-    title: 'Metadata can list partitions in any order',
+    title: 'A producer accepts Metadata that lists partitions in any order',
     text: `A producer MUST take the leader of a partition from the entry with its index, wherever this entry is in
       Metadata.`,
     why: 'A broker lists partitions in the order of a hash map.',
@@ -145,7 +145,7 @@ export const clt = area('CLT', {
   }),
   'CLT-013': must({
     ...ofClients,
-    title: 'Metadata can name a former leader',
+    title: 'A consumer recovers from Metadata that names a former leader',
     text: `When Metadata names the former leader of a partition a few times and then the new one, a consumer MUST continue at
       the new one.`,
     why: 'Brokers learn of an election one after the other, so one refresh is not enough.',
@@ -191,7 +191,7 @@ export const clt = area('CLT', {
   }),
   'CLT-018': must({
     ...ofClients,
-    title: 'A new leader epoch is learnt',
+    title: 'A consumer continues in the new leader epoch after FENCED_LEADER_EPOCH',
     text: `When a Fetch is answered with FENCED_LEADER_EPOCH and the same broker still leads, a consumer MUST continue in the
       new epoch.`,
     why: 'A client that compares only the leader sends the old epoch forever.',
@@ -210,7 +210,7 @@ export const clt = area('CLT', {
   }),
   'CLT-020': must({
     ...ofClients,
-    title: 'A failed ListOffsets gives no position',
+    title: 'A consumer does not take its position from a failed ListOffsets',
     text: `When ListOffsets for its first position is answered with a retriable error a few times, a consumer MUST continue
       from the offset of a later answer.`,
     why: 'The offset that comes with the error is −1, which many libraries use for "the end".',
@@ -239,7 +239,7 @@ export const clt = area('CLT', {
   }),
   'CLT-023': must({
     ...ofClients,
-    title: 'Commits follow the coordinator',
+    title: 'A consumer commits offsets at the new coordinator',
     text: `After its coordinator has answered with NOT_COORDINATOR, a consumer MUST eventually commit at the new
       coordinator, or report an error.`,
     why: 'A consumer that only fetches continues for a while, and all that it reads is read again by the next member.',
@@ -316,7 +316,7 @@ export const clt = area('CLT', {
   }),
   'CLT-031': must({
     ...ofClients,
-    title: 'A reported offset is that of the record',
+    title: 'A producer reports the offset at which a record was stored',
     text: `If a producer reports an offset for a record, the record MUST be at this offset.`,
     why: 'The answer has the offset of the first record of a batch only.',
     harm: 'data',
@@ -345,7 +345,7 @@ export const clt = area('CLT', {
   }),
   'CLT-034': must({
     ...ofClients,
-    title: 'A sequence is not used for other records',
+    title: 'A producer does not reuse sequence numbers for different records',
     text: `After it has given up a batch that may have been stored, an idempotent producer MUST report results accurately
       for the next records.`,
     why: 'With the same epoch and sequence the broker treats them as duplicates: it acknowledges them and stores nothing.',
@@ -461,7 +461,7 @@ export const clt = area('CLT', {
   }),
   'CLT-046': must({
     ...ofClients,
-    title: 'Offsets of a compacted batch have gaps',
+    title: 'A consumer handles offset gaps in a compacted batch',
     text: `When compaction has removed the first record, the last record and some in between from a batch, a consumer
       MUST deliver the others with their own offsets, and continue after the last offset of the batch.`,
     why: 'The offset after the last record is still inside the batch, so a Fetch from there returns it again.',
@@ -471,7 +471,7 @@ export const clt = area('CLT', {
   }),
   'CLT-047': must({
     ...ofClients,
-    title: 'Records before the position are left out',
+    title: 'A consumer skips the records of a batch that precede its position',
     text: `When its position is inside a batch, a consumer MUST NOT deliver the records of the batch before it.`,
     why: 'A broker returns whole batches.',
     harm: 'data',
@@ -556,7 +556,7 @@ export const clt = area('CLT', {
   }),
   'CLT-056': should({
     ...ofClients,
-    title: 'A truncation is noticed',
+    title: 'A consumer detects log truncation',
     text: `When a new leader has different records at offsets that a consumer has already read, the consumer SHOULD
       deliver these records or report an error.`,
     why: 'Only the leader epoch shows it: the position is valid in the new log too.',
@@ -566,7 +566,7 @@ export const clt = area('CLT', {
   }),
   'CLT-057': should({
     ...ofClients,
-    title: 'A granted session is used',
+    title: 'A consumer reuses its fetch session',
     text: `A consumer that was granted a fetch session SHOULD NOT open another one with each Fetch.`,
     why: 'Each takes a slot of the broker, until other clients get none.',
     harm: 'other',
@@ -575,7 +575,7 @@ export const clt = area('CLT', {
   }),
   'CLT-058': must({
     ...ofClients,
-    title: 'A lost session is replaced',
+    title: 'A consumer continues after it loses its fetch session',
     text: `When a Fetch is answered with FETCH_SESSION_ID_NOT_FOUND or INVALID_FETCH_SESSION_EPOCH, a consumer MUST continue
       without this session.`,
     why: 'Each further Fetch in it gets the same error.',
@@ -604,7 +604,7 @@ export const clt = area('CLT', {
   }),
   'CLT-061': must({
     ...ofClients,
-    title: 'A failed OffsetFetch is not "no offset"',
+    title: 'A consumer does not treat a failed OffsetFetch as a missing offset',
     text: `When OffsetFetch is answered with COORDINATOR_LOAD_IN_PROGRESS a few times, a consumer MUST continue at the
       committed offset of a later answer.`,
     why: 'The error is at the top of the answer, which lists no partitions. A consumer that resets reads everything again, or skips it.',
@@ -653,7 +653,7 @@ export const clt = area('CLT', {
   }),
   'CLT-066': must({
     ...ofClients,
-    title: 'A rebalance can begin again',
+    title: 'A consumer rejoins when a new rebalance interrupts the current one',
     text: `When SyncGroup is answered with REBALANCE_IN_PROGRESS, a consumer MUST continue after another JoinGroup.`,
     why: 'The assignment in this answer is empty, and must not be used.',
     harm: 'client',
@@ -671,7 +671,7 @@ export const clt = area('CLT', {
   }),
   'CLT-068': must({
     ...ofClients,
-    title: 'A throttled Fetch has no topics',
+    title: 'A consumer accepts a throttled Fetch response without topics',
     text: `When a Fetch is answered with a throttle time and no topics, a consumer MUST continue.`,
     why: 'The broker drops what it has read, so that the answer does not count against the quota.',
     harm: 'client',
@@ -801,7 +801,7 @@ export const clt = area('CLT', {
   }),
   'CLT-082': must({
     ...ofClients,
-    title: 'A reported timestamp is that of the record',
+    title: 'A producer reports the log append time that was stored',
     text: `If a producer reports a timestamp for a record in a topic with LogAppendTime, it MUST be the one in the log.`,
     why: 'The answer to Produce has the time of the broker, which holds for all records of the batch.',
     harm: 'client',
@@ -820,7 +820,7 @@ export const clt = area('CLT', {
   }),
   'CLT-084': must({
     ...ofClients,
-    title: 'The latest offset is looked up once',
+    title: 'A consumer keeps its position after a reset to the latest offset',
     text: `When a Fetch fails after a reset to the latest offset, a consumer MUST continue at the offset of this reset.`,
     why: 'A second reset skips the records that have arrived since the first.',
     harm: 'data',
@@ -949,7 +949,7 @@ export const clt = area('CLT', {
   }),
   'CLT-097': must({
     ...ofClients,
-    title: 'The next record is at the position',
+    title: 'A consumer continues at its position, or at the committed offset after a rebalance',
     text: `A consumer MUST continue at its position, or after a rebalance at the committed offset of its group.`,
     why: 'An application expects to get only its uncommitted records again.',
     harm: 'data',
@@ -968,7 +968,7 @@ export const clt = area('CLT', {
   }),
   'CLT-099': must({
     ...ofClients,
-    title: 'A late message does not move the position',
+    title: 'A delayed request or response does not change the position of a consumer',
     text: `When the application makes a call, or the cluster or the group changes, while a request or its response is late, a
       consumer MUST continue, and MUST eventually commit again or report an error.`,
     why: 'A late response describes a state that no longer exists.',
@@ -978,9 +978,9 @@ export const clt = area('CLT', {
   }),
   'CLT-100': must({
     ...ofClients,
-    title: 'A late message does not change the result of a record',
-    text: `When a leader, the replicas or the coordinator change while a request or its response is late, a producer MUST
-      report results accurately, also for its transactions and for later records.`,
+    title: 'A producer reports accurate results when a request or response is delayed',
+    text: `If the leader or the replicas of a partition change, or the coordinator moves, while a request or its response
+      is delayed, a producer MUST report results accurately, also for its transactions and for later records.`,
     why: 'A batch for the new leader can overtake one that is still on its way to the former leader.',
     harm: 'data',
     trigger: 'fault',
@@ -988,7 +988,7 @@ export const clt = area('CLT', {
   }),
   'CLT-101': should({
     ...ofClients,
-    title: 'The committed offset passes a marker',
+    title: 'A consumer commits the offset after a trailing transaction marker',
     text: `When a transaction marker follows the last record that it has delivered, a consumer SHOULD eventually commit the
       offset after the marker.`,
     why: 'Otherwise the lag of the group never reaches 0.',
@@ -998,7 +998,7 @@ export const clt = area('CLT', {
   }),
   'CLT-102': should({
     ...ofClients,
-    title: 'A request has the ids and epochs that responses have given',
+    title: 'A client uses only the ids and epochs that brokers have returned',
     text: `A client SHOULD send a request only to a broker that a response has named for it, name each partition once, and
       use only topic ids, leader epochs, fetch sessions, member ids and generations that responses have given it. A leader
       epoch beside an offset SHOULD NOT be lower than that of the batch before this offset.`,

@@ -65,7 +65,7 @@ export const cmp = area('CMP', {
     title: 'A tombstone stays readable for delete.retention.ms',
     text: `A tombstone that is the last record of its key MUST stay readable for at least delete.retention.ms after
       the first cleaning that reached it.`,
-    why: `A consumer that reads from the log start to the end within that time learns of every deletion.`,
+    why: 'A consumer that reads from the log start to the end within delete.retention.ms has to learn of every deletion.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -107,7 +107,7 @@ export const cmp = area('CMP', {
     title: 'A producer can continue after all of its records were compacted away',
     text: `An idempotent producer whose records were all removed by cleaning MUST be able to continue with its next
       sequence number, and a repeated last batch MUST be recognised as a duplicate, even after a restart.`,
-    why: `The producer is still active. The broker therefore keeps the batch that holds its last sequence number.`,
+    why: 'A producer may still be active after its records were compacted away, so the broker has to keep its last sequence number.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -185,7 +185,7 @@ export const cmp = area('CMP', {
     source: [`${manager}#maxCompactionDelay`, 'KIP-354'],
   }),
   'CMP-013': must({
-    title: 'A dirty part with more keys than the offset map holds is cleaned in several rounds',
+    title: 'A log with more dirty keys than the offset map holds is cleaned in several rounds',
     text: `When the dirty part holds more keys than fit into log.cleaner.dedupe.buffer.size, cleaning MUST take
       several rounds, and CMP-001 and CMP-002 MUST hold after each of them.`,
     why: 'A round with a full offset map covers only some of the keys. It has to keep the records of all others.',
@@ -228,7 +228,7 @@ export const cmp = area('CMP', {
     text: `A batch that lost some of its records to cleaning MUST keep its base offset, last offset delta, producer
       id, producer epoch, base sequence, leader epoch, format and timestamp type. Its record count, length and
       CRC MUST describe the remaining records, and its max timestamp MUST be the greatest of theirs.`,
-    why: 'Recovery reads offsets, sequence numbers and epochs from these fields.',
+    why: 'Recovery reads offsets, sequence numbers and epochs from the batch headers.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -267,9 +267,8 @@ export const cmp = area('CMP', {
   }),
   'CMP-019': must({
     title: 'Compaction removes older records of a key',
-    text: `A log with cleanup.policy=compact whose dirty ratio is above min.cleanable.dirty.ratio MUST be cleaned.
-      Of the records that may be cleaned, each that has a later record with the same key among them is
-      removed.`,
+    text: `A log with cleanup.policy=compact whose dirty ratio is above min.cleanable.dirty.ratio MUST be cleaned. A
+      cleanable record is removed if a later cleanable record has the same key.`,
     why: `Otherwise the topic grows without limit, and reading a table costs as much as reading its history.`,
     profile: 'protocol',
     harm: 'other',
@@ -339,7 +338,7 @@ export const cmp = area('CMP', {
     title: 'Retention also applies to a topic with cleanup.policy=compact,delete',
     text: `A log with cleanup.policy=compact,delete MUST be cleaned, and its segments beyond retention.ms or
       retention.bytes MUST be deleted even if they hold the last record of a key.`,
-    why: 'Such a topic is a table of recent changes.',
+    why: 'Applications use a topic with both policies as a table of recent changes.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -381,7 +380,7 @@ export const cmp = area('CMP', {
     title: 'The cleaner checkpoint moves with a replica to another log directory',
     text: `After a replica has moved to another log directory, its entry in cleaner-offset-checkpoint MUST be
       removed from the old directory and MUST exist, with the same offset, in the new one.`,
-    why: 'Without the entry the whole log would be cleaned again.',
+    why: 'Without its cleaner checkpoint, the whole log would be cleaned again.',
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
@@ -411,8 +410,7 @@ export const cmp = area('CMP', {
       the records are unchanged (−1 where format 0 had no timestamp). The codec is that of the wrapper; the
       timestamp type is that of format 1, and CreateTime for format 0. Producer id, producer epoch, base
       sequence and leader epoch are −1. A batch with a tombstone has a delete horizon.`,
-    why: `No client that these releases support reads formats 0 and 1, and every cleaning leaves fewer such
-      records.`,
+    why: 'No client that release 4.0 supports reads formats 0 and 1, and every cleaning leaves fewer records in these formats.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -424,7 +422,7 @@ export const cmp = area('CMP', {
     ],
   }),
   'CMP-030': must({
-    title: 'A cleaning round that ends in a removed old message loses no other record',
+    title: 'Removing a format 0 or 1 message at the end of a cleaning round loses no other record',
     text: `When the last message of a cleaning round has format 0 or 1 and none of its records remain, the round
       MUST NOT remove a record that cleaning has to keep and MUST NOT stop the cleaning of other logs. The
       broker may remove the message or stop cleaning this log.`,
@@ -441,7 +439,7 @@ export const cmp = area('CMP', {
   'CMP-031': should({
     title: 'The log with the highest dirty ratio is cleaned first',
     text: 'Of several logs that are due, the cleaner SHOULD clean the one with the highest dirty ratio first.',
-    why: 'Cleaning it removes the most records for the bytes that are copied.',
+    why: 'Cleaning the dirtiest log removes the most records for the bytes that are copied.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -450,12 +448,12 @@ export const cmp = area('CMP', {
     source: [`${manager}#grabFilthiestCompactedLog`],
   }),
   'CMP-032': must({
-    title: 'A marker without batches is removed after its delete horizon',
+    title: 'A transaction marker whose records are gone is removed after its delete horizon',
     text: `A cleaning that finds no batch of a transaction MUST give its marker a delete horizon, and a
       cleaning after the horizon MUST remove the marker. If the marker has the last epoch of a producer that
       has no other batch in this epoch, its header MUST stay. Of the batches without records, only the last
       one of each producer and the one at the end of the last cleaning MUST stay.`,
-    why: 'The log would fill with markers. The header of the last one still fences the producer.',
+    why: "The log would otherwise fill with markers. The batch header of a producer's last marker is kept because it fences older epochs.",
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',

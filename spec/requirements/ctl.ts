@@ -67,11 +67,11 @@ export const ctl = area('CTL', {
     source: [`${CONTROLLER}#processLeaderAndIsrResponseReceived`, 'KIP-112'],
   }),
   'CTL-010': must({
-    title: 'Requests for an earlier registration are refused',
+    title: 'Control requests with a stale broker epoch are refused',
     text: `If the broker epoch in LeaderAndIsr, UpdateMetadata or StopReplica is lower than that of the broker's
       registration and not −1, the broker MUST answer STALE_BROKER_EPOCH (77) and change nothing, whatever the
       controller epoch is.`,
-    why: 'The request was meant for the process before the last restart.',
+    why: 'A request with a stale broker epoch was meant for the process that ran before the last restart.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -114,7 +114,7 @@ export const ctl = area('CTL', {
     title: 'LeaderAndIsr with a different topic id is rejected',
     text: `If LeaderAndIsr has a different topic id than the log of the partition, the broker MUST answer
       INCONSISTENT_TOPIC_ID (103) for this partition, whatever its leader epoch is.`,
-    why: 'The topic was deleted and created again under its name while the broker was offline.',
+    why: 'A different topic id means that the topic was deleted and created again under its name while the broker was offline.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -127,7 +127,7 @@ export const ctl = area('CTL', {
     title: 'A broker refuses partitions that it does not hold',
     text: `If the broker is not in the replicas of a partition in LeaderAndIsr, it MUST answer UNKNOWN_TOPIC_OR_PARTITION
       (3) for this partition.`,
-    why: 'The request was meant for another broker.',
+    why: 'A partition whose replica list does not include the broker was meant for another broker.',
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',
@@ -141,7 +141,7 @@ export const ctl = area('CTL', {
     text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records from producers in this
       epoch if it is the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from
       the leader.`,
-    why: 'This request is the only way by which a broker learns its role.',
+    why: 'LeaderAndIsr is the only way in which a broker learns its role for a partition.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -154,7 +154,7 @@ export const ctl = area('CTL', {
     title: 'Each partition of LeaderAndIsr has one result',
     text: `The response to LeaderAndIsr MUST contain exactly one error code for each partition of the request, and an error
       of one partition MUST NOT affect the others.`,
-    why: 'The controller marks replicas offline or online according to these results.',
+    why: 'The controller marks replicas offline or online according to the error code of each partition.',
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',
@@ -166,7 +166,7 @@ export const ctl = area('CTL', {
     title: 'StopReplica with an old leader epoch is refused',
     text: `If the leader epoch of a partition in StopReplica is lower than that of the broker and neither −1 nor −2, the
       broker MUST answer FENCED_LEADER_EPOCH (74) for this partition and leave it as it is.`,
-    why: 'The partition may have returned to the broker since. Its new records would be deleted.',
+    why: 'The partition may have been assigned to the broker again, and a delayed StopReplica would delete its new records.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -179,7 +179,7 @@ export const ctl = area('CTL', {
     title: 'StopReplica deletes the replica only with delete_partition',
     text: `After StopReplica with delete_partition the broker MUST NOT have the records of the partition any more, even if a
       later LeaderAndIsr creates it again. Without delete_partition it MUST keep them.`,
-    why: 'Brokers get the request without delete_partition whenever they stop, and must find their records again.',
+    why: 'Brokers get StopReplica without delete_partition whenever they stop, and must find their records again.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -191,7 +191,7 @@ export const ctl = area('CTL', {
   'CTL-022': must({
     title: 'StopReplica for an unknown partition succeeds',
     text: `For a partition that the broker does not have, StopReplica MUST return error code NONE.`,
-    why: 'The controller retries the request until it succeeds. Otherwise the topic would never be deleted.',
+    why: 'The controller retries StopReplica until it succeeds, so an error would block the deletion of the topic forever.',
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',

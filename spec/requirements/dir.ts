@@ -34,7 +34,7 @@ export const dir = area('DIR', {
     title: 'Partitions in an offline log directory get KAFKA_STORAGE_ERROR',
     text: `While the log directory of a partition is offline, Produce and Fetch for that partition MUST get
       KAFKA_STORAGE_ERROR (56), and partitions in other directories MUST be served.`,
-    why: 'On this error clients look for another leader.',
+    why: 'KAFKA_STORAGE_ERROR makes clients look for another leader.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -61,7 +61,7 @@ export const dir = area('DIR', {
     title: 'New partitions are created in the log directory with the fewest logs',
     text: `A new partition MUST be created in exactly one log directory. If there are several, it SHOULD be
       the one with the fewest logs.`,
-    why: 'This distributes logs evenly. Their sizes are not considered.',
+    why: 'Choosing the directory with the fewest logs spreads them evenly by count, though not by size.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -109,7 +109,7 @@ export const dir = area('DIR', {
     text: `DescribeLogDirs MUST list every log directory of the broker once, with exactly those of the requested
       partitions that are in it (all partitions for a null list of topics), each with the number of bytes in
       its segments. Partitions that are not on the broker MUST be omitted.`,
-    why: 'Operators use it to see how disk space is used.',
+    why: 'Operators use DescribeLogDirs to see how disk space is used.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -221,7 +221,7 @@ export const dir = area('DIR', {
   'DIR-020': must({
     title: 'Two log directories with the same directory.id prevent startup',
     text: `A broker MUST refuse to start when two of its log directories contain the same directory.id.`,
-    why: 'One is a copy of the other, and the broker cannot know which of them is current.',
+    why: 'One directory is a copy of the other, and the broker cannot know which of them is current.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -233,7 +233,7 @@ export const dir = area('DIR', {
     title: 'Moves between log directories are throttled',
     text: `The moves of a broker together MUST NOT copy more bytes per second on average than
       replica.alter.log.dirs.io.max.bytes.per.second.`,
-    why: 'Producers and consumers use the same disks.',
+    why: 'A move competes with producers and consumers for the same disks.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -246,7 +246,7 @@ export const dir = area('DIR', {
     text: `While a replica moves, DescribeLogDirs MUST list it in its old directory with is_future_key false, and in the new one
       with is_future_key true and the number of offsets that are still missing as offset_lag. This holds for leaders and
       followers.`,
-    why: 'Tools use it to show the progress of a move and to wait for its end.',
+    why: 'Tools use the lag of the future replica to show the progress of a move and to wait for its end.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -284,10 +284,10 @@ export const dir = area('DIR', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
   }),
   'DIR-025': must({
-    title: 'A replica is not moved if the name of its copy would be too long',
-    text: `If the name of the copy would have more than 255 characters, an Apache broker MUST answer
+    title: 'A replica is not moved if the name of its future directory would be too long',
+    text: `If the directory name of the future replica would have more than 255 characters, an Apache broker MUST answer
       AlterReplicaLogDirs with INVALID_TOPIC_EXCEPTION (17) and leave the replica where it is. It MUST move a
-      replica whose copy has a name of 255 characters.`,
+      replica whose future directory has a name of 255 characters.`,
     why: 'A directory that cannot be created would count as a failed disk.',
     profile: 'apache',
     harm: 'other',
@@ -297,11 +297,11 @@ export const dir = area('DIR', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
   }),
   'DIR-026': must({
-    title: 'Moves and old consumers get an error for an offline directory',
+    title: 'Replica moves and old consumers get an error for an offline log directory',
     text: `An Apache broker MUST answer AlterReplicaLogDirs with KAFKA_STORAGE_ERROR (56) if the replica or
       the target is in an offline log directory. Up to version 5, a Fetch of such a replica MUST get
       NOT_LEADER_OR_FOLLOWER (6) instead.`,
-    why: 'Consumers of these versions do not know the error, and would not ask for metadata.',
+    why: 'Consumers that use Fetch up to version 5 do not know KAFKA_STORAGE_ERROR, and would not refresh their metadata.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -315,9 +315,9 @@ export const dir = area('DIR', {
   'DIR-027': must({
     title: 'The partitions of a failed log directory fail over to their other replicas',
     text: `When a log directory of a running broker goes offline, each replica in it MUST leave an ISR that has other
-      members. One of these MUST lead the partition, with every acknowledged record. The replicas in the other
-      directories of the broker MUST remain in sync.`,
-    why: 'The broker keeps its session. Its partitions would be unavailable although another broker has their records.',
+      members. One of the other members MUST lead the partition, with every acknowledged record. The replicas in the
+      other directories of the broker MUST remain in sync.`,
+    why: 'A broker with a failed disk keeps its session. Without a failover its partitions would be unavailable, although other brokers have their records.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -333,7 +333,7 @@ export const dir = area('DIR', {
     text: `Metadata MUST list a replica in an offline log directory in offline_replicas. The replica MUST NOT be
       elected, even after a restart of its broker: a partition without another replica has leader −1. When the
       broker starts with the repaired directory, the replica MUST be online again and rejoin the ISR of its leader.`,
-    why: 'As leader it could only return errors. Operators find the affected partitions by this list.',
+    why: 'An offline replica could only return errors as leader. Operators find the affected partitions in offline_replicas.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',

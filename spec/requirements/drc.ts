@@ -135,7 +135,7 @@ export const drc = area('DRC', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#deleteRecordsOnLocalLog'],
   }),
   'DRC-010': must({
-    title: 'A former leader does not confirm a deletion',
+    title: 'A pending deletion of records fails when the broker loses leadership',
     text: `If a broker ceases to lead a partition while a DeleteRecords waits for its followers, it MUST answer with
       NOT_LEADER_OR_FOLLOWER (6), UNKNOWN_TOPIC_OR_PARTITION (3) or REQUEST_TIMED_OUT (7).`,
     why: 'The next leader may still have the records.',

@@ -34,7 +34,7 @@ export const ele = area('ELE', {
     title: 'A partition without an in-sync replica has no leader',
     text: `If no replica can be elected cleanly, Metadata MUST show the leader −1 and LEADER_NOT_AVAILABLE (5), unless
       unclean.leader.election.enable is true for the topic or an administrator requests an unclean election.`,
-    why: 'Any other leader would delete acknowledged records from the replicas that still have them.',
+    why: 'A leader that was not in sync would delete acknowledged records from the replicas that still have them.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -78,7 +78,7 @@ export const ele = area('ELE', {
     ],
   }),
   'ELE-003': must({
-    title: 'The first in-sync replica of the list becomes leader',
+    title: 'The first in-sync replica in assignment order becomes leader',
     text: `When the leader of a partition is lost, the controller of Apache Kafka MUST elect the first replica in the
       order of the assignment that can be elected.`,
     why: 'Operators spread leaders over brokers by the order of the replicas.',
@@ -93,7 +93,7 @@ export const ele = area('ELE', {
   'ELE-004': must({
     title: 'Without eligible leader replicas the last replica stays in the ISR',
     text: `If the cluster keeps no eligible leader replicas, the controller MUST NOT remove the last replica from an ISR.`,
-    why: 'The controller would no longer know which replica has all acknowledged records.',
+    why: 'With an empty ISR the controller would no longer know which replica has all acknowledged records.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -115,9 +115,10 @@ export const ele = area('ELE', {
     observed: ['4.3.1: as stated'],
   }),
   'ELE-006': must({
-    title: 'No record is written for an unchanged partition',
-    text: `The controller MUST NOT write a record for a partition whose leader, ISR and replicas stay as they are.`,
-    why: 'Each record raises the partition epoch, and a leader with the old epoch could not change the ISR.',
+    title: 'No metadata record is written for an unchanged partition',
+    text: `The controller MUST NOT write a metadata record for a partition whose leader, ISR and replicas stay as they
+      are.`,
+    why: 'Each partition change record raises the partition epoch, and a leader with the old epoch could not change the ISR.',
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',
@@ -142,7 +143,7 @@ export const ele = area('ELE', {
     title: 'AlterPartition tells a leader that a completed reassignment has replaced it',
     text: `If a change of the ISR completes a reassignment that removes the leader, AlterPartition MUST return
       NEW_LEADER_ELECTED (108).`,
-    why: 'The sender must stop leading instead of using the new ISR.',
+    why: 'A leader that the reassignment has removed must stop leading instead of applying the new ISR.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -166,7 +167,7 @@ export const ele = area('ELE', {
     title: 'An invalid ISR is rejected',
     text: `AlterPartition MUST return INVALID_REQUEST (42) for a partition, and MUST NOT change it, if the new ISR is empty,
       does not contain the leader, names a replica twice, or names a broker that has no replica of the partition.`,
-    why: 'Any member of the ISR can be elected.',
+    why: 'Any member of the ISR can be elected, so the ISR has to consist of actual replicas, including the leader.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -204,7 +205,7 @@ export const ele = area('ELE', {
     title: 'The last leader is elected when its broker is unfenced',
     text: `If no replica of a partition is known to have all acknowledged records, an Apache controller MUST elect the last
       leader, and MUST NOT elect it while its broker is fenced.`,
-    why: 'No other replica can have more records. But a fenced broker would be an unreachable leader.',
+    why: 'No replica can have more records than the last leader, but clients cannot reach a leader whose broker is fenced.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -217,7 +218,7 @@ export const ele = area('ELE', {
     title: 'ElectLeaders reports partitions that need no election',
     text: `ElectLeaders MUST return ELECTION_NOT_NEEDED (84) for a partition that its preferred replica leads already,
       and for an unclean election of a partition that has a leader.`,
-    why: 'Tools that balance leaders repeat the request, and treat this error as success.',
+    why: 'Tools that balance leaders repeat the request, and treat ELECTION_NOT_NEEDED as success.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -243,7 +244,7 @@ export const ele = area('ELE', {
     title: 'Leadership returns to the preferred replica automatically',
     text: `If auto.leader.rebalance.enable is true, the controller MUST elect the preferred replica of a partition that it
       does not lead, once it is in sync. The controller checks this every leader.imbalance.check.interval.seconds.`,
-    why: 'After each broker has been restarted once, the last one would lead nothing.',
+    why: 'After a rolling restart, the broker that was restarted last would otherwise lead no partitions.',
     profile: 'isr',
     harm: 'other',
     trigger: 'fault',
@@ -301,7 +302,7 @@ export const ele = area('ELE', {
     title: 'The value of unclean.leader.election.enable is case-insensitive',
     text: `An Apache controller MUST elect a replica outside the ISR for a topic with unclean.leader.election.enable=TRUE, as
       it does with true.`,
-    why: 'The value is accepted, and the operator relies on it when the last in-sync replica is lost.',
+    why: 'The broker accepts TRUE as a valid value, so the operator relies on it when the last in-sync replica is lost.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -312,10 +313,10 @@ export const ele = area('ELE', {
   }),
   'ELE-025': must({
     title: 'AlterPartition returns the new state of each partition',
-    text: `For each change that it accepts, AlterPartition MUST return the leader, leader epoch and ISR of the partition, and a partition
-      epoch that is higher by 1. It MUST return UNKNOWN_TOPIC_ID (100) for an unknown topic and UNKNOWN_TOPIC_OR_PARTITION (3) for an
-      unknown partition, and MUST change the others.`,
-    why: 'The leader makes its next proposal with this epoch.',
+    text: `For each change that it accepts, AlterPartition MUST return the leader, leader epoch and ISR of the partition,
+      and a partition epoch that is higher by 1. It MUST return UNKNOWN_TOPIC_ID (100) for an unknown topic and
+      UNKNOWN_TOPIC_OR_PARTITION (3) for an unknown partition, and MUST apply the changes to the other partitions.`,
+    why: 'The leader sends the returned partition epoch with its next ISR change.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -339,9 +340,9 @@ export const ele = area('ELE', {
   }),
   'ELE-027': must({
     title: 'ElectLeaders handles each partition independently',
-    text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and
-      MUST hold the elections of the other partitions that it names, and no others. With a null list of
-      partitions it MUST hold all that are needed, and MUST NOT list a partition that needed none.`,
+    text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and MUST hold the
+      elections of the other partitions that it names, and no others. With a null list of partitions it MUST hold
+      all elections that are needed, and MUST NOT list a partition that needed none.`,
     why: 'Tools report each listed partition to the operator.',
     profile: 'protocol',
     harm: 'other',
@@ -353,7 +354,7 @@ export const ele = area('ELE', {
   'ELE-028': must({
     title: 'ElectLeaders refuses an unknown type of election',
     text: `An Apache controller in KRaft mode MUST return INVALID_REQUEST (42) to ElectLeaders with an election_type other than 0 and 1.`,
-    why: 'Treating it as an unclean election could lose records.',
+    why: 'Treating an unknown type as an unclean election could lose records.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -363,12 +364,12 @@ export const ele = area('ELE', {
   }),
   'ELE-029': must({
     title: 'A replica that leaves an ISR below the minimum stays eligible',
-    text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer
-      replicas than both min.insync.replicas and the partition's replica count. While its broker keeps its
-      registration it MUST stay one until it is in the ISR or the ISR has the minimum again. While the
-      partition has no leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST
-      show both lists.`,
-    why: 'No record is committed while the ISR is below the minimum, so this replica has all of them.',
+    text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer replicas than
+      both min.insync.replicas and the partition's replica count. While its broker keeps its registration it MUST
+      stay eligible until it rejoins the ISR or the ISR reaches the minimum size again. While the partition has no
+      leader, its last leader MUST be its last known leader. DescribeTopicPartitions MUST show both the eligible
+      leader replicas and the last known leader.`,
+    why: 'No record is committed while the ISR is below the minimum, so a replica that left it at that point has all committed records.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -382,7 +383,7 @@ export const ele = area('ELE', {
     text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas
       of this topic and of no other. It MUST accept a change of the cluster-wide default, and then clear those
       of all topics.`,
-    why: 'With a lower minimum, records are committed that these replicas do not have.',
+    why: 'With a lower minimum, records are committed that the eligible leader replicas do not have.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -396,7 +397,7 @@ export const ele = area('ELE', {
     text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and
       ELE-018 does not apply. When the level rises to 1, the controller MUST remove min.insync.replicas from
       each registered broker, and make its own value the cluster-wide default if there is none.`,
-    why: 'The controller uses a single value, and all leaders must use the same one.',
+    why: 'The controller decides eligibility by a single value of min.insync.replicas, so all leaders must use that value.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',

@@ -13,8 +13,9 @@ const zk = { modes: ['zk'], since: '2.8', until: '4.0' } as const;
 export const fai = area('FAI', {
   'FAI-001': must({
     title: 'Partitions of a lost broker get new leaders',
-    text: `When the znode of a broker disappears, the controller MUST elect the first live in-sync replica of the list for
-      each partition that this broker led, remove the broker from the ISR, and raise the leader epoch by one.`,
+    text: `When the znode of a broker disappears, the controller MUST elect the first live in-sync replica in assignment
+      order for each partition that this broker led, remove the broker from the ISR, and raise the leader epoch by
+      one.`,
     why: 'Every acknowledged record is on all in-sync replicas, so any of them can continue.',
     profile: 'apache',
     harm: 'client',
@@ -44,7 +45,7 @@ export const fai = area('FAI', {
     title: 'The last in-sync replica stays in the ISR',
     text: `If the lost broker was the only in-sync replica, the controller MUST set the leader to −1, raise the leader epoch
       and keep the broker in the ISR.`,
-    why: 'Only this replica has all acknowledged records, and only it may lead the partition when it returns.',
+    why: 'Only the last in-sync replica has all acknowledged records, and only it may lead the partition when it returns.',
     profile: 'apache',
     harm: 'data',
     trigger: 'fault',
@@ -70,7 +71,7 @@ export const fai = area('FAI', {
     title: 'A returning broker follows the current leaders',
     text: `When a broker returns, the partitions that it holds MUST keep their leader, if they have one, and their replicas.
       The broker MUST get LeaderAndIsr with them, and MUST join the ISR when it has caught up.`,
-    why: 'Its log may be missing records, or have some that were never acknowledged.',
+    why: 'The log of a returning broker may be missing records, or have some that were never acknowledged.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -80,7 +81,7 @@ export const fai = area('FAI', {
     observed: ['3.9.2: as stated; leaders move back only by the election of preferred leaders'],
   }),
   'FAI-006': must({
-    title: 'A leader without a session acknowledges nothing that can be lost',
+    title: 'A leader that has lost its ZooKeeper session does not acknowledge writes with acks=all',
     text: `If a leader loses its ZooKeeper session but still reaches the other brokers, the controller MUST elect another
       leader, and the former one MUST NOT acknowledge records with acks=all. When it reaches ZooKeeper again, it MUST join the
       ISR without these records.`,
@@ -97,7 +98,7 @@ export const fai = area('FAI', {
     title: 'A broker reports a failed log directory',
     text: `When a log directory fails, the broker MUST create a sequential znode
       /log_dir_event_notification/log_dir_event_<number> with version 1, its id in broker and the event 1.`,
-    why: 'Its session stays alive, so the controller would not otherwise notice that replicas are lost.',
+    why: "The broker's ZooKeeper session stays alive, so the controller would not otherwise notice that replicas are lost.",
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',

@@ -48,7 +48,7 @@ export const fea = area('FEA', {
     source: [`${FEATURES}#updateFeatures`, 'KIP-584'],
   }),
   'FEA-004': must({
-    title: 'metadata.version does not fall below records that were written',
+    title: 'metadata.version cannot be downgraded past a change of the record format',
     text: `UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) for a lower metadata.version if a level above it introduced records or
       fields, and MUST NOT refuse it for this reason otherwise.`,
     why: 'Metadata in these records would be lost.',
@@ -74,7 +74,7 @@ export const fea = area('FEA', {
     source: [`${FEATURES}#replay`],
   }),
   'FEA-006': must({
-    title: 'Records have the versions of the metadata.version',
+    title: 'metadata.version determines the versions of metadata records',
     text: `A controller MUST accept a higher metadata.version that all nodes support, and MUST write records in the
       versions of the current one: RegisterBrokerRecord in version 1 at level 7, 2 from level 8 and 3 from 17;
       PartitionRecord and PartitionChangeRecord in version 1 from level 17 and 2 from 23. From level 17 on a new partition
@@ -91,7 +91,7 @@ export const fea = area('FEA', {
     ],
   }),
   'FEA-007': must({
-    title: 'A new cluster begins with the level of its formatted directory',
+    title: 'A new cluster starts with the metadata.version in bootstrap.checkpoint',
     text: `A controller that becomes active with an empty metadata log MUST write the metadata.version of its bootstrap.checkpoint as
       the first feature.`,
     why: 'An operator chooses an earlier level for a cluster that nodes of an earlier release will join.',

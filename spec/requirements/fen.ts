@@ -17,7 +17,7 @@ export const fen = area('FEN', {
     title: 'A Fetch from an earlier registration of a follower is rejected',
     text: `If the replica epoch in a Fetch is not −1 and lower than the broker epoch that the leader knows for this
       follower, the leader MUST answer NOT_LEADER_OR_FOLLOWER (6) without records.`,
-    why: 'A broker may have lost its records since. What its former process had fetched must not count.',
+    why: 'A follower may have lost records when it restarted, so the fetch offsets of its former process must not count.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -45,10 +45,11 @@ export const fen = area('FEN', {
   }),
   'FEN-003': must({
     title: 'AlterPartition requires the current leader epoch and partition epoch',
-    text: `In an AlterPartition, a leader epoch below that of the partition MUST get FENCED_LEADER_EPOCH (74), a
-      partition epoch below it INVALID_UPDATE_VERSION (95), and either epoch above it NOT_CONTROLLER (41). The
-      partition MUST NOT change. Every change of its leader or ISR MUST raise the partition epoch.`,
-    why: 'The sender is no longer the leader, or decided on stale state. With a higher epoch the receiver is an old controller.',
+    text: `In an AlterPartition, a leader epoch below the current one MUST get FENCED_LEADER_EPOCH (74), a partition
+      epoch below the current one MUST get INVALID_UPDATE_VERSION (95), and a higher leader epoch or partition epoch
+      MUST get NOT_CONTROLLER (41). The partition MUST NOT change. Every change of its leader or ISR MUST raise the
+      partition epoch.`,
+    why: 'A lower epoch means that the sender is no longer the leader or has stale state. A higher epoch means that the controller is stale.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -57,7 +58,7 @@ export const fen = area('FEN', {
     source: [`${replicationControl}#validateAlterPartitionData`, 'KIP-497', 'KAFKA-14154'],
   }),
   'FEN-004': must({
-    title: 'A replica joins the ISR only with its current registration',
+    title: 'A replica joins the ISR only with its current broker epoch',
     text: `If AlterPartition names a replica with a broker epoch other than −1 that is not the one registered, the
       controller MUST answer INELIGIBLE_REPLICA (107) for the partition and MUST NOT change it.`,
     why: 'The replica may have been started again without its records after its last Fetch.',

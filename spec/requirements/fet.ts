@@ -244,7 +244,7 @@ export const fet = area('FET', {
     title: 'An unknown fetch session gets FETCH_SESSION_ID_NOT_FOUND',
     text: `A Fetch with an unknown session id and an epoch above 0 MUST get FETCH_SESSION_ID_NOT_FOUND (70) as
       top-level error, session id 0 and no partitions.`,
-    why: 'The client then sends its full list of partitions again.',
+    why: 'This error makes the client send its full list of partitions again.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',

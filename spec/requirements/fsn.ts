@@ -29,7 +29,7 @@ export const fsn = area('FSN', {
     title: 'A wrong session epoch gets INVALID_FETCH_SESSION_EPOCH',
     text: `A Fetch for an existing session with an epoch above 0 that is not the next one MUST get
       INVALID_FETCH_SESSION_EPOCH (71) as top-level error, session id 0 and no partitions.`,
-    why: 'A request was lost or came twice. The client starts a new session with its full list of partitions.',
+    why: 'A wrong epoch means that a request was lost or duplicated. The error makes the client start a new session with all its partitions.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'invalid',
@@ -95,7 +95,7 @@ export const fsn = area('FSN', {
     title: 'A session remembers the offset, size limit and leader epoch of each partition',
     text: `A partition that a Fetch of a session does not list MUST be read with the fetch offset,
       partition_max_bytes and current_leader_epoch of the last Fetch of this session that listed it.`,
-    why: 'The client lists a partition again only if one of these values changed.',
+    why: 'The client lists a partition again only if its offset, size limit or leader epoch has changed.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -108,7 +108,7 @@ export const fsn = area('FSN', {
     title: 'A forgotten partition is not returned',
     text: `A partition in forgotten_topics_data MUST NOT be in this response or a later one of the session, until the
       client lists it again.`,
-    why: 'The client no longer reads this partition, for example because another member of its group does.',
+    why: 'A client forgets a partition when it stops reading it, for example after a rebalance.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'ordinary',
@@ -133,7 +133,7 @@ export const fsn = area('FSN', {
     title: 'Session epochs 0 and −1 close the session',
     text: `A Fetch with the id of a session and epoch 0 or −1 MUST make an Apache broker close this session and answer
       as if the request had no session id.`,
-    why: 'A client that restarts or closes must not occupy two slots.',
+    why: 'A client that restarts or closes must not occupy two slots of the fetch session cache.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -160,7 +160,7 @@ export const fsn = area('FSN', {
     text: `A Fetch of version 13 or higher for a session that was created with topic names, and one of a lower version
       for a session with topic ids, MUST get FETCH_SESSION_TOPIC_ID_ERROR (106) as top-level error and no
       partitions.`,
-    why: 'A client that was updated or downgraded names the same partitions in another way.',
+    why: 'A session cannot match partitions that are identified by topic name with partitions that are identified by topic id.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'invalid',
@@ -182,10 +182,10 @@ export const fsn = area('FSN', {
     source: [`${session}#maybeResolveUnknownName`, 'KAFKA-13111'],
   }),
   'FSN-014': must({
-    title: 'A waiting Fetch fails if its session was continued',
+    title: 'A waiting Fetch fails when the next Fetch of its session arrives',
     text: `When an Apache broker accepts the next Fetch of a session while the one before still waits for records, the
       waiting one MUST get INVALID_FETCH_SESSION_EPOCH (71) and no partitions.`,
-    why: 'The broker would assume that the client knows these partitions, but the client no longer expects this response.',
+    why: 'The client no longer expects the earlier response, but the broker would record its partitions as sent.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -211,8 +211,8 @@ export const fsn = area('FSN', {
   }),
   'FSN-016': must({
     title: 'A session that was unused for two minutes can be replaced',
-    text: `When all slots are taken, a new session MUST replace one that an Apache broker has not used for more than
-      120 seconds. Until then a session MUST NOT be replaced by a session of the same size.`,
+    text: `When the fetch session cache is full, a new session MUST replace a session that an Apache broker has not used
+      for more than 120 seconds. Until then a session MUST NOT be replaced by a session of the same size.`,
     why: 'Clients that exited without closing their session would otherwise occupy the slots forever.',
     profile: 'apache',
     harm: 'other',
@@ -224,8 +224,8 @@ export const fsn = area('FSN', {
   }),
   'FSN-017': must({
     title: 'A session older than two minutes can be replaced by a larger one',
-    text: `When all slots are taken and a session was still in use 120 seconds after its creation, a new session with
-      more partitions MUST replace it.`,
+    text: `When the fetch session cache is full and a session was still in use 120 seconds after its creation, a new
+      session with more partitions MUST replace it.`,
     why: 'A session saves more traffic the more partitions it has.',
     profile: 'apache',
     harm: 'other',
@@ -236,10 +236,10 @@ export const fsn = area('FSN', {
     observed: ['4.3.1: a session with two partitions replaced one with one partition'],
   }),
   'FSN-018': must({
-    title: 'The session of a replica replaces one of a consumer',
-    text: `When all slots are taken, a Fetch with a replica id that requests a session MUST replace the session of a
-      consumer, whatever its age and size.`,
-    why: 'Replication has more partitions and must not become slower because of many consumers.',
+    title: "A follower's fetch session evicts a consumer's session from a full cache",
+    text: `When the fetch session cache is full, a Fetch with a replica id that requests a session MUST replace the
+      session of a consumer, whatever its age and size.`,
+    why: 'Followers fetch more partitions than consumers do, and many consumers must not slow down replication.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -263,7 +263,7 @@ export const fsn = area('FSN', {
     title: 'No partition of a session is starved',
     text: `If several partitions of a session have records, and max_bytes leaves room for only one of them in
       a response, each MUST eventually return records.`,
-    why: 'Within a session the broker chooses the order of the partitions, so the consumer cannot give them turns.',
+    why: 'Within a session the broker chooses the order of the partitions, so the consumer cannot rotate them itself.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -297,7 +297,7 @@ export const fsn = area('FSN', {
     source: [`${session}#newSessionId`],
   }),
   'FSN-022': must({
-    title: 'A session does not continue in a later topic of the same name',
+    title: 'A fetch session does not read from a recreated topic',
     text: `When a topic that a session reads by id is deleted, the next Fetch of the session MUST get an error, for
       the partition or as a whole. The session MUST NOT return records of a topic that was created later with
       the same name.`,
@@ -315,7 +315,7 @@ export const fsn = area('FSN', {
     text: `When a topic that a session reads by id is deleted, an Apache broker MUST answer its partitions with
       UNKNOWN_TOPIC_OR_PARTITION (3), and with INCONSISTENT_TOPIC_ID (103) once it has a replica of a new topic
       of this name.`,
-    why: 'Clients ask for Metadata after these errors as after UNKNOWN_TOPIC_ID (100), which a Fetch without a session gets.',
+    why: 'Clients ask for Metadata after either error, as they do after UNKNOWN_TOPIC_ID (100), which a Fetch without a session gets.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -337,9 +337,9 @@ export const fsn = area('FSN', {
     source: [`${session}#newContext`],
   }),
   'FSN-025': must({
-    title: 'A session is created while a slot is free',
-    text: `While a slot is free, an Apache broker MUST create the session that a Fetch requests, and MUST NOT close another one for
-      it.`,
+    title: 'A fetch session is created if the session cache has a free slot',
+    text: `While the fetch session cache has a free slot, an Apache broker MUST create the session that a Fetch requests,
+      and MUST NOT close another one for it.`,
     why: 'Without sessions each Fetch of each follower lists all its partitions.',
     profile: 'apache',
     harm: 'other',

@@ -108,7 +108,7 @@ export const gof = area('GOF', {
     ambiguity: 'AMB-GOF-1',
   }),
   'GOF-007': must({
-    title: 'An unknown partition is refused, and the others are committed',
+    title: 'An offset commit rejects unknown partitions and stores the other offsets',
     text: `OffsetCommit MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, from version 10 on
       UNKNOWN_TOPIC_ID (100) for an unknown topic id, and MUST store the offsets of all other partitions.`,
     why: 'A topic can be deleted while a consumer still reads others.',
@@ -121,7 +121,7 @@ export const gof = area('GOF', {
     observed,
   }),
   'GOF-008': must({
-    title: 'Metadata that is too long is refused',
+    title: 'Metadata of a committed offset is refused if it is too long',
     text: `OffsetCommit MUST return OFFSET_METADATA_TOO_LARGE (12) for a partition whose metadata is longer than
       offset.metadata.max.bytes, MUST keep its former offset, and MUST store the offsets of all other partitions.`,
     why: 'The broker keeps the metadata of every offset in memory.',
@@ -190,7 +190,7 @@ export const gof = area('GOF', {
     title: 'Deleted offsets and groups do not reappear after compaction and a restart',
     text: `After __consumer_offsets was cleaned and the coordinator killed and started again, OffsetFetch MUST return the last
       committed offset of each partition and −1 for a deleted one, and a deleted group MUST NOT exist.`,
-    why: 'The coordinator rebuilds its state from these records alone, and cleaning removes most of them.',
+    why: 'The coordinator rebuilds its state from the records in __consumer_offsets alone, and cleaning removes most of them.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -200,7 +200,7 @@ export const gof = area('GOF', {
     observed,
   }),
   'GOF-014': must({
-    title: 'Deleting offsets includes those of open transactions',
+    title: 'Deleting offsets also deletes the pending offsets of open transactions',
     text: `After OffsetDelete for a partition, or DeleteGroups, OffsetFetch MUST return −1 even if a transaction that had
       sent an offset before is committed afterwards.`,
     why: 'An offset that an operator has deleted does not come back.',
@@ -303,7 +303,7 @@ export const gof = area('GOF', {
     source: [`${OFFSETS}#validateOffsetCommit`],
   }),
   'GOF-022': must({
-    title: 'A member can commit before it joins again',
+    title: 'During a rebalance a member can commit offsets before it rejoins',
     text: `While members join, OffsetCommit of a member that has not joined again, with the current generation, MUST be accepted.`,
     why: 'A consumer commits when it gives up its partitions. Otherwise their next owner reads the records again.',
     profile: 'protocol',
@@ -328,7 +328,7 @@ export const gof = area('GOF', {
     source: ['KIP-211'],
   }),
   'GOF-024': must({
-    title: 'The subscriptions of the current generation protect offsets',
+    title: 'Only subscriptions of the current generation protect offsets from deletion',
     text: `For GOF-012 the topics in the metadata of every member for the protocol of the current generation MUST count. Topics
       that only earlier generations or other protocols name MUST NOT count.`,
     why: 'An operator deletes the offsets of a topic after the application has stopped reading it.',

@@ -331,7 +331,7 @@ export const grp = area('GRP', {
     observed,
   }),
   'GRP-024': must({
-    title: 'A client that never uses its member id does not stop the group',
+    title: 'A client that never joins with its assigned member id does not block a rebalance',
     text: `A rebalance MUST NOT wait for a client that got a member id with MEMBER_ID_REQUIRED (79) and has not joined with it
       within its session timeout.`,
     why: 'A client that crashes between the two requests is not a member, and nothing else would remove it.',
@@ -345,7 +345,7 @@ export const grp = area('GRP', {
     observed: ['4.3.1: the others wait until this session timeout has passed'],
   }),
   'GRP-025': must({
-    title: 'JoinGroup does not wait for followers',
+    title: 'JoinGroup does not wait for the replication of __consumer_offsets',
     text: `An Apache broker MUST answer JoinGroup, including the first one of a new group, even while no follower gets the
       records of __consumer_offsets.`,
     why: 'Members that start together would otherwise miss each other, and then join one after the other forever.',
@@ -371,7 +371,7 @@ export const grp = area('GRP', {
     observed: ['4.3.1, 3.9.2: UNKNOWN_SERVER_ERROR (-1)'],
   }),
   'GRP-027': must({
-    title: 'A member that finds its group full is removed',
+    title: 'A member that rejoins after its group has filled up is removed',
     text: `If new members have filled the group before a member joins again, JoinGroup MUST return GROUP_MAX_SIZE_REACHED (81)
       to this member, and the member MUST be removed.`,
     why: 'It gives up after this error, and the others would wait for it.',
@@ -474,7 +474,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#replay`],
   }),
   'GRP-035': must({
-    title: 'A running broker gives up a group when its partition moves',
+    title: 'A running broker hands over a group when another broker becomes its coordinator',
     text: `When another broker becomes the coordinator of a group, the former one MUST answer a waiting JoinGroup, and later requests, with
       NOT_COORDINATOR (16) or COORDINATOR_NOT_AVAILABLE (15), or forward them. Each later coordinator MUST have the members, and the
       last offsets as in GUA-030.`,
@@ -487,7 +487,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#onUnloaded`],
   }),
   'GRP-036': must({
-    title: 'A change that does not fit into the record of a group is rejected',
+    title: 'A change that would make the group metadata record too large is rejected',
     text: `If the record of a group would exceed max.message.bytes of __consumer_offsets, the SyncGroup of the leader MUST fail and a
       rebalance MUST start. The JoinGroup of a restarted static member MUST fail too, and the former member MUST stay.`,
     why: 'Members would consume with an assignment that the next coordinator does not know.',
@@ -579,7 +579,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#classicGroupJoinExistingMember`],
   }),
   'GRP-043': must({
-    title: 'Only the current members restrict the protocol',
+    title: 'Only current members affect the choice of the group protocol',
     text: `The protocols of a member that has left, and those that a member has replaced in an accepted JoinGroup,
       MUST NOT count for GRP-008. A group
       whose members have all left MUST accept any protocol type and protocol.`,
@@ -628,7 +628,7 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#acceptJoiningMember`],
   }),
   'GRP-047': must({
-    title: 'Other requests with an empty group id are refused too',
+    title: 'Requests for an existing group reject an empty group id',
     text: `An Apache broker MUST answer SyncGroup, Heartbeat, LeaveGroup and OffsetDelete for an empty group id with
       INVALID_GROUP_ID (24).`,
     why: 'The error names the setting that is wrong.',

@@ -122,7 +122,7 @@ export const gua = area('GUA', {
     title: 'A returning replica rejoins the ISR',
     text: `After a lost broker has been started again, isr_nodes in Metadata MUST eventually contain it for each partition
       whose replica_nodes contain it.`,
-    why: 'Operators and their tools wait for this before they stop the next broker.',
+    why: 'Operators and their tools wait for a complete ISR before they stop the next broker.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'node-loss',
@@ -159,7 +159,7 @@ export const gua = area('GUA', {
     title: 'A broker with an empty disk causes no loss of records',
     text: `If a broker starts with an empty disk under the id of a lost one, a durable topic MUST keep the records that were
       acknowledged before, even if the leader is lost right after this start.`,
-    why: 'The id says that the broker has a replica, and the disk has none. This is how a failed disk is replaced.',
+    why: 'After a failed disk is replaced, the metadata still lists the broker as a replica although it has no records.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -171,9 +171,9 @@ export const gua = area('GUA', {
   'GUA-013': must({
     title: 'A partition gets a new leader when its leader is lost',
     text: `If the leader of a partition of a durable topic is lost while all other brokers run and are in sync, Metadata
-      MUST eventually name another broker as leader, and this broker MUST acknowledge records, without the return of the
-      lost one.`,
-    why: 'Producers and consumers of the partition wait until then.',
+      MUST eventually name another broker as leader, and this broker MUST acknowledge records, even if the lost
+      broker does not return.`,
+    why: 'Producers and consumers of the partition are blocked until it has a new leader.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'node-loss',
@@ -185,7 +185,7 @@ export const gua = area('GUA', {
     title: 'An acknowledged record survives the loss of its leader',
     text: `After the leader of a partition of a durable topic is lost, every later leader MUST return each acknowledged record at the
       offset that the Produce response has named.`,
-    why: 'The producer has discarded its copy.',
+    why: 'A producer does not resend an acknowledged record, so the loss is permanent.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -209,7 +209,7 @@ export const gua = area('GUA', {
   'GUA-016': must({
     title: 'Records acknowledged while all other brokers are lost survive the loss of the leader',
     text: `If a leader acknowledges a record of a durable topic while all other brokers are lost, every later leader MUST
-      return this record at its offset, even if the first is lost before the others return.`,
+      return this record at its offset, even if the acknowledging leader is lost before the other brokers return.`,
     why: 'A leader that acknowledges before it replicates looks correct as long as its followers are quick.',
     profile: 'protocol',
     harm: 'data',
@@ -274,8 +274,8 @@ export const gua = area('GUA', {
   }),
   'GUA-021': must({
     title: 'An idempotent producer continues its sequence at a new leader',
-    text: `A new leader MUST accept the batch of an idempotent producer that follows its last stored one, with the same
-      producer id and epoch, and MUST store it after that one.`,
+    text: `A new leader MUST accept the next batch in the sequence of an idempotent producer, with the same producer id
+      and epoch, and MUST store it after the last stored batch of that producer.`,
     why: 'OUT_OF_ORDER_SEQUENCE_NUMBER tells a producer that acknowledged records are lost, and is fatal for some clients.',
     profile: 'protocol',
     harm: 'client',
@@ -313,7 +313,7 @@ export const gua = area('GUA', {
     title: 'A new leader refuses requests with the former leader epoch',
     text: `If the leader epoch has risen in an election, the new leader MUST answer Fetch, ListOffsets and OffsetForLeaderEpoch whose
       current_leader_epoch is the former one with FENCED_LEADER_EPOCH (74).`,
-    why: 'The error makes a consumer check that the log still has its position.',
+    why: 'FENCED_LEADER_EPOCH makes a consumer check whether the log was truncated below its position.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -325,7 +325,7 @@ export const gua = area('GUA', {
     title: 'A new leader knows where the former leader epoch ends',
     text: `If the leader epoch has risen in an election, the new leader MUST answer OffsetForLeaderEpoch for the former epoch with an end
       offset that is above every record that was acknowledged in it, and not above the first record of a later epoch.`,
-    why: 'With a lower offset a consumer goes back and reads records twice, or fails with a truncation error.',
+    why: 'If the end offset is too low, a consumer goes back and reads records twice, or fails with a truncation error.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -374,10 +374,10 @@ export const gua = area('GUA', {
   }),
   'GUA-029': must({
     title: 'A group gets a new coordinator when its coordinator is lost',
-    text: `If the coordinator of a group is lost while all other brokers run and are in sync, FindCoordinator MUST eventually
-      name another broker, and this broker MUST serve the group, without the return of the lost one. Other groups MUST
-      eventually be served too.`,
-    why: 'Until then no consumer of the group can join or commit.',
+    text: `If the coordinator of a group is lost while all other brokers run and are in sync, FindCoordinator MUST
+      eventually name another broker, and this broker MUST serve the group, even if the lost broker does not return.
+      Other groups MUST eventually be served too.`,
+    why: 'No consumer can join the group or commit offsets until the group has a new coordinator.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'node-loss',
@@ -474,10 +474,10 @@ export const gua = area('GUA', {
     source: ['KIP-98', transactions],
   }),
   'GUA-037': must({
-    title: 'The offsets of a transaction share its result at a new coordinator',
+    title: 'After a coordinator failover, only committed transactional offsets are visible',
     text: `After the coordinator of a group is lost, OffsetFetch MUST eventually return the offsets of a committed
       transaction, and MUST NOT return those of an open or aborted one.`,
-    why: 'An offset without its output loses input. Output without its offset processes input twice.',
+    why: "If offsets are committed without the transaction's output, input is skipped. If output is committed without its offsets, input is processed twice.",
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -488,8 +488,8 @@ export const gua = area('GUA', {
   'GUA-060': must({
     title: 'A lost transaction coordinator is replaced',
     text: `If the coordinator of a transactional id is lost while all other brokers run and are in sync, FindCoordinator
-      MUST eventually name another broker, and this broker MUST answer InitProducerId with error code NONE, without the
-      return of the lost one.`,
+      MUST eventually name another broker, and this broker MUST answer InitProducerId with error code NONE, even if
+      the lost broker does not return.`,
     why: 'A transactional application cannot start without the coordinator of its id.',
     profile: 'protocol',
     harm: 'client',
@@ -501,8 +501,8 @@ export const gua = area('GUA', {
   'GUA-061': must({
     title: 'Topics can be created and deleted while one node is lost',
     text: `If one of three or more brokers is lost, even the one that is the controller, or one of three or more nodes
-      that are only controllers, CreateTopics for a topic with one replica and DeleteTopics MUST eventually succeed, without
-      the return of the lost node.`,
+      that are only controllers, CreateTopics for a topic with one replica and DeleteTopics MUST eventually succeed,
+      even if the lost node does not return.`,
     why: 'Applications create their topics when they start, and cannot know which broker controls the cluster.',
     profile: 'protocol',
     harm: 'client',
@@ -514,7 +514,7 @@ export const gua = area('GUA', {
   'GUA-062': must({
     title: 'Writes continue while one follower is lost',
     text: `If a broker that does not lead a partition of a durable topic is lost while all other brokers run and are in
-      sync, the partition MUST eventually acknowledge records again, without the return of the lost broker.`,
+      sync, the partition MUST eventually acknowledge records again, even if the lost broker does not return.`,
     why: 'A leader that waits for every replica is less available than a single broker.',
     profile: 'protocol',
     harm: 'client',
@@ -526,9 +526,9 @@ export const gua = area('GUA', {
   'GUA-063': must({
     title: 'A leader that is lost together with the controller is replaced',
     text: `If the leader of a partition of a durable topic and the controller are two nodes that are lost at once while
-      all brokers are in sync, and the controller is started again, another broker MUST eventually lead the partition and
-      acknowledge records, without the return of the lost leader.`,
-    why: 'A new controller that only watches the brokers that it hears from never notices this loss.',
+      all brokers are in sync, and the controller is started again, another broker MUST eventually lead the
+      partition and acknowledge records, even if the lost leader does not return.`,
+    why: 'A new controller that tracks only the brokers that contact it never notices that the leader is gone.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'node-loss',
@@ -583,7 +583,7 @@ export const gua = area('GUA', {
     title: 'Topics survive a power loss of all nodes',
     text: `If all brokers and controllers lose power and are started again, every broker MUST eventually describe each
       topic whose creation had succeeded, with the same id and number of partitions.`,
-    why: 'A voter that acknowledges metadata before it is synced can forget it, and with a topic all its records are lost.',
+    why: 'A voter that acknowledges metadata before it is synced can forget it, and a forgotten topic loses all its records.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -593,10 +593,10 @@ export const gua = area('GUA', {
     source: ['KIP-595', raft],
   }),
   'GUA-090': must({
-    title: 'A request that is refused or only validated leaves nothing behind',
+    title: 'A refused or validate-only administrative request has no effect',
     text: `An administrative request that is refused with an error that is not retriable, or that has validate_only, MUST NOT change a
       topic, a setting, a committed offset, a quota, a credential or an ACL, nor a topic that is created later under the same name.`,
-    why: 'An operator corrects a refused request and sends it again. A retention time of the first attempt would delete records.',
+    why: 'An operator corrects a refused request and sends it again. A retention time left over from the first attempt could delete records.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -606,10 +606,11 @@ export const gua = area('GUA', {
     source: ['KIP-4', 'KIP-339', 'KAFKA-14612'],
   }),
   'GUA-091': must({
-    title: 'An administrative request changes what it names and nothing else',
-    text: `After any sequence of administrative requests and restarts, every broker MUST eventually describe the partitions, settings,
-      committed offsets, quotas, credentials and ACLs that the accepted requests have left. Each topic MUST apply the settings that are
-      described for it, and MUST keep the acknowledged records that no request has deleted.`,
+    title: 'An administrative request changes only the resources that it names',
+    text: `After any sequence of administrative requests and restarts, every broker MUST eventually describe the
+      partitions, settings, committed offsets, quotas, credentials and ACLs that result from the accepted requests.
+      Each topic MUST apply the settings that are described for it, and MUST keep the acknowledged records that no
+      request has deleted.`,
     why: 'A topic that falls back to a default loses records, while DescribeConfigs may still show its own setting.',
     profile: 'protocol',
     harm: 'data',
@@ -620,7 +621,7 @@ export const gua = area('GUA', {
     source: ['KIP-226', 'KIP-339', 'KAFKA-9254'],
   }),
   'GUA-092': must({
-    title: 'Nothing of a deleted topic reaches the next topic of its name',
+    title: 'A recreated topic inherits no state from the deleted topic',
     text: `A topic that is created under the name of a deleted one MUST NOT have its records, producer sequences, or open or aborted
       transactions. If no broker was lost during the deletion, OffsetFetch MUST eventually return none of its committed offsets.`,
     why: 'The first batch of a producer would be dropped as a retry, and consumers would skip records or wait for a transaction forever.',
@@ -633,7 +634,7 @@ export const gua = area('GUA', {
     source: ['KIP-516'],
   }),
   'GUA-093': must({
-    title: 'Every move ends and every replica catches up',
+    title: 'Every reassignment and log directory move completes, and every replica catches up',
     text: `Once all faults have ended, each accepted reassignment and move to another log directory MUST eventually end, each partition MUST
       acknowledge records, and all of its replicas MUST get in sync, whichever requests and leader epochs came before.`,
     why: 'A replica that never catches up stops writes with acks=−1, or leaves the partition with fewer copies than it seems to have.',
@@ -647,8 +648,9 @@ export const gua = area('GUA', {
   }),
   'GUA-094': must({
     title: 'During a fault, each API returns only errors from which clients recover',
-    text: `While a broker is lost or returns, an error in the response to a valid request of a producer, a consumer or a group MUST be
-      one that the table of errors during a fault lists for its API, or one that says that a member, a transaction or records are gone.`,
+    text: `While a broker is lost or returns, an error in the response to a valid request of a producer, a consumer or a
+      group MUST be listed for its API in the table of errors during a fault, or else indicate that a member, a
+      transaction or records are gone.`,
     why: 'Clients retry only the errors that they know for an API, and pass others to the application.',
     profile: 'protocol',
     harm: 'client',
@@ -672,10 +674,10 @@ export const gua = area('GUA', {
     source: ['KIP-699', 'KIP-709'],
   }),
   'GUA-096': must({
-    title: 'The announced node serves an entry, whatever else the request lists',
+    title: 'A leader or coordinator serves its own entries of a request that also lists others',
     text: `While no broker is lost or returns, the node that Metadata names as the leader of a partition, or FindCoordinator as the
       coordinator of a group or transactional id, MUST eventually serve it, also in a request that lists others.`,
-    why: 'Clients put all entries for one node into one request. After a redirection they are told the same node again.',
+    why: 'Clients batch all entries for one node into one request. If that node refuses them, a new lookup only returns the same node.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'ordinary',

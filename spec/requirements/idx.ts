@@ -14,10 +14,10 @@ const internals = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/
 export const idx = area('IDX', {
   'IDX-001': must({
     title: 'Each entry of the offset index points to the start of a batch',
-    text: `For each entry (relative offset, position) of an .index file, a batch MUST begin exactly at the
-      position, with a base offset at or below base + relative offset, which in turn is at or below the last
-      offset of the segment. Offsets and positions MUST increase from entry to entry.`,
-    why: 'Reading starts at the position. With a wrong one the reader gets invalid data.',
+    text: `For each entry (relative offset, position) of an .index file, a batch MUST begin exactly at the position, with
+      a base offset at or below the offset of the entry (the segment's base offset + the relative offset), which in
+      turn is at or below the last offset of the segment. Offsets and positions MUST increase from entry to entry.`,
+    why: 'A read starts at the position in the index entry. If no batch begins there, the reader gets invalid data.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -42,10 +42,10 @@ export const idx = area('IDX', {
   }),
   'IDX-003': must({
     title: 'Batches up to a time index entry have no later timestamp',
-    text: `For each entry (timestamp, relative offset) of a .timeindex file, a batch whose last offset is at or
-      below base + relative offset MUST NOT have a larger timestamp. Timestamps MUST increase from entry to
-      entry. The last entry of a closed segment MUST hold its largest timestamp.`,
-    why: 'A lookup by time skips everything before the entry.',
+    text: `For each entry (timestamp, relative offset) of a .timeindex file, a batch whose last offset is at or below the
+      segment's base offset + the relative offset MUST NOT have a larger timestamp. Timestamps MUST increase from
+      entry to entry. The last entry of a closed segment MUST hold its largest timestamp.`,
+    why: 'A lookup by time skips all batches before the index entry that it finds.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -88,7 +88,7 @@ export const idx = area('IDX', {
     title: 'An index lookup returns the last entry at or below the target',
     text: `A lookup MUST return the greatest entry whose offset (or timestamp) is at or below the target, or the
       start of the segment if there is none.`,
-    why: 'The following scan of the log then cannot miss the target.',
+    why: 'The log is scanned forward from the returned entry, so a later entry would miss the target.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -100,10 +100,10 @@ export const idx = area('IDX', {
     title: 'The batches of a segment determine its index entries',
     text: `When a leader appends a batch, or recovery reads one, more than index.interval.bytes after the last offset
       entry or the start of the segment, an Apache broker MUST add the last offset and the position of this batch to
-      the offset index. Then, and when the segment is closed, it MUST add the largest timestamp so far to the time
-      index if that has none as large, with the last offset of the first batch that has it. It MUST NOT add other
-      entries.`,
-    why: 'Two brokers that write the same batches have the same files.',
+      the offset index. With each such entry, and when the segment is closed, the broker MUST add the largest
+      timestamp so far to the time index, with the last offset of the first batch that has this timestamp, unless
+      the time index already has a timestamp as large. It MUST NOT add other entries.`,
+    why: 'Deterministic index entries give identical files on brokers that write the same batches.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -118,7 +118,7 @@ export const idx = area('IDX', {
     title: 'A lookup by time does not find deleted records',
     text: `ListOffsets for a timestamp ≥ 0 MUST NOT return an offset below the log start offset, even if the log start
       offset lies inside a batch or a segment.`,
-    why: 'A consumer that seeks to such an offset gets OFFSET_OUT_OF_RANGE, and may then skip to the end of the log.',
+    why: 'A consumer that seeks to a deleted offset gets OFFSET_OUT_OF_RANGE, and may then skip to the end of the log.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',

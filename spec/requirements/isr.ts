@@ -30,7 +30,7 @@ export const isr = area('ISR', {
     title: 'A follower of a busy partition stays in the ISR',
     text: `A follower that has reached the log end offset that the leader had at its previous fetch MUST count as caught
       up at the time of that fetch.`,
-    why: 'While records are appended all the time, no follower ever has all of them.',
+    why: 'Under continuous writes even a healthy follower never reaches the current log end offset of the leader.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -54,7 +54,7 @@ export const isr = area('ISR', {
     title: 'The high watermark counts every replica that may be in the ISR',
     text: `The high watermark MUST NOT be above the log end offset of a replica that is in the ISR, even while its removal is
       only proposed, or that the leader has proposed to add.`,
-    why: 'The controller may have accepted the change already. The new member could be elected without the record.',
+    why: 'The controller may already have accepted a proposed ISR change. The new member could then be elected without a committed record.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -63,10 +63,10 @@ export const isr = area('ISR', {
     source: [`${partition}#maybeIncrementLeaderHW`, 'KIP-497'],
   }),
   'ISR-005': must({
-    title: 'The high watermark does not advance below min.insync.replicas',
+    title: 'The high watermark does not advance while the ISR is smaller than min.insync.replicas',
     text: `While the ISR has fewer replicas than min.insync.replicas, or than the partition's replica count if
       that is lower, the high watermark MUST NOT advance, even for records written with acks=1.`,
-    why: 'A record that consumers have read must not be lost with one replica.',
+    why: 'A record that consumers have read must not be lost when a single replica fails.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -82,7 +82,7 @@ export const isr = area('ISR', {
     title: 'A leader proposes one change of the ISR at a time',
     text: `Until a proposed change of the ISR is answered or replaced by newer metadata, the leader MUST NOT propose another
       one for this partition. After INELIGIBLE_REPLICA (107) the ISR is as before.`,
-    why: 'The leader would not know which replicas the high watermark has to count.',
+    why: 'With two ISR changes in flight, the leader would not know which replicas the high watermark has to count.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -105,7 +105,7 @@ export const isr = area('ISR', {
   'ISR-020': must({
     title: 'acks=−1 waits for every in-sync replica',
     text: `A Produce with acks=−1 MUST NOT succeed before every replica in the ISR has the records.`,
-    why: 'Any of these replicas can be elected. If one did not have the records, an acknowledged record would be lost.',
+    why: 'Any in-sync replica can be elected. If one did not have the records, an acknowledged record would be lost.',
     profile: 'isr',
     harm: 'data',
     trigger: 'node-loss',
@@ -216,7 +216,7 @@ export const isr = area('ISR', {
       isr_nodes in Metadata MUST NOT contain its broker until
       that returns. The ISR of a new partition MUST NOT contain a lost broker that Metadata has stopped
       listing.`,
-    why: 'Writes with acks=−1 would wait for the absent broker, and it could be elected without them.',
+    why: 'Writes with acks=−1 would wait for the absent broker, and it could be elected without their records.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -240,10 +240,10 @@ export const isr = area('ISR', {
     source: ['KIP-841', `${partition}#handleAlterPartitionError`],
   }),
   'ISR-027': must({
-    title: 'A smaller ISR completes a waiting Produce',
+    title: 'A waiting Produce succeeds when the lagging follower leaves the ISR',
     text: `If a Produce with acks=−1 waits only for a follower that then leaves the ISR, and min.insync.replicas
       replicas remain, it MUST succeed without a further write and without waiting for its timeout.`,
-    why: 'The producer would send the records again, and consumers would not see them until then.',
+    why: 'Otherwise the request times out and the producer resends the records, which consumers cannot read in the meantime.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -255,7 +255,7 @@ export const isr = area('ISR', {
     title: 'A leader keeps its high watermark across a clean restart',
     text: `A replica that leads before and after a clean restart of its broker MUST return the records that were
       committed before, even while the ISR has fewer replicas than min.insync.replicas.`,
-    why: 'The high watermark cannot advance then (ISR-005), so consumers would get nothing until a follower returns.',
+    why: 'The high watermark cannot advance while the ISR is too small (ISR-005), so consumers would get nothing until a follower returns.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',

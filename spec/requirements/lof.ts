@@ -54,7 +54,7 @@ export const lof = area('LOF', {
     title: 'A timestamp after the last record returns offset −1 without an error',
     text: `When no readable record has the requested timestamp or a later one, ListOffsets MUST return error code NONE,
       offset −1 and timestamp −1.`,
-    why: 'The client can then choose between waiting and starting at the end.',
+    why: 'Offset −1 lets the client choose between waiting and starting at the end of the log.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'ordinary',
@@ -69,7 +69,7 @@ export const lof = area('LOF', {
       record with the largest timestamp of the log, also inside compressed batches, and −1 and −1 for an empty
       log. A restart MUST NOT change the response. The broker MAY count records that DeleteRecords has
       removed.`,
-    why: 'Monitoring uses it to see how recent the data of a topic is.',
+    why: 'Monitoring uses the largest timestamp to see how recent the data of a topic is.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -100,7 +100,7 @@ export const lof = area('LOF', {
     title: 'A lookup by time returns the timestamp of the record it found',
     text: `A lookup by time that finds a record MUST return the timestamp of that record, which is not before the
       requested one. With LogAppendTime it is the timestamp of the batch.`,
-    why: 'Clients continue their search from it.',
+    why: 'Clients continue their search from the returned timestamp.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -113,7 +113,7 @@ export const lof = area('LOF', {
     title: 'Timestamp −1 returns the current leader epoch',
     text: `From version 4 on, the response for timestamp −1 MUST contain the current leader epoch, even when no
       record was appended in it yet.`,
-    why: 'Clients use it to detect a truncated log. With an older epoch they could miss one.',
+    why: 'Clients use the leader epoch to detect log truncation. With an older epoch they could miss a truncation.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -136,7 +136,7 @@ export const lof = area('LOF', {
     title: 'ListOffsets checks current_leader_epoch',
     text: `From version 4 on, a current_leader_epoch of 0 or more MUST get FENCED_LEADER_EPOCH (74) if it is below
       that of the leader and UNKNOWN_LEADER_EPOCH (75) if it is above. The value −1 MUST be accepted.`,
-    why: 'An offset from the wrong leader can be wrong.',
+    why: 'A stale leader may return an offset that does not match the log of the current leader.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',

@@ -33,7 +33,7 @@ export const log = area('LOG', {
     text: `A .log file MUST consist of batches in sequence, with nothing before, between or after them. Below the
       log end offset each batch MUST have a base offset above the last offset of the previous one, a leader
       epoch not below that of the previous one, and a valid checksum.`,
-    why: 'Every reader of the file relies on these rules.',
+    why: 'Every reader of a segment assumes that its batches are complete, valid and in order.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -45,7 +45,7 @@ export const log = area('LOG', {
     title: 'partition.metadata contains the topic id',
     text: `Before the first batch is written, a partition directory MUST contain a file partition.metadata with the
       topic id that Metadata returns.`,
-    why: 'A broker that was offline uses it to detect that a topic was deleted and created again.',
+    why: 'A broker that was offline uses the topic id to detect that a topic was deleted and created again.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -134,7 +134,7 @@ export const log = area('LOG', {
     title: 'A segment is renamed first and deleted after file.delete.delay.ms',
     text: `When a segment is removed from the log, each of its files MUST get the suffix .deleted at once and MUST
       be deleted after file.delete.delay.ms.`,
-    why: 'Reads in progress can finish, and a start after a crash knows which files to delete.',
+    why: 'The delay lets reads in progress finish, and the suffix tells a broker which files to delete after a crash.',
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
@@ -160,7 +160,7 @@ export const log = area('LOG', {
     title: 'Acknowledged records survive a clean restart',
     text: `After a clean restart every acknowledged record of a partition with one replica MUST be served at its offset with the same timestamp,
       key, value and headers, and the next append MUST get the log end offset.`,
-    why: 'Durability is the purpose of a log.',
+    why: 'A producer does not resend an acknowledged record, so the loss is permanent.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -240,7 +240,7 @@ export const log = area('LOG', {
     text: `When a partition cannot be created because the process has no free file handle, the node MUST continue
       to serve its other partitions. Requests for the new one MUST get KAFKA_STORAGE_ERROR (56) or
       NOT_LEADER_OR_FOLLOWER (6), and a start with enough handles MUST create it.`,
-    why: 'The limit belongs to the process. It does not mean that the disk has failed.',
+    why: 'The limit on file handles applies to the process. Reaching it does not mean that the disk has failed.',
     profile: 'apache',
     harm: 'crash',
     trigger: 'fault',
@@ -253,9 +253,9 @@ export const log = area('LOG', {
   }),
   'LOG-018': must({
     title: 'A segment rolls only when one of its limits requires it',
-    text: `An Apache broker MUST append a batch to the active segment unless its size, its time, the indexes or its offsets
-      require a new one (LOG-004, LOG-005, LOG-006, LOG-013). A batch that fills the segment to exactly segment.bytes
-      still belongs to it.`,
+    text: `An Apache broker MUST append a batch to the active segment unless a limit on size, time, index size or offset
+      range requires a new segment (LOG-004, LOG-005, LOG-006, LOG-013). A batch that fills the segment to exactly
+      segment.bytes still belongs to it.`,
     why: 'Retention deletes whole segments, and each segment takes file handles.',
     profile: 'apache',
     harm: 'other',
@@ -272,7 +272,7 @@ export const log = area('LOG', {
     text: `An Apache broker MUST remove the directory of a deleted partition with all its files when
       log.segment.delete.delay.ms has passed, and not before. This includes directories that end in -delete when the
       broker starts.`,
-    why: 'Reads in progress can finish before the disk space is freed.',
+    why: 'The delay lets reads in progress finish before the disk space is freed.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',

@@ -186,7 +186,7 @@ export const mark = area('MARK', {
     source: [`${storage}/ProducerStateEntry.java#update`, 'KIP-360'],
   }),
   'MARK-012': must({
-    title: 'A marker without an open transaction only takes an offset',
+    title: 'A marker without an open transaction has no effect except that it occupies an offset',
     text: `A marker with current epochs for a producer without an open transaction on the partition, or without any
       state there, MUST get error code NONE. Apart from its own offset it MUST NOT change the last stable offset, and
       it MUST NOT change the list of aborted transactions.`,

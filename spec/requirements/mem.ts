@@ -18,7 +18,7 @@ export const mem = area('MEM', {
     title: 'The first broker creates the cluster id',
     text: `If /cluster/id does not exist, a starting broker MUST create it with a new random id, as
       {"version":"1","id":"…"}. Otherwise it MUST use the id that it finds there.`,
-    why: 'Brokers and clients recognise their cluster by this id. Two brokers that start together must agree on one.',
+    why: 'Brokers and clients recognise their cluster by the cluster id. Two brokers that start together must agree on one.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -31,7 +31,7 @@ export const mem = area('MEM', {
     title: 'A broker without an id gets one from ZooKeeper',
     text: `If broker.id is negative and no log directory contains an id, a broker MUST write to /brokers/seqid and use
       the new version of this znode plus reserved.broker.max.id as its id.`,
-    why: 'The version rises with each write, so two brokers never get the same id.',
+    why: 'The version of /brokers/seqid rises with each write, so two brokers never get the same id.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -43,7 +43,7 @@ export const mem = area('MEM', {
     title: 'A running broker has an ephemeral znode',
     text: `While a broker runs, /brokers/ids/<id> MUST be an ephemeral znode that contains version 5, the listeners in
       endpoints and listener_security_protocol_map, and host and port of the first PLAINTEXT listener.`,
-    why: 'Controllers, brokers of other releases and tools read these fields to find the broker.',
+    why: 'Controllers, brokers of other releases and tools read the registration znode to find the broker.',
     profile: 'apache',
     harm: 'client',
     trigger: 'fault',
@@ -104,7 +104,7 @@ export const mem = area('MEM', {
     title: 'A new broker gets UpdateMetadata before LeaderAndIsr',
     text: `The controller MUST send a new broker UpdateMetadata with all partitions, and then LeaderAndIsr with every
       partition that has a replica on it.`,
-    why: 'A follower finds its leader in the metadata. Without it, it could not start fetching.',
+    why: "A follower needs its leader's address from UpdateMetadata before it can start fetching.",
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -141,7 +141,7 @@ export const mem = area('MEM', {
     title: 'A malformed registration does not crash the controller',
     text: `If a znode in /brokers/ids is malformed, the controller MUST stay the controller, and MUST handle new brokers
       again when this znode is gone.`,
-    why: 'Any tool with access to ZooKeeper can write there. One mistake must not leave the cluster without a controller.',
+    why: 'Any tool with access to ZooKeeper can write to /brokers/ids. One mistake must not leave the cluster without a controller.',
     profile: 'apache',
     harm: 'crash',
     trigger: 'fault',
@@ -179,8 +179,8 @@ export const mem = area('MEM', {
   }),
   'MEM-014': must({
     title: 'A broker applies configuration changes that it missed without a session',
-    text: `A broker MUST apply the settings of a topic that a notification of version 1 or 2 in /config/changes names,
-      even if it was written while the broker had no session.`,
+    text: `A broker MUST apply the settings of each topic that is named by a notification of version 1 or 2 in
+      /config/changes, even if the notification was written while the broker had no session.`,
     why: 'The watches of a broker end with its session.',
     profile: 'apache',
     harm: 'client',

@@ -129,7 +129,7 @@ export const meta = area('META', {
     title: 'Metadata returns the current leader epoch',
     text: `The leader epoch in Metadata from v7 on MUST be the one that the leader accepts as current_leader_epoch
       in Fetch, ListOffsets and OffsetForLeaderEpoch. It MUST NOT decrease, also across restarts.`,
-    why: `Clients send it with each request, so that outdated clients and outdated leaders are detected.`,
+    why: 'Clients send the leader epoch with each request, so that outdated clients and outdated leaders are detected.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'ordinary',
@@ -339,7 +339,7 @@ export const meta = area('META', {
     observed: ['4.3.1: as stated'],
   }),
   'META-025': must({
-    title: 'An invalid cursor fails every topic of the request',
+    title: 'An invalid pagination cursor fails every topic of the request',
     text: `If the cursor of DescribeTopicPartitions has a negative partition, or a topic that is missing from a list
       of topics, an Apache broker MUST answer each topic of the list with INVALID_REQUEST (42).`,
     why: 'No response has such a cursor, so correct clients do not send one.',
@@ -386,7 +386,7 @@ export const meta = area('META', {
     source: ['KIP-896'],
   }),
   'META-029': must({
-    title: 'Replicas that a client cannot reach are offline',
+    title: "A replica is listed as offline if its broker is fenced or lacks the client's listener",
     text: `In Metadata from v5 on and in DescribeTopicPartitions, an Apache broker in KRaft mode MUST list a replica as
       offline if its broker is fenced or does not have the listener of the request, and MUST NOT list one that is serving.
       Offline followers MUST NOT cause a partition-level error.`,
@@ -411,7 +411,7 @@ export const meta = area('META', {
     source: [CACHE],
   }),
   'META-031': must({
-    title: 'A cursor may name any partition',
+    title: 'A pagination cursor may point to any partition',
     text: `An Apache broker MUST begin a response of DescribeTopicPartitions with the first existing partition at or after the
       cursor, and MUST fill it up to the limit. The next cursor MUST name the following partition of the same topic, or else
       partition 0 of the following topic, even if the request names one that does not exist. It MUST be null if no topic
@@ -425,7 +425,7 @@ export const meta = area('META', {
     source: [CACHE],
   }),
   'META-032': must({
-    title: 'DescribeTopicPartitions rejects an invalid name and describes a repeated one once',
+    title: 'DescribeTopicPartitions rejects invalid topic names and ignores duplicate names',
     text: `In DescribeTopicPartitions an Apache broker MUST return INVALID_TOPIC_EXCEPTION (17) for an invalid topic name
       (TOP-001), and MUST describe a topic only once if the request names it twice.`,
     why: 'A client stops asking for a topic that can never exist.',

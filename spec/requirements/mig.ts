@@ -201,7 +201,7 @@ export const mig = area('MIG', {
     ],
   }),
   'MIG-017': must({
-    title: 'A controller that does not migrate registers no broker in ZooKeeper mode',
+    title: 'A controller with migration disabled rejects brokers in ZooKeeper mode',
     text: `A controller without zookeeper.metadata.migration.enable MUST return BROKER_ID_NOT_REGISTERED (102) to a
       BrokerRegistration with is_migrating_zk_broker.`,
     why: 'It sends no requests to brokers, and such a broker would never learn of its partitions.',
@@ -213,7 +213,7 @@ export const mig = area('MIG', {
     source: [REGISTRATION],
   }),
   'MIG-018': must({
-    title: 'The migration ends with a controller that does not have the setting',
+    title: 'The migration ends when a controller with migration disabled is elected',
     text: `A controller without zookeeper.metadata.migration.enable that is elected after the metadata was copied MUST
       set the migration state to 3, and MUST NOT write to ZooKeeper.`,
     why: 'From then on ZooKeeper is outdated, and no controller may continue the migration.',

@@ -17,7 +17,7 @@ export const ole = area('OLE', {
     title: 'An earlier leader epoch ends at the start of the next one',
     text: `For an epoch that the leader has recorded and that is not its current one, OffsetForLeaderEpoch MUST
       return that epoch and the start offset of the next one.`,
-    why: 'Up to this offset the logs of leader and follower can be equal.',
+    why: 'The logs of leader and follower can match only up to the end of the epoch, so the follower truncates there.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -66,7 +66,7 @@ export const ole = area('OLE', {
     title: 'An epoch older than the log ends at the first recorded epoch',
     text: `For an epoch lower than the first that the leader still has, OffsetForLeaderEpoch MUST return the
       requested epoch and the start offset of the first recorded one.`,
-    why: 'Retention deleted the records of the requested epoch.',
+    why: 'Retention may have deleted all records of the requested epoch, and the caller still needs its end offset.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',

@@ -50,7 +50,7 @@ export const pipe = area('PIPE', {
     text: `When \`queued.max.requests\` requests are waiting for a handler thread, an Apache broker MUST stop
       reading from its connections until there is room. It MUST NOT drop a request, return an error for it or
       close the connection for that reason.`,
-    why: `TCP flow control then slows down the clients. An error would make them send the request again.`,
+    why: 'TCP flow control slows down clients when the broker stops reading. An error would make them send the request again.',
     profile: 'apache',
     harm: 'crash',
     trigger: 'fault',
@@ -76,7 +76,7 @@ export const pipe = area('PIPE', {
     text: `An Apache broker MUST close a connection on which nothing was read or written for
       \`connections.max.idle.ms\` (600,000 by default), even when it has not answered the last request yet. It MUST
       NOT close one earlier.`,
-    why: 'Connections of clients that crashed without closing them would accumulate.',
+    why: 'Connections of clients that crashed without closing them would otherwise accumulate.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',

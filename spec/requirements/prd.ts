@@ -375,7 +375,7 @@ export const prd = area('PRD', {
     ambiguity: 'AMB-PRD-1',
   }),
   'PRD-031': must({
-    title: 'An error after the append keeps the base offset',
+    title: 'An error response after the append still contains the base offset',
     text: `With acks=−1 an Apache broker appends the records and then waits for the in-sync replicas. When timeout_ms
       passes first, it MUST answer REQUEST_TIMED_OUT (7) with the base offset that the records got, and the records
       MUST stay in the log. The same MUST hold for NOT_ENOUGH_REPLICAS_AFTER_APPEND (20).`,

@@ -46,7 +46,7 @@ export const purg = area('PURG', {
   'PURG-003': should({
     title: 'A timed-out request is answered within 100 ms',
     text: 'The response to a request whose maximum wait has passed SHOULD be sent within 100 ms.',
-    why: 'Consumers plan their heartbeats and polls around this wait.',
+    why: 'Consumers plan their heartbeats and polls around the maximum wait that they request.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -110,7 +110,7 @@ export const purg = area('PURG', {
     title: 'Deleting a partition completes the Fetch requests that wait for it',
     text: `When a partition is deleted, a waiting Fetch for it MUST be answered with an error for that partition,
       without waiting for its timeout.`,
-    why: `No records will ever be appended to that partition, and the consumer has to refresh its metadata.`,
+    why: 'No records will ever be appended to a deleted partition, and the consumer has to refresh its metadata.',
     profile: 'protocol',
     harm: 'client',
     trigger: 'fault',
@@ -123,10 +123,10 @@ export const purg = area('PURG', {
   'PURG-009': must({
     title: 'An election completes the Fetch requests that the former leader cannot serve',
     text: `When a broker ceases to lead a partition, it MUST answer a waiting Fetch without waiting for its timeout: with
-      FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with NOT_LEADER_OR_FOLLOWER (6) if it names none and
-      is below version 11. When its replica is removed, a waiting Fetch without a leader epoch MUST get NOT_LEADER_OR_FOLLOWER (6)
-      or UNKNOWN_TOPIC_OR_PARTITION (3) in the same way.`,
-    why: 'The consumer would read nothing until max_wait_ms has passed.',
+      FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with NOT_LEADER_OR_FOLLOWER (6) if it
+      names no leader epoch and is below version 11. When its replica is removed, a waiting Fetch without a leader
+      epoch MUST get NOT_LEADER_OR_FOLLOWER (6) or UNKNOWN_TOPIC_OR_PARTITION (3) in the same way.`,
+    why: 'The consumer would otherwise read nothing until max_wait_ms has passed.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',

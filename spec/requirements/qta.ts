@@ -235,7 +235,7 @@ export const qta = area('QTA', {
     source: [`${MUTATIONS}#StrictControllerMutationQuota`, 'KIP-599'],
   }),
   'QTA-018': must({
-    title: 'Versions that do not know THROTTLING_QUOTA_EXCEEDED are carried out',
+    title: 'Request versions that predate THROTTLING_QUOTA_EXCEEDED are served above the quota',
     text: `CreateTopics before version 6, CreatePartitions before version 3 and DeleteTopics before version 5 MUST be
       carried out even above \`controller_mutation_rate\`.`,
     why: 'A client of such a version would report the unknown error to its application instead of retrying.',
@@ -247,7 +247,7 @@ export const qta = area('QTA', {
     source: [`${MUTATIONS}#PermissiveControllerMutationQuota`, 'KIP-599'],
   }),
   'QTA-019': must({
-    title: 'Created, added and deleted partitions count against one allowance',
+    title: 'Created, added and deleted partitions count against the same mutation quota',
     text: `An Apache broker MUST give a client an allowance of \`controller_mutation_rate\` times all windows
       (\`controller.quota.window.num\`, \`controller.quota.window.size.seconds\`), from which CreateTopics,
       CreatePartitions and DeleteTopics take their partitions. It MUST accept a topic of any size while the allowance
@@ -379,7 +379,7 @@ export const qta = area('QTA', {
     observed: ['4.3.1: match type 2 also returns the default.'],
   }),
   'QTA-029': must({
-    title: 'A strict filter leaves out entities with further parts',
+    title: 'A strict quota filter omits entities with additional entity types',
     text: `Without \`strict\`, DescribeClientQuotas MUST also return entities that have parts of types which the filter
       does not name. With \`strict\` it MUST NOT return them.`,
     why: `The quota of a client id and that of a user with this client id are different entries.`,
@@ -393,8 +393,8 @@ export const qta = area('QTA', {
   'QTA-030': must({
     title: 'An invalid filter gets an error and no entries',
     text: `An Apache broker MUST answer DescribeClientQuotas with UNSUPPORTED_VERSION (35) for an unknown entity type,
-      and with INVALID_REQUEST (42) for a type twice or for \`ip\` together with another type. \`entries\` MUST then be
-      null.`,
+      and with INVALID_REQUEST (42) if an entity type occurs twice or \`ip\` is combined with another type.
+      \`entries\` MUST then be null.`,
     why: `An empty list would say that no such quota is set.`,
     profile: 'apache',
     harm: 'other',
@@ -483,7 +483,7 @@ export const qta = area('QTA', {
     source: [ALTER],
   }),
   'QTA-037': must({
-    title: 'The match type of a component must fit its name',
+    title: 'A quota filter component is rejected if its match type and name disagree',
     text: `An Apache broker MUST answer DescribeClientQuotas with INVALID_REQUEST (42) for a component with an empty entity type,
       an unknown match type, match type 0 without a name, or match type 1 or 2 with a name.`,
     why: 'Such a filter has no meaning, and an empty result would hide that.',

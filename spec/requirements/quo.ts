@@ -69,7 +69,7 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-005': must({
-    title: 'A leader commits older records only with one of its own epoch',
+    title: 'A leader commits records of earlier epochs only together with a record of its own epoch',
     text: `The leader MUST count a record as committed only if a majority of the voters have it and all records before it, and if
       a record of the epoch of the leader is among those that the majority have.`,
     why: `A record of an older epoch can be on a majority and still be removed by a later leader, unless a newer record follows
@@ -147,7 +147,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595'],
   }),
   'QUO-053': must({
-    title: 'A voter answers only under its own id',
+    title: 'A voter rejects requests that are addressed to another voter',
     text: `If Vote or BeginQuorumEpoch has the voter id or the directory id of another node, a controller MUST return
       INVALID_VOTER_KEY (125).`,
     why: 'Another node had this address before. Its vote must not be counted twice.',
@@ -215,7 +215,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#validateFetchOffsetAndEpoch`, 'KIP-595'],
   }),
   'QUO-058': must({
-    title: 'Only the leader serves the metadata log, and others name it',
+    title: 'Only the leader serves the metadata log, and other controllers redirect to it',
     text: `When a controller that does not lead gets a Fetch of the metadata log with its own epoch, it MUST return
       NOT_LEADER_OR_FOLLOWER (6), with the leader and the epoch that it knows. A Fetch that is waiting at the leader
       when that node becomes a follower MUST get an error, too.`,
@@ -313,7 +313,7 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-065': must({
-    title: 'An epoch keeps its leader',
+    title: 'The leader of a quorum epoch never changes',
     text: `When BeginQuorumEpoch or EndQuorumEpoch names a leader other than the one of this epoch, a controller MUST keep its
       leader, and MUST NOT exit.`,
     why: "An epoch has one leader. The request needs a voter's access to the controller listener, and must not crash a controller.",
@@ -339,7 +339,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleFetchSnapshotRequest`, 'KIP-630'],
   }),
   'QUO-067': must({
-    title: 'A Vote of a later epoch ends the current one',
+    title: 'A Vote with a later epoch moves the controller to that epoch',
     text: `When a controller gets a well-formed Vote of a later epoch, it MUST move to that epoch without a leader, even if it
       leads or does not grant the vote.`,
     why: 'A majority may have elected another leader already.',
@@ -351,7 +351,7 @@ export const quo = area('QUO', {
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595'],
   }),
   'QUO-068': must({
-    title: 'A controller names the other controllers',
+    title: 'A controller describes the registered controllers and identifies the active one',
     text: `For DescribeCluster with endpoint_type 2, a controller MUST return the registered controllers and the active
       one. For endpoint_type 1 it MUST return MISMATCHED_ENDPOINT_TYPE (114).`,
     why: 'Tools can reach the quorum without a broker (--bootstrap-controller).',
@@ -702,7 +702,7 @@ export const quo = area('QUO', {
     ],
   }),
   'QUO-090': must({
-    title: 'A metadata transaction takes effect at its end',
+    title: 'A metadata transaction takes effect when its end record is committed',
     text: `A broker MUST NOT apply the records after a BeginTransactionRecord before an EndTransactionRecord is committed.
       A controller that becomes active while a transaction is open MUST append an AbortTransactionRecord, and then its
       records MUST NOT take effect on any node.`,

@@ -48,7 +48,7 @@ export const ras = area('RAS', {
     title: 'A reassignment ends when all new replicas are in sync',
     text: `A reassignment MUST end, and the old replicas MUST be removed, when all requested replicas are in the ISR. It MUST
       NOT end before every replica that it adds is in the ISR. RAS-011 has the rule for a replica that stays and is down.`,
-    why: 'An earlier end would leave fewer copies of acknowledged records than the topic asks for.',
+    why: 'Completing a reassignment earlier would leave fewer copies of acknowledged records than the topic asks for.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'fault',
@@ -73,7 +73,7 @@ export const ras = area('RAS', {
     title: 'A reassignment can be cancelled',
     text: `AlterPartitionReassignments without replicas MUST restore the replicas from before the reassignment, and MUST
       return NO_REASSIGNMENT_IN_PROGRESS (85) if there is none.`,
-    why: 'A copy that overloads the brokers can be stopped.',
+    why: 'Operators need a way to stop a reassignment that overloads the brokers.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -86,7 +86,7 @@ export const ras = area('RAS', {
     title: 'ListPartitionReassignments lists the reassignments in progress',
     text: `ListPartitionReassignments MUST list each partition whose reassignment is in progress, with all its replicas,
       and no other partition.`,
-    why: 'Tools poll this list to wait for a reassignment to complete.',
+    why: 'Tools poll ListPartitionReassignments to wait for a reassignment to complete.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -101,7 +101,7 @@ export const ras = area('RAS', {
       leader.replication.throttled.rate of the leader's broker, if leader.replication.throttled.replicas of the topic names
       the leader, and than follower.replication.throttled.rate of its own broker, if follower.replication.throttled.replicas
       names the replica. The copy MUST still complete.`,
-    why: 'A copy of many partitions would take bandwidth from producers and consumers.',
+    why: 'Copying many partitions without a throttle would take bandwidth from producers and consumers.',
     profile: 'isr',
     harm: 'other',
     trigger: 'fault',
@@ -117,7 +117,7 @@ export const ras = area('RAS', {
   'RAS-008': must({
     title: 'In-sync replicas are not throttled',
     text: `A replica in the ISR MUST get new records at once, even if it is throttled and the rate is exceeded.`,
-    why: 'It would leave the ISR, and every write with acks=all would wait for it.',
+    why: 'A throttled in-sync replica would delay every write with acks=all, and then drop out of the ISR.',
     profile: 'isr',
     harm: 'other',
     trigger: 'fault',
@@ -154,11 +154,11 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#changePartitionReassignment`, 'KIP-455'],
   }),
   'RAS-011': must({
-    title: 'A reassignment does not wait for a replica that stays and is down',
+    title: 'A reassignment does not wait for a retained replica that is down',
     text: `An Apache controller MUST end a reassignment that adds at least as many replicas as it removes when the added
       replicas are in the ISR, even if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.
       A reassignment to fewer replicas waits for it too, and so does one that adds the replica that is down.`,
-    why: 'Completing it does not shrink the ISR, and a broker that is down would block every move of its partitions.',
+    why: 'Completing the reassignment does not shrink the ISR, and a broker that is down would block every move of its partitions.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -198,7 +198,7 @@ export const ras = area('RAS', {
     title: 'ListPartitionReassignments returns the adding and removing replicas',
     text: `For each partition, ListPartitionReassignments MUST return the replicas that are being added and those that are being removed.
       With a list of partitions it MUST NOT return others.`,
-    why: 'Tools derive the replicas before and after the reassignment from them.',
+    why: 'Tools derive the original and the target assignment from the adding and removing replicas.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -207,9 +207,9 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#listPartitionReassignments`],
   }),
   'RAS-015': must({
-    title: 'A cancellation keeps the only replicas that are in sync',
-    text: `If only added replicas are in the ISR and unclean elections are not allowed, a cancellation MUST get
-      INVALID_REPLICA_ASSIGNMENT (39), and the reassignment MUST continue.`,
+    title: 'A reassignment cannot be cancelled while only added replicas are in sync',
+    text: `If only added replicas are in the ISR and unclean elections are not allowed, a request to cancel the
+      reassignment MUST get INVALID_REPLICA_ASSIGNMENT (39), and the reassignment MUST continue.`,
     why: 'The former replicas may be missing acknowledged records.',
     profile: 'isr',
     harm: 'data',
@@ -219,7 +219,7 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#cancelPartitionReassignment`],
   }),
   'RAS-016': must({
-    title: 'A cancellation takes the added replicas out of the ISR',
+    title: 'Cancelling a reassignment removes the added replicas from the ISR',
     text: `When a reassignment is cancelled while former replicas are in the ISR, the controller MUST keep these in the ISR, MUST keep a
       leader that is one of them, and MUST remove the added replicas from the ISR.`,
     why: 'A leader would wait for a replica that no longer exists.',
@@ -231,10 +231,10 @@ export const ras = area('RAS', {
     source: [`${REPLICATION}#cancelPartitionReassignment`],
   }),
   'RAS-017': must({
-    title: 'A cancellation may be an unclean election',
-    text: `If only added replicas are in the ISR and unclean elections are allowed, an Apache controller MUST accept a
-      cancellation. If the broker of the first replica that remains is available, this replica MUST become the leader and the
-      whole ISR.`,
+    title: 'Cancelling a reassignment may cause an unclean election',
+    text: `If only added replicas are in the ISR and unclean elections are allowed, an Apache controller MUST accept the
+      cancellation of the reassignment. If the broker of the first replica that remains is available, this replica
+      MUST become the leader and the whole ISR.`,
     why: 'The topic is configured to prefer availability to its latest records.',
     profile: 'apache',
     harm: 'client',
@@ -245,8 +245,8 @@ export const ras = area('RAS', {
   }),
   'RAS-018': must({
     title: 'A reassignment does not remove the whole ISR',
-    text: `While no replica that stays is in the ISR, an Apache controller MUST keep a reassignment that only removes replicas in
-      progress, and MUST accept its cancellation.`,
+    text: `If a reassignment only removes replicas, an Apache controller MUST keep it in progress while none of the
+      remaining replicas is in the ISR, and MUST accept its cancellation.`,
     why: 'The replicas that stay may be missing acknowledged records.',
     profile: 'apache',
     harm: 'data',
@@ -280,7 +280,7 @@ export const ras = area('RAS', {
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ControllerApis.scala'],
   }),
   'RAS-021': must({
-    title: 'A partition is the same after a move',
+    title: 'A partition keeps its records and state after a reassignment',
     text: `A reassignment to brokers that had no replica MUST eventually complete, even if compaction has left gaps in the log
       or the log start offset is inside a batch. The partition MUST then have the same records, log start offset, last
       stable offset, aborted transactions and offsets by time, and MUST recognise a retry of the last batch of an idempotent

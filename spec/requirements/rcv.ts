@@ -19,7 +19,7 @@ export const rcv = area('RCV', {
     text: `After the process was killed or has lost power at any moment and was started again, the broker MUST serve every acknowledged
       and flushed record of a partition with one replica exactly once, at its offset and in order, and MUST NOT serve a record that was never
       sent. With flush.messages=1 every acknowledged record is flushed.`,
-    why: 'Replication relies on this guarantee.',
+    why: 'Replication assumes that a replica keeps its flushed records across a crash.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -96,7 +96,7 @@ export const rcv = area('RCV', {
     title: 'The clean-shutdown marker exists only while the broker is stopped',
     text: `A clean stop MUST leave a file .kafka_cleanshutdown in the log directory. While the broker runs, and
       after it was killed, the file MUST NOT exist.`,
-    why: 'With the marker the next start skips recovery.',
+    why: 'The marker makes the next start skip recovery, which is safe only after a clean shutdown.',
     profile: 'disk',
     harm: 'other',
     trigger: 'fault',
@@ -106,9 +106,9 @@ export const rcv = area('RCV', {
   }),
   'RCV-008': must({
     title: 'An unrecognised directory in a log directory prevents startup',
-    text: `A directory in a log directory whose name is neither a partition's nor one of Kafka's own suffixes MUST make
-      the broker refuse to start, naming it.`,
-    why: 'It may be a partition whose name was damaged; serving without it would silently lose data.',
+    text: `A directory in a log directory whose name is not that of a partition and has none of Kafka's own suffixes MUST
+      make the broker refuse to start, with a message that names the directory.`,
+    why: 'The directory may be a partition whose name was damaged; serving without it would silently lose data.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -174,7 +174,7 @@ export const rcv = area('RCV', {
     title: 'A partition directory without segments is an empty log',
     text: `A partition directory whose segment files were all deleted while the broker was stopped MUST load as an
       empty log that can be written and read.`,
-    why: 'A broker that is killed while it creates a partition leaves such a directory.',
+    why: 'A broker that is killed while it creates a partition leaves a directory without segments.',
     profile: 'disk',
     harm: 'crash',
     trigger: 'fault',
@@ -213,7 +213,7 @@ export const rcv = area('RCV', {
     title: 'A log that was emptied at startup has no producer state',
     text: `When a log is emptied at startup because it ended below its log start offset (RCV-023), the producers in
       its snapshots MUST be forgotten, and the next batch of each MUST be accepted with any sequence number.`,
-    why: 'The batches with their last sequence numbers no longer exist.',
+    why: "The batches with the producers' last sequence numbers no longer exist.",
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -254,7 +254,7 @@ export const rcv = area('RCV', {
     text: `When recovery after an unclean stop finds a valid batch whose last offset is more than 2³¹ − 1 above the
       base offset of its segment, it MUST split the segment into segments that satisfy LOG-006, and every
       batch MUST be served as before.`,
-    why: 'Compaction in brokers before 1.1 could create such segments.',
+    why: 'Compaction in brokers before 1.1 could create segments whose offset range does not fit the index.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -311,7 +311,7 @@ export const rcv = area('RCV', {
     title: 'The cluster id is read from the log directories',
     text: `A broker whose log directories all contain the same cluster.id MUST start, serve its logs and return
       that cluster.id in Metadata, whatever it was before.`,
-    why: 'No other file contains the cluster id.',
+    why: 'meta.properties is the only file that contains the cluster id.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -368,7 +368,7 @@ export const rcv = area('RCV', {
     title: 'A segment file without an offset in its name prevents startup',
     text: `A broker MUST refuse to start when a file in a partition directory has a name that ends in .log, .index,
       .timeindex, .txnindex, .snapshot, .cleaned or .swap and no number before its first dot.`,
-    why: 'The number is the offset at which the file belongs; a start without the file could skip a segment.',
+    why: 'The file name gives the offset of the file in the log. Starting without the file could skip a segment.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -411,10 +411,10 @@ export const rcv = area('RCV', {
   }),
   'RCV-034': must({
     title: 'After a restart the state of a log is derived from its batches',
-    text: `After a start, the producers, the last stable offset, the aborted transactions, the ends of leader epochs and
-      the records that are found by time MUST be those that follow from the batches in the log. This MUST also hold if
-      recovery has removed batches, and if indexes, producer snapshots or leader epochs above the recovery point were
-      missing or outdated.`,
+    text: `After a start, the producer state, the last stable offset, the aborted transactions, the end offsets of leader
+      epochs and the results of lookups by time MUST match the batches in the log. This MUST also hold if recovery
+      has removed batches, and if indexes, producer snapshots or leader epochs above the recovery point were missing
+      or outdated.`,
     why: 'A transaction whose marker was lost is open again, and a batch that was lost is not a duplicate.',
     profile: 'disk',
     harm: 'data',
@@ -430,7 +430,7 @@ export const rcv = area('RCV', {
     text: `An Apache broker MUST write a producer snapshot at the base offset of each segment that it rolls, and at the log
       end offset when it stops cleanly. At startup it MUST remove the snapshots above the log end offset, and those below
       the active segment that are not at a base offset.`,
-    why: 'Recovery reads the log only from the last snapshot on, and one beyond the end would describe lost batches.',
+    why: 'Recovery reads the log only from the last snapshot on, and a snapshot beyond the log end offset would describe lost batches.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -444,7 +444,7 @@ export const rcv = area('RCV', {
     title: 'Startup keeps valid producer snapshots',
     text: `After a clean stop an Apache broker MUST keep the producer snapshot at the base offset of each segment above the log
       start offset, if the files of the partition are valid.`,
-    why: 'Without them a truncation or a recovery has to read the log from its start.',
+    why: 'Without producer snapshots, a truncation or a recovery has to read the log from its start.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -456,7 +456,7 @@ export const rcv = area('RCV', {
     title: 'Records written after a recovery survive the next restart',
     text: `After a crash has left an incomplete batch or zeros at the end of a log, the broker MUST serve each record that it acknowledges
       afterwards at its offset, also after a clean stop and another start.`,
-    why: 'A broker that appends behind the damage serves these records from memory, and loses them when it reads the log again.',
+    why: 'A broker that appends after the damaged bytes serves the new records from memory, and loses them when it reads the log again.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',

@@ -48,7 +48,7 @@ export const reg = area('REG', {
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
   'REG-003': must({
-    title: 'Two processes cannot be the same broker',
+    title: 'Two processes cannot register with the same broker id',
     text: `While a process of a broker has a session, BrokerRegistration with the same broker id and another incarnation
       id MUST return DUPLICATE_BROKER_REGISTRATION (101).`,
     why: 'Two processes with one id would both believe that they lead the same partitions.',
@@ -90,7 +90,7 @@ export const reg = area('REG', {
     title: 'A broker that stops hands over its partitions first',
     text: `When a broker stops cleanly, each partition that it leads and that has another in-sync replica MUST get
       a new leader before the process ends.`,
-    why: 'Clients then find the new leader at once, and need not wait for the session timeout.',
+    why: 'With a handover, clients find the new leader at once and need not wait for the session timeout.',
     profile: 'isr',
     harm: 'client',
     trigger: 'node-loss',
@@ -104,7 +104,7 @@ export const reg = area('REG', {
     text: `A Fetch of the metadata log MUST get INCONSISTENT_CLUSTER_ID (104) for another cluster id,
       FENCED_LEADER_EPOCH (74) for a leader epoch below that of the quorum and UNKNOWN_LEADER_EPOCH (75) for a
       higher one. The response to an old epoch MUST name the current leader and its epoch.`,
-    why: 'A broker that starts knows neither leader nor epoch, and learns both from this response.',
+    why: 'A broker that starts knows neither leader nor epoch, and learns both from the Fetch response.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -119,7 +119,7 @@ export const reg = area('REG', {
     title: 'A Fetch at the end of the metadata log waits for the next record',
     text: `A Fetch at the end of the metadata log MUST be answered when a record is committed, without waiting for its
       maximum wait.`,
-    why: 'The controller does not push metadata: brokers learn of a new leader from this response.',
+    why: 'The controller does not push metadata: brokers learn of a new leader from the response to their waiting Fetch.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -206,7 +206,7 @@ export const reg = area('REG', {
     title: 'A new active controller gives every broker a full session',
     text: `A controller that becomes active MUST NOT fence a broker for missing heartbeats before
       broker.session.timeout.ms have passed since then.`,
-    why: 'Brokers could not send heartbeats while there was no active controller. All of them would be fenced at once.',
+    why: 'Brokers cannot send heartbeats while there is no active controller. Without a fresh session, all of them would be fenced at once.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -318,7 +318,7 @@ export const reg = area('REG', {
       INVALID_UPDATE_VERSION (95) for a feature that the controller has not listed, and for a level outside
       the range that it has listed. A later registration with the same controller id MUST replace the earlier
       one.`,
-    why: 'A standby controller could not read the metadata any more, and could not take over.',
+    why: 'A standby controller that does not support the feature level could not read the metadata or take over.',
     profile: 'internal',
     harm: 'crash',
     trigger: 'fault',
@@ -345,7 +345,7 @@ export const reg = area('REG', {
   'REG-039': must({
     title: 'Controllers register from metadata.version 3.7 on',
     text: `While metadata.version is below 15 (3.7-IV0), ControllerRegistration MUST return UNSUPPORTED_VERSION (35).`,
-    why: 'Earlier releases do not know the record.',
+    why: 'Releases before 3.7 cannot read the metadata record of a controller registration.',
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',
@@ -369,7 +369,7 @@ export const reg = area('REG', {
   'REG-041': should({
     title: 'UnregisterBroker refuses an id that is not registered',
     text: `UnregisterBroker for an id that is not registered SHOULD get BROKER_ID_NOT_REGISTERED (102).`,
-    why: 'An administrator notices a mistyped id.',
+    why: 'The error tells an administrator that the broker id was mistyped.',
     profile: 'protocol',
     harm: 'other',
     trigger: 'fault',
@@ -394,7 +394,7 @@ export const reg = area('REG', {
     title: 'A broker reports its metadata offset in regular heartbeats',
     text: `A running broker MUST send a BrokerHeartbeat every broker.heartbeat.interval.ms, with its id, its broker epoch, the offset of
       the last committed metadata record that it has applied, and without want_fence and want_shut_down.`,
-    why: 'The controller lets another broker shut down once all brokers have applied its leader changes.',
+    why: 'The controller lets a broker shut down only when the heartbeats of all other brokers show that they have applied its leader changes.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -409,7 +409,7 @@ export const reg = area('REG', {
     title: 'A broker creates a missing topic on behalf of the client',
     text: `A broker MUST send the CreateTopics for a missing topic of a Metadata request in an Envelope, and
       the CreateTopics for the internal topic of a coordinator without an Envelope.`,
-    why: 'The controller applies the permissions and quotas of the client to the first, and no client needs any for the second.',
+    why: "The Envelope lets the controller apply the client's permissions and quotas. Internal topics are created regardless of those.",
     profile: 'internal',
     harm: 'other',
     trigger: 'fault',
@@ -424,7 +424,7 @@ export const reg = area('REG', {
     title: 'A broker issues producer ids only from its own blocks',
     text: `A broker MUST send AllocateProducerIds with its id and broker epoch, and again after an error or a closed
       connection. It MUST issue the ids of the blocks that it has received without an error, in their order, and no others.`,
-    why: 'Other ids belong to other brokers.',
+    why: "Producer ids outside a broker's own blocks belong to other brokers, so two producers could get the same id.",
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -436,10 +436,10 @@ export const reg = area('REG', {
     ],
   }),
   'REG-022': must({
-    title: 'A broker applies the records with which earlier releases fence brokers',
+    title: 'A broker applies FenceBrokerRecord and UnfenceBrokerRecord from earlier releases',
     text: `After an UnfenceBrokerRecord a broker MUST list the broker that it names in Metadata, and after a FenceBrokerRecord it MUST
       NOT.`,
-    why: 'Controllers before release 3.3 wrote them, and they stay in the metadata log of an upgraded cluster.',
+    why: 'Controllers before release 3.3 wrote FenceBrokerRecord and UnfenceBrokerRecord, and they stay in the metadata log of an upgraded cluster.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -451,7 +451,7 @@ export const reg = area('REG', {
     title: 'Metadata shows the replicas of a lost broker as offline',
     text: `After a broker was killed or stopped, Metadata MUST eventually omit it from the brokers, and from version
       5 on list it in offline_replicas of its partitions. When it has returned, offline_replicas MUST eventually omit it.`,
-    why: 'Operators use this list to distinguish a lost broker from a slow one.',
+    why: 'Operators use offline_replicas to distinguish a lost broker from a slow one.',
     profile: 'isr',
     harm: 'other',
     trigger: 'node-loss',
@@ -461,8 +461,8 @@ export const reg = area('REG', {
   }),
   'REG-044': must({
     title: 'A controller failover leaves partitions unchanged',
-    text: `If the active one of several controller-only nodes is lost while all brokers are running, the
-      leader, the leader epoch and the ISR of each partition MUST stay as they are.`,
+    text: `If a cluster has several controller-only nodes and the active controller is lost while all brokers are
+      running, the leader, the leader epoch and the ISR of each partition MUST stay as they are.`,
     why: 'A new controller that treats the brokers as failed makes every partition unavailable at once.',
     profile: 'isr',
     harm: 'client',

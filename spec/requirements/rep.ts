@@ -30,7 +30,7 @@ export const rep = area('REP', {
     title: "A follower that is behind the leader's log start offset restarts at that offset",
     text: `If the log end offset of a follower is below the log start offset of its leader, the follower MUST remove all
       its records and continue at the log start offset of the leader.`,
-    why: 'The records between the two were deleted on the leader, so no replica can deliver them.',
+    why: 'The leader has deleted the records below its log start offset, so the follower can no longer fetch them.',
     profile: 'isr',
     harm: 'data',
     trigger: 'fault',
@@ -42,7 +42,7 @@ export const rep = area('REP', {
     title: 'No checkpoint contains an offset that a follower has truncated',
     text: `After a follower removed records, recovery-point-offset-checkpoint and replication-offset-checkpoint MUST NOT
       contain an offset above its log end offset when it appends the next record.`,
-    why: 'After a crash new records would count as committed because removed ones at the same offsets were.',
+    why: 'After a crash, a stale checkpoint would make new records at the truncated offsets count as committed.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -94,7 +94,7 @@ export const rep = area('REP', {
     title: 'A broker deletes a replica that is no longer assigned to it',
     text: `When the assignment of a partition changes and a broker is no longer one of its replicas, the broker MUST remove
       the directory of the partition.`,
-    why: 'Its records would take disk space, and become stale.',
+    why: 'The records of an unassigned replica would take disk space, and become stale.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -106,7 +106,7 @@ export const rep = area('REP', {
     title: 'A follower reads up to the log end offset',
     text: `For a Fetch from a replica of the partition, the leader MUST return the records up to its log end
       offset, including those at or above the high watermark.`,
-    why: 'The high watermark can only advance when the followers have these records.',
+    why: 'The high watermark can advance only after the followers have fetched the records above it.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -120,7 +120,7 @@ export const rep = area('REP', {
     title: 'The fetch offset of a follower counts as its log end offset',
     text: `The leader MUST regard the fetch offset of a follower as its log end offset. The Fetch response contains the high
       watermark from before this Fetch.`,
-    why: 'A follower that only received records may not have stored them.',
+    why: 'A follower may have received records without storing them. Only its next fetch offset confirms that it has them.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -135,7 +135,7 @@ export const rep = area('REP', {
       offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without
       records, and MUST NOT regard the fetch offset as the log end offset of the follower. For an epoch above its own
       it MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
-    why: 'The follower has different records at these offsets. They would count as replicated.',
+    why: "A diverged follower has different records below its fetch offset, so the leader's records would wrongly count as replicated.",
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -161,7 +161,7 @@ export const rep = area('REP', {
     title: 'A follower sends its log end offset and its last fetched epoch',
     text: `In its Fetch requests a follower MUST send its log end offset as fetch offset, with the last leader epoch
       of its log and the leader epoch of the partition.`,
-    why: 'The leader uses both to check that the logs match up to that offset.',
+    why: 'The leader uses the fetch offset and the last fetched epoch to check that the logs match up to that offset.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -174,7 +174,7 @@ export const rep = area('REP', {
     title: "A follower adopts the leader's high watermark and log start offset",
     text: `A follower MUST adopt the high watermark of its leader, but not above its own log end offset, and the log start
       offset if it is higher than its own.`,
-    why: 'It may be the next leader, and must return neither uncommitted nor deleted records.',
+    why: 'A follower may be the next leader, and must return neither uncommitted nor deleted records.',
     profile: 'isr',
     harm: 'client',
     trigger: 'fault',
@@ -209,10 +209,10 @@ export const rep = area('REP', {
     source: [`${fetcher}#getOffsetTruncationState`, 'KIP-279', 'KAFKA-6361', 'KAFKA-7164'],
   }),
   'REP-015': must({
-    title: 'A follower that restarts its log has no high watermark below its log start offset',
+    title: 'A fully truncated follower has a high watermark at or above its log start offset',
     text: `When a follower has removed all its records and continues at the log start offset of the leader, its high
       watermark MUST be at least this offset.`,
-    why: 'It may be elected before the next Fetch response. With a lower high watermark it could not lead.',
+    why: 'The follower may be elected before the next Fetch response, and cannot lead with a high watermark below its log start offset.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -221,7 +221,7 @@ export const rep = area('REP', {
     source: [`${unifiedLog}#truncateFullyAndStartAt`, 'KAFKA-9491'],
   }),
   'REP-016': must({
-    title: 'A follower lists in a fetch session only what has changed',
+    title: 'In a fetch session a follower lists only the partitions that have changed',
     text: `When a leader has answered a Fetch with the id of a fetch session, the next Fetch of an Apache follower MUST name
       this session, with an epoch that is higher by 1, and MUST list only the partitions whose fetch offset, last fetched
       epoch, log start offset or leader epoch differs from that in the last Fetch that listed them.`,
@@ -257,7 +257,7 @@ export const rep = area('REP', {
     title: 'Truncated batches no longer count for duplicate detection',
     text: `A replica that has removed batches of an idempotent producer and leads later MUST append a retry of such a batch, and MUST still
       recognise a retry of a batch that it has kept.`,
-    why: 'A retry that is treated as a duplicate is acknowledged, and its records are in no log.',
+    why: 'If the retry of a truncated batch counted as a duplicate, it would be acknowledged although no log has its records.',
     profile: 'protocol',
     harm: 'data',
     trigger: 'node-loss',
@@ -267,9 +267,9 @@ export const rep = area('REP', {
   }),
   'REP-019': must({
     title: 'The state of a follower is derived from the batches in its log',
-    text: `After a follower has appended batches, removed some, or restarted its log, its last fetched epoch, its
-      producers, its last stable offset and its aborted transactions MUST be those that follow from the batches in its
-      log.`,
+    text: `After a follower has appended batches, truncated its log, or restarted the log at a new offset, its last
+      fetched epoch, its producer state, its last stable offset and its aborted transactions MUST match the batches
+      in its log.`,
     why: 'The follower may be elected at any moment, and consumers may read from it.',
     profile: 'internal',
     harm: 'data',
@@ -282,7 +282,7 @@ export const rep = area('REP', {
     title: 'A truncation leaves no file beyond the end of the log',
     text: `After a follower has removed batches, its segments MUST contain exactly the batches that it has kept, and it
       MUST NOT have a segment or a producer snapshot above its log end offset.`,
-    why: 'The next start would load them as part of the log.',
+    why: 'The next start would load leftover segments and producer snapshots as part of the log.',
     profile: 'disk',
     harm: 'data',
     trigger: 'fault',
@@ -322,7 +322,7 @@ export const rep = area('REP', {
     title: 'A follower without leader epochs truncates to its high watermark',
     text: `If none of its records has a leader epoch, a follower MUST remove those at and above its high watermark when a
       new leader epoch begins.`,
-    why: 'Its leader cannot tell it where their logs diverge.',
+    why: 'Without leader epochs the leader cannot tell the follower where their logs diverge.',
     profile: 'internal',
     harm: 'data',
     trigger: 'fault',
@@ -355,7 +355,7 @@ export const rep = area('REP', {
     text: `An Apache follower MUST send its broker id as replica id, replica.fetch.wait.max.ms as max_wait_ms,
       replica.fetch.min.bytes as min_bytes, replica.fetch.response.max.bytes as max_bytes, and replica.fetch.max.bytes
       as partition_max_bytes.`,
-    why: 'Operators tune the delay and the memory of replication with them.',
+    why: 'Operators tune the latency and memory use of replication with the replica.fetch settings.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -381,9 +381,9 @@ export const rep = area('REP', {
   }),
   'REP-027': must({
     title: 'A replica that has truncated its log derives its state from the remaining batches',
-    text: `If a replica has removed records that its leader did not have, and leads later, its last stable offset, its aborted
-      transactions, its producers, its offsets by time and the ends of its leader epochs MUST be those that follow from the batches
-      in its log.`,
+    text: `If a replica has removed records that its leader did not have, and leads later, its last stable offset, its
+      aborted transactions, its producer state, the results of its lookups by time and the end offsets of its leader
+      epochs MUST match the batches in its log.`,
     why: 'An index or a transaction that outlives its records sends consumers to wrong offsets, or stops them permanently.',
     profile: 'isr',
     harm: 'data',

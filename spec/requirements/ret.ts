@@ -55,7 +55,7 @@ export const ret = area('RET', {
     source: [`${log}#deletableSegments`, 'KAFKA-5634'],
   }),
   'RET-004': should({
-    title: 'The first segment that is kept ends the retention check',
+    title: 'The retention check stops at the first segment that it keeps',
     text: `A retention check SHOULD end at the first segment that it keeps. A segment with a timestamp in the
       future therefore keeps itself and all later segments, however old they are.`,
     why: 'A log has one start offset, and retention leaves no gaps.',
@@ -171,7 +171,7 @@ export const ret = area('RET', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#startupWithConfigOverrides'],
   }),
   'RET-014': must({
-    title: 'A segment without timestamps is as old as its last append',
+    title: 'The age of a segment without timestamps counts from its last append',
     text: `If no record of a segment has a timestamp, retention MUST count its age from the time of the last append to it.`,
     why: 'The timestamp −1 means that a record has none, and not that it is from 1969.',
     profile: 'protocol',

@@ -178,7 +178,7 @@ export const rsp = area('RSP', {
     title: 'An unfenced broker is told that it has caught up',
     text: `To a heartbeat of an unfenced broker that has applied the record of its registration, the controller MUST
       answer with the error code NONE and is_caught_up=true.`,
-    why: 'A starting broker does not open its logs for clients until it gets this response.',
+    why: 'A starting broker does not open its logs for clients until it gets is_caught_up=true.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',

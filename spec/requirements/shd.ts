@@ -29,7 +29,7 @@ export const shd = area('SHD', {
     text: `For ControlledShutdown the controller MUST elect another live in-sync replica for each partition that the broker
       leads, remove the broker from the ISR of all its partitions that have another in-sync replica, and return the
       partitions with several replicas that the broker still leads.`,
-    why: 'The broker may retry while partitions remain, and then stops in any case.',
+    why: 'The response tells the broker which partitions it still leads, so that it can retry before it stops.',
     profile: 'internal',
     harm: 'client',
     trigger: 'fault',
@@ -38,7 +38,7 @@ export const shd = area('SHD', {
     source: [`${CONTROLLER}#doControlledShutdown`],
   }),
   'SHD-003': must({
-    title: 'ControlledShutdown is refused for another process or controller',
+    title: 'ControlledShutdown is refused for a stale or unknown broker, and by a non-controller',
     text: `ControlledShutdown MUST return STALE_BROKER_EPOCH (77) for a broker epoch below that of the registration,
       BROKER_NOT_AVAILABLE (8) for a broker that is not registered if the broker epoch is −1, and STALE_CONTROLLER_EPOCH
       (11) at a broker that is not the controller.`,

@@ -28,7 +28,7 @@ export const snp = area('SNP', {
     ],
   }),
   'SNP-002': must({
-    title: 'The name of a snapshot says where it ends',
+    title: 'The file name of a snapshot contains its end offset and epoch',
     text: `A snapshot MUST be the file <end offset, 20 digits>-<epoch, 10 digits>.checkpoint in the directory of the metadata log.
       A batch of the log MUST end just before this offset, and have this epoch.`,
     why: 'A node continues after the snapshot, and compares its epoch with that of the leader.',
@@ -40,7 +40,7 @@ export const snp = area('SNP', {
     source: [`${WRITER}/Snapshots.java#filenameFromSnapshotId`, `${LOG}#createNewSnapshot`],
   }),
   'SNP-003': must({
-    title: 'A snapshot gets its name when it is complete',
+    title: 'A snapshot gets its final file name only when it is durable',
     text: `A snapshot MUST be written to a file whose name ends in .checkpoint.part. It MUST be durable before it gets its name.`,
     why: 'The newest snapshot is loaded at the next start, even after a power failure.',
     profile: 'apache',

@@ -65,7 +65,7 @@ export const stm = area('STM', {
     source: [`${PARTITIONS}#initializeLeaderAndIsrForPartitions`, `${CONTROLLER}#onBrokerStartup`],
   }),
   'STM-005': must({
-    title: 'The state znode of a partition',
+    title: 'The state znode of a partition contains its leader, ISR and epochs',
     text: `/brokers/topics/<topic>/partitions/<partition>/state MUST contain version 1, leader, leader_epoch, isr and
       controller_epoch, the epoch of the controller that elected the leader. The partition epoch in LeaderAndIsr MUST be
       the version of this znode.`,
@@ -282,12 +282,13 @@ export const stm = area('STM', {
   }),
   'STM-024': must({
     title: 'Added partitions continue the placement of partition 0',
-    text: `If no broker has a rack, CreatePartitions without assignments MUST give each new partition as many replicas as partition
-      0 has, from the n live brokers in the order of their ids. Let s be the position of the first broker whose id is not
-      below the first replica of partition 0, or 0 if there is none. The first replica of partition p MUST be at position (s +
-      p) mod n, and follower j, counted from 0, 1 + (shift + j) mod (n − 1) positions after it. The shift begins at s, and
-      rises by one at each new partition whose number is a multiple of n.`,
-    why: 'A topic that grows in small steps is then spread like one that was created at once.',
+    text: `If no broker has a rack, CreatePartitions without assignments MUST give each new partition as many replicas as
+      partition 0 has, chosen from the list of the n live brokers, sorted by id. Let s be the position in this list
+      of the first broker whose id is at least that of the first replica of partition 0, or 0 if there is none. The
+      first replica of partition p MUST be at position (s + p) mod n, and follower j (counted from 0) MUST be 1 +
+      (shift + j) mod (n − 1) positions after the first replica. The shift begins at s, and rises by one at each new
+      partition whose number is a multiple of n.`,
+    why: 'A topic that grows in small steps should be spread over the brokers like one that was created at once.',
     profile: 'apache',
     harm: 'other',
     trigger: 'fault',
@@ -312,7 +313,7 @@ export const stm = area('STM', {
     ],
   }),
   'STM-026': must({
-    title: 'No replicas are chosen while only some brokers have a rack',
+    title: 'Automatic replica placement fails if only some brokers have a rack',
     text: `If only some live brokers have a rack, CreateTopics without assignments MUST return UNKNOWN_SERVER_ERROR (−1), and MUST
       NOT create the topic.`,
     why: 'A broker without a rack could be in any of them.',
@@ -364,7 +365,7 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#onPartitionReassignment`],
   }),
   'STM-028': must({
-    title: 'Replicas of an abandoned target are deleted',
+    title: 'Replicas added by a cancelled or replaced reassignment are deleted',
     text: `When a reassignment is cancelled or gets another target, the replicas that it was adding and that are no longer wanted
       MUST leave the znode of the topic and get StopReplica with delete_partition. The former replicas MUST stay.`,
     why: 'Nothing else would free their disks.',

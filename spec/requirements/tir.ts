@@ -294,7 +294,7 @@ export const tir = area('TIR', {
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete'],
   }),
   'TIR-022': must({
-    title: 'No Fetch is out of range while records change their tier',
+    title: 'A Fetch stays in range while segments move to the remote tier',
     text: `While local segments are being copied and deleted, a Fetch between the log start offset and the high watermark MUST NOT get
       OFFSET_OUT_OF_RANGE (1).`,
     why: 'The consumer would reset its position, and skip or repeat records.',
@@ -533,8 +533,9 @@ export const tir = area('TIR', {
   }),
   'TIR-041': must({
     title: 'A follower that fetches below the local log start offset gets OFFSET_MOVED_TO_TIERED_STORAGE',
-    text: `The leader MUST answer a Fetch of a follower from the log start offset to below the local log start offset with
-      OFFSET_MOVED_TO_TIERED_STORAGE (109) and without records.`,
+    text: `The leader MUST answer a follower's Fetch for an offset that exists only in the remote tier (at or above the
+      log start offset, and below the local log start offset) with OFFSET_MOVED_TO_TIERED_STORAGE (109) and without
+      records.`,
     why: 'The follower shares the remote tier, and need not copy what is there.',
     profile: 'internal',
     harm: 'other',
@@ -750,7 +751,7 @@ export const tir = area('TIR', {
     source: [`${manager}#read`, `${internals}/RemoteIndexCache.java`],
   }),
   'TIR-058': must({
-    title: 'A default cleanup policy deletes no remote record',
+    title: 'A broker default of log.cleanup.policy=compact deletes no remote record',
     text: `If log.cleanup.policy of all brokers or of one broker contains compact for a time, a tiered topic MUST afterwards have the same
       log start offset, and the broker MUST serve all of its records. The broker MAY refuse the change.`,
     why: 'The default is meant for other topics, and TIR-001 does not cover it.',
@@ -795,7 +796,7 @@ export const tir = area('TIR', {
     ],
   }),
   'TIR-061': must({
-    title: '__remote_log_metadata gets the replication factor that is set',
+    title: '__remote_log_metadata gets its configured replication factor',
     text: `If rlmm.config.remote.log.metadata.topic.replication.factor is set, the broker MUST NOT create __remote_log_metadata with fewer
       replicas. Until there are enough brokers it MUST keep and serve the records of tiered topics.`,
     why: 'No remote segment can be read without this topic.',

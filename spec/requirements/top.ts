@@ -622,7 +622,7 @@ export const top = area('TOP', {
     source: [`${REPLICATION}#createTopic`, `${REPLICATION}#createPartitions`],
   }),
   'TOP-052': must({
-    title: 'In ZooKeeper mode a change with a timeout of 0 is carried out',
+    title: 'In ZooKeeper mode a topic change with a timeout of 0 times out but takes effect',
     text: `An Apache broker in ZooKeeper mode MUST return REQUEST_TIMED_OUT (7) for each valid topic of a CreateTopics,
       CreatePartitions or DeleteTopics request with a timeout of 0 or less, and MUST carry out the change.`,
     why: 'Tools send a timeout of 0 to begin a change without waiting for it.',
@@ -698,7 +698,7 @@ export const top = area('TOP', {
     source: [`${REPLICATION}#createPartitions`],
   }),
   'TOP-058': must({
-    title: 'An internal topic gets the replication factor that is set',
+    title: 'An internal topic gets its configured replication factor',
     text: `If offsets.topic.replication.factor or transaction.state.log.replication.factor is set, an Apache broker MUST NOT create
       __consumer_offsets or __transaction_state with fewer replicas. Until there are enough brokers, FindCoordinator MUST get
       COORDINATOR_NOT_AVAILABLE (15).`,

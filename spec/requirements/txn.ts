@@ -16,7 +16,7 @@ const always = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 /** Append only: a number is never given twice. */
 export const txn = area('TXN', {
   'TXN-001': must({
-    title: 'The leader of its partition coordinates a transactional id',
+    title: 'The coordinator of a transactional id is the leader of its __transaction_state partition',
     text: `For key type 1 FindCoordinator MUST return the leader of partition |hash(id)| mod n of \`__transaction_state\`, where n
       is its number of partitions and the hash that of java.lang.String. Other brokers MUST answer InitProducerId,
       AddPartitionsToTxn, AddOffsetsToTxn and EndTxn for this id with NOT_COORDINATOR (16).`,
@@ -86,7 +86,7 @@ export const txn = area('TXN', {
     ],
   }),
   'TXN-006': must({
-    title: 'EndTxn can be repeated, but not contradicted',
+    title: 'EndTxn can be retried, but not with the opposite result',
     text: `Up to version 4 a repeated EndTxn with the same result MUST be answered with CONCURRENT_TRANSACTIONS (51) until
       the transaction is completed, and then with error code NONE. EndTxn with the other result, and a commit when no
       partition was added since InitProducerId, MUST be answered with INVALID_TXN_STATE (48); until the transaction is
@@ -125,7 +125,7 @@ export const txn = area('TXN', {
     source: [`${COORDINATOR}#handleAddPartitionsToTransaction`, `${COORDINATOR}#endTransaction`],
   }),
   'TXN-009': must({
-    title: 'A partition accepts records only of transactions that it belongs to',
+    title: 'A partition accepts transactional records only after it was added to the transaction',
     text: `A transactional Produce up to version 11 for a partition that was not added to the open transaction MUST be refused
       with INVALID_TXN_STATE (48) or TRANSACTION_ABORTABLE (120), and its records MUST NOT be appended. A batch with
       another producer id than that of the transaction MUST NOT be appended either.`,
@@ -424,7 +424,7 @@ export const txn = area('TXN', {
     source: [`${STATE}#listTransactionStates`, 'KIP-994', 'KIP-1152'],
   }),
   'TXN-032': must({
-    title: 'A running broker gives up a transactional id when its partition moves',
+    title: 'A running broker hands over a transactional id when another broker becomes its coordinator',
     text: `When another broker becomes the coordinator of a transactional id, the former one MUST eventually forward requests or answer with
       NOT_COORDINATOR (16) or COORDINATOR_NOT_AVAILABLE (15), and the producer MUST be able to end its open transaction at
       the new one.`,
@@ -451,7 +451,7 @@ export const txn = area('TXN', {
     ],
   }),
   'TXN-034': must({
-    title: 'A decision takes effect when it is replicated',
+    title: 'The decision to commit or abort takes effect when it is replicated',
     text: `Until the in-sync replicas of \`__transaction_state\` have its decision, EndTxn MUST NOT succeed and the coordinator MUST NOT
       write markers. Other requests for the transactional id MUST get CONCURRENT_TRANSACTIONS (51) meanwhile.`,
     why: 'The next coordinator would not know the decision, and could take the other one.',
@@ -463,7 +463,7 @@ export const txn = area('TXN', {
     source: [`${STATE}#appendTransactionToLog`],
   }),
   'TXN-035': must({
-    title: 'From version 5 on, EndTxn cannot be contradicted either',
+    title: 'From version 5 on, EndTxn cannot change the result of an ended transaction',
     text: `From version 5 on, EndTxn with the epoch of the ended transaction and the other result, and a commit with the next epoch while
       no transaction is open, MUST get INVALID_TXN_STATE (48). Once the next transaction is open, the ended epoch MUST get
       PRODUCER_FENCED (90). These requests MUST NOT change the state.`,
@@ -587,7 +587,7 @@ export const txn = area('TXN', {
     ],
   }),
   'TXN-044': must({
-    title: 'No partition begins a transaction while the last one is being completed',
+    title: 'A producer cannot append while the markers of its last transaction are being written',
     text: `While the markers of a transaction are being written, a batch of its producer MUST NOT be appended. Produce MUST
       return NOT_ENOUGH_REPLICAS (19), and from version 12 on CONCURRENT_TRANSACTIONS (51).`,
     why: 'No marker would follow the batch. Producers retry it after both errors, but older ones know only the first.',

@@ -274,7 +274,7 @@ export const val = area('VAL', {
     ambiguity: 'AMB-VAL-2',
   }),
   'VAL-020': must({
-    title: 'A change of codec rejects values that the broker cannot write',
+    title: 'Recompression rejects a batch with an invalid timestamp or invalid producer fields',
     text: `A batch that must be stored in a different codec than it arrived in MUST be refused with UNKNOWN_SERVER_ERROR (−1)
       and MUST NOT be appended when it has a record with a timestamp below −1, a producer id with producer epoch −1,
       or the transactional bit without a producer id.`,

@@ -305,7 +305,7 @@ export const wire = area('WIRE', {
     source: [`${CLIENTS}/Uuid.java#toString`],
   }),
   'WIRE-021': should({
-    title: 'With an error, offsets and addresses are −1 or empty',
+    title: 'In an error response, offsets and addresses are −1 or empty',
     text: `With an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
       FindCoordinator SHOULD be −1, and the host SHOULD be empty.`,
     why: 'No known client reads these fields after an error. One that forgets to check the error code cannot use −1 by mistake.',
