@@ -32,5 +32,7 @@ export function sourceCode(path: string): string {
 /** The code in the file of a case. */
 export const caseCode = (id: string): string =>
   sourceCode(
-    id.startsWith('properties/') ? `conformance/${id}.property.ts` : `conformance/suites/${id}.case.ts`,
+    id.startsWith('properties/')
+      ? 'conformance/properties/property-cases.ts'
+      : `conformance/suites/${id}.case.ts`,
   );

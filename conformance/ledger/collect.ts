@@ -33,10 +33,14 @@ async function exportedArrays<Entry>(root: string, pattern: string): Promise<Ent
 
 async function readCases(root: string): Promise<CaseEntry[]> {
   const cases: CaseEntry[] = [];
-  for (const path of files(root, 'conformance/{suites/*/*.case.ts,properties/*.property.ts}')) {
+  const properties = 'conformance/properties/property-cases.ts';
+  for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, properties))
+    cases.push({ id, path: properties, why, checks });
+  cases.sort((a, b) => (a.id < b.id ? -1 : 1));
+  for (const path of files(root, 'conformance/suites/*/*.case.ts')) {
     const module: { default: CaseDefinition } = await import(pathToFileURL(join(root, path)).href);
     const { id, why, checks, mayCrash } = module.default;
-    const frozen = path.replace(/^conformance\/(suites\/)?/, '').replace(/\.(case|property)\.ts$/, '');
+    const frozen = path.replace(/^conformance\/suites\//, '').replace(/\.case\.ts$/, '');
     if (id !== frozen) throw new Error(`${path} has the id ${id}: a case id must match its path`);
     cases.push({ id, path, why, checks, mayCrash });
   }

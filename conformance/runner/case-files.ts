@@ -11,11 +11,10 @@ const home = fileURLToPath(new URL('..', import.meta.url));
 
 /** The paths of all case files, relative to `conformance/`, sorted. */
 export function caseFiles(): string[] {
-  const below = (folder: string, ending: string): string[] =>
-    readdirSync(join(home, folder), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith(ending))
-      .map((file) => `${folder}/${file.replaceAll('\\', '/')}`);
-  return [...below('suites', '.case.ts'), ...below('properties', '.property.ts')].sort();
+  return readdirSync(join(home, 'suites'), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.case.ts'))
+    .map((file) => `suites/${file.replaceAll('\\', '/')}`)
+    .sort();
 }
 
 /** The default export of a case file. */

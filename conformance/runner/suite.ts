@@ -1,5 +1,5 @@
 /**
- * Loads all cases from `suites/**` and `properties/**`.
+ * Loads all cases from `suites/**` and `properties/property-cases.ts`.
  *
  * Shape   `loadSuite()` returns the definitions in the order of their ids.
  * Errors  `BrokenSuite` if a case file does not load or its id differs from its path.
@@ -11,9 +11,8 @@ export class BrokenSuite extends Error {
   override readonly name = 'BrokenSuite';
 }
 
-/** The id that a case must have: its path below `suites/`, or its path with `properties/`. */
-export const idOfFile = (file: string): string =>
-  file.replace(/^suites\//, '').replace(/\.(case|property)\.ts$/, '');
+/** The id that a case must have: its path below `suites/`. */
+export const idOfFile = (file: string): string => file.replace(/^suites\//, '').replace(/\.case\.ts$/, '');
 
 const ownCases: CaseDefinition[] = [];
 
@@ -23,7 +22,8 @@ export const addOwnCases = (cases: readonly CaseDefinition[]): void => void ownC
 export async function loadSuite(): Promise<CaseDefinition[]> {
   const { caseFiles } = await import('./case-files.ts');
   const definitions = await Promise.all(caseFiles().map(loadFile));
-  return [...definitions, ...ownCases].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const { propertyCases } = await import('../properties/property-cases.ts');
+  return [...definitions, ...propertyCases, ...ownCases].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** Loads only these cases of `suites/`, which takes a clone a fraction of the time. */

@@ -6,7 +6,8 @@ import { isViolation } from '../../conformance/checks/checks.ts';
 import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { transactionMutants } from '../../conformance/mutants/transactions.ts';
-import transactions from '../../conformance/properties/transactions-with-faults.property.ts';
+import { transactions } from '../../conformance/properties/models/transactions.ts';
+import { drawnCaseWithFaults } from '../../conformance/properties/scenarios/model-case.ts';
 import kill from '../../conformance/suites/situations/kill.case.ts';
 import stop from '../../conformance/suites/situations/stop.case.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
@@ -54,7 +55,7 @@ test('a model stops a broker cleanly if it refuses flush.messages', async () => 
   const invalid = (row) => (row.name === 'flush.messages' ? { ...row, value: 'invalid' } : row);
   const request = (sent) => ({ ...sent, body: withRows(sent.body, 'topics.configs', invalid) });
   const subject = withLimitations(await oneNode(), [{ apis: ['CreateTopics'], request }]);
-  const { results } = await simRun(subject, [transactions], {}, { claims: isrClaims });
+  const { results } = await simRun(subject, [drawnCaseWithFaults(transactions)], {}, { claims: isrClaims });
   expect(results, command).toMatchObject([
     { verdict: 'pass', leftOut: [expect.stringContaining('clean stops')] },
   ]);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
-import walks from '../../conformance/properties/majorities.property.ts';
+import { fixedMajorities } from '../../conformance/properties/property-cases.ts';
 import links from '../../conformance/suites/situations/links.case.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { repeating, seed, simRun } from '../support/sim-run.ts';
@@ -42,7 +42,7 @@ test('a leader that acknowledges too early is not taken for a cut without effect
 });
 
 test('the fixed walks pass', async () => {
-  const { results } = await simRun(await openEqualNodes(seed), [walks], {}, { claims: isrClaims });
+  const { results } = await simRun(await openEqualNodes(seed), [fixedMajorities], {}, { claims: isrClaims });
   expect(
     results.map(({ verdict }) => verdict),
     command,

@@ -1,8 +1,8 @@
-import { defineCase } from '../case.ts';
+import { type CaseDefinition, defineCase } from '../case.ts';
 import { missingApis, type SituationName, situationNames, situations } from '../situations/situations.ts';
 import { runCells, tableFacts } from '../situations/table.ts';
 
-export default defineCase({
+export const situationPairs: CaseDefinition = defineCase({
   ...tableFacts,
   id: 'properties/situations',
   why: 'Any two situations can meet. Each seed draws a pair of those that the subject offers.',

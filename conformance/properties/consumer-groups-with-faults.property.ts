@@ -1,4 +1,0 @@
-import { consumerGroups } from './models/consumer-groups.ts';
-import { drawnCaseWithFaults } from './scenarios/model-case.ts';
-
-export default drawnCaseWithFaults(consumerGroups);

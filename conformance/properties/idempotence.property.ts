@@ -1,4 +1,0 @@
-import { idempotence } from './models/idempotence.ts';
-import { drawnCase } from './scenarios/model-case.ts';
-
-export default drawnCase(idempotence);

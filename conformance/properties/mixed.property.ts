@@ -1,4 +1,0 @@
-import { mixed } from './models/mixed/mixed.ts';
-import { drawnCase } from './scenarios/model-case.ts';
-
-export default drawnCase(mixed, 1);

@@ -1,4 +1,0 @@
-import { transactions } from './models/transactions.ts';
-import { drawnCaseWithFaults } from './scenarios/model-case.ts';
-
-export default drawnCaseWithFaults(transactions);
