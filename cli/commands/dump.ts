@@ -65,7 +65,7 @@ async function dump(path: string, flags: DumpFlags): Promise<void> {
   const tree = nodeTree(root);
   const files = isDirectory ? filesBelow(tree, '') : [basename(whole)];
   let count = 0;
-  for (const file of guardedRow(path, files)) {
+  for (const file of guardedItems(path, files)) {
     const folder = file.includes('/') ? (file.split('/').at(-2) as string) : basename(root);
     const topic = flags.topic ?? partitionName(folder)?.topic;
     const options: DumpOptions = {
@@ -75,7 +75,7 @@ async function dump(path: string, flags: DumpFlags): Promise<void> {
       ...(flags.offset !== undefined && { offsets: flags.offset }),
     };
     if (count > 0 && !flags.json) await write('\n');
-    for (const item of guardedRow(file, dumpFile(tree, file, options)))
+    for (const item of guardedItems(file, dumpFile(tree, file, options)))
       await write(textOf(item, file, flags));
     count += 1;
   }
@@ -108,8 +108,12 @@ function guarded<Result>(path: string, act: () => Result): Result {
   }
 }
 
-function* guardedRow<Item>(path: string, items: Iterable<Item>): Generator<Item, void> {
-  const row = items[Symbol.iterator]();
-  for (let next = guarded(path, () => row.next()); next.done !== true; next = guarded(path, () => row.next()))
+function* guardedItems<Item>(path: string, items: Iterable<Item>): Generator<Item, void> {
+  const iterator = items[Symbol.iterator]();
+  for (
+    let next = guarded(path, () => iterator.next());
+    next.done !== true;
+    next = guarded(path, () => iterator.next())
+  )
     yield next.value;
 }

@@ -10,8 +10,8 @@ export function historyOf(
   store: FrameStore,
   everything: boolean,
 ): Evidence[] {
-  const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const history = isCalm && !everything ? undefined : recorder?.history();
+  const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
+  const history = hasNoFailure && !everything ? undefined : recorder?.history();
   if (history === undefined) return [];
   return [{ kind: 'history', ...store.store(history), bytes: history.length, label: 'the whole exchange' }];
 }

@@ -6,7 +6,7 @@
  * Shape   `campaign` runs many brokers, each with its own seed: start, frames, disconnect, restart. If one fails, it searches for the fewest
  *         frames that cause the failure. The program prints one line for each broker, so that its caller sees progress.
  * Units   memory in bytes; waits are virtual milliseconds.
- * Errors  `Hurt`, whose message says what the broker did wrong.
+ * Errors  `BrokerFailure`, whose message says what the broker did wrong.
  */
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
@@ -22,7 +22,7 @@ import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { type Damage, damaged, someDamage, TOPIC, type WellFormed, wellFormed } from './frames.ts';
 
 const NODE = 1;
-const FRAMES_A_LIFE = 250;
+const FRAMES_PER_ROUND = 250;
 /** The largest number of brokers for the search for the fewest frames. */
 const ATTEMPTS = 40;
 const CHECK_EVERY = 10;
@@ -35,8 +35,8 @@ const bytesBefore = process.memoryUsage.rss();
 const CREATE_TOPICS = 19;
 
 /** A violation by the broker. */
-class Hurt extends Error {
-  override readonly name = 'Hurt';
+class BrokerFailure extends Error {
+  override readonly name = 'BrokerFailure';
 }
 
 /** One broker, a client that sends valid requests, and the ids in the damaged frames. */
@@ -56,7 +56,7 @@ class Rig {
 
   start(): void {
     const refused = this.cluster.startNode(NODE, { 'socket.request.max.bytes': '1048576' });
-    if (refused !== undefined) throw new Hurt(`the broker refused to start: ${refused}`);
+    if (refused !== undefined) throw new BrokerFailure(`the broker refused to start: ${refused}`);
   }
 
   get connections(): number {
@@ -78,13 +78,14 @@ class Rig {
     this.cluster.send(line, request);
     const got = this.cluster.receive(line, CHECK_WAIT_MS);
     this.cluster.close(line);
-    if (!('frame' in got)) throw new Hurt(`a well-behaved client was not answered: ${JSON.stringify(got)}`);
+    if (!('frame' in got))
+      throw new BrokerFailure(`a well-behaved client was not answered: ${JSON.stringify(got)}`);
     return got.frame;
   }
 
   mustLive(): void {
     const { alive, exit } = this.cluster.alive(NODE);
-    if (!alive) throw new Hurt(`the broker died: ${exit ?? 'without a word'}`);
+    if (!alive) throw new BrokerFailure(`the broker died: ${exit ?? 'without a word'}`);
   }
 }
 
@@ -128,20 +129,21 @@ function feed(rig: Rig, damages: readonly Damage[], requests: readonly WellForme
   }
   rig.ask(question());
   rig.cluster.advance(0);
-  if (rig.connections > 0) throw new Hurt(`${rig.connections} connections are known after all have hung up`);
+  if (rig.connections > 0)
+    throw new BrokerFailure(`${rig.connections} connections are known after all have hung up`);
   rig.cluster.stopNode(NODE, damages.length % 2 === 0 ? 'kill' : 'clean');
   rig.start(); // The restart reads again what the damaged frames wrote.
   rig.ask(question());
   const grown = process.memoryUsage.rss() - bytesBefore;
   if (grown > MOST_GROWTH_BYTES)
-    throw new Hurt(`the process has grown by ${Math.round(grown / 1024 / 1024)} MB`);
+    throw new BrokerFailure(`the process has grown by ${Math.round(grown / 1024 / 1024)} MB`);
 }
 
 const total = ({ answered, closed, waiting }: Endings): number => answered + closed + waiting;
 const noEndings = (): Endings => ({ answered: 0, closed: 0, waiting: 0 });
 
 /** The violation in one run, or `undefined`. Every exception is a violation. */
-function hurtOf(
+function failureOf(
   rig: Rig,
   damages: readonly Damage[],
   requests: readonly WellFormed[],
@@ -151,7 +153,7 @@ function hurtOf(
     feed(rig, damages, requests, endings);
     return undefined;
   } catch (error) {
-    return error instanceof Hurt ? error.message : (error as Error).stack;
+    return error instanceof BrokerFailure ? error.message : (error as Error).stack;
   }
 }
 
@@ -160,20 +162,21 @@ export async function campaign(asked: Campaign): Promise<Endings> {
   const { frames, seed, release = '4.3.1', tell } = asked;
   const maker = asked.maker ?? nodeMaker({ brokers: 1 }, { release: release });
   const endings = noEndings();
-  const lives = fc.array(someDamage, { minLength: FRAMES_A_LIFE, maxLength: FRAMES_A_LIFE });
-  for (let life = seed; total(endings) < frames; life += 1) {
-    const [damages = []] = fc.sample(lives, { seed: life, numRuns: 1 });
-    const requests = wellFormed(life, new Rig(life, maker).createTopic(), release);
-    const hurt = hurtOf(new Rig(life, maker), damages, requests, endings);
+  const rounds = fc.array(someDamage, { minLength: FRAMES_PER_ROUND, maxLength: FRAMES_PER_ROUND });
+  for (let roundSeed = seed; total(endings) < frames; roundSeed += 1) {
+    const [damages = []] = fc.sample(rounds, { seed: roundSeed, numRuns: 1 });
+    const requests = wellFormed(roundSeed, new Rig(roundSeed, maker).createTopic(), release);
+    const failure = failureOf(new Rig(roundSeed, maker), damages, requests, endings);
     tell(`${total(endings)} frames`);
-    if (hurt === undefined) continue;
-    tell('that hurt; looking for the frames that did it');
-    const again = (fewer: readonly Damage[]) => hurtOf(new Rig(life, maker), fewer, requests, noEndings());
+    if (failure === undefined) continue;
+    tell('the broker failed; looking for the frames that caused it');
+    const again = (fewer: readonly Damage[]) =>
+      failureOf(new Rig(roundSeed, maker), fewer, requests, noEndings());
     const fewest = await shrink(damages, async (fewer) => again(fewer) !== undefined, ATTEMPTS);
-    const why = again(fewest) ?? hurt;
+    const why = again(fewest) ?? failure;
     const as = release === '4.3.1' ? '' : ` --release ${release}`;
-    const repeat = `node tests/bad-input/simulated-broker.ts --frames 1 --seed ${life}${as}`;
-    throw new Hurt(`${why}\nAfter: ${JSON.stringify(fewest)}\nRepeat: ${repeat}`);
+    const repeat = `node tests/bad-input/simulated-broker.ts --frames 1 --seed ${roundSeed}${as}`;
+    throw new BrokerFailure(`${why}\nAfter: ${JSON.stringify(fewest)}\nRepeat: ${repeat}`);
   }
   return endings;
 }

@@ -11,7 +11,7 @@ import {
   transactionsIn,
   writing,
 } from './drawn-log.ts';
-import { type LibraryModel, nothingMore } from './library-model.ts';
+import { type LibraryModel, noFinalChecks } from './library-model.ts';
 
 const nameOf = ({ producerId, batches }: Transaction): string =>
   `${producerId} from ${batches[0]!.baseOffset}`;
@@ -65,5 +65,5 @@ export const abortedTransactions: LibraryModel<DrawnLog> = {
   operations: ['transactions.aborted'],
   steps: { write: writing(24, oneOf(1, 2, 0)), end: ending(14), roll: rolling(8), list },
   begin: async (stage) => new DrawnLog(stage),
-  end: nothingMore,
+  end: noFinalChecks,
 };

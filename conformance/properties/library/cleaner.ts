@@ -18,7 +18,7 @@ import {
   waiting,
   writing,
 } from './drawn-log.ts';
-import { type LibraryModel, type LibraryStage, nothingMore } from './library-model.ts';
+import { type LibraryModel, type LibraryStage, noFinalChecks } from './library-model.ts';
 
 const deleteRetentionMs = 1_000;
 /** More than the steps draw. */
@@ -318,5 +318,5 @@ export const cleaner: LibraryModel<CleanedLog> = {
   operations: ['log.compact'],
   steps: { write: writing(30), end: ending(18), roll: rolling(14), wait: waiting(10), clean },
   begin: async (stage) => new CleanedLog(stage),
-  end: nothingMore,
+  end: noFinalChecks,
 };

@@ -7,7 +7,7 @@ import { toBase64 } from '../../wire/bytes.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
 import { bytesOf, DrawnLog, rolling, type Segment, waiting, writing } from './drawn-log.ts';
-import { type LibraryModel, nothingMore, nth } from './library-model.ts';
+import { type LibraryModel, noFinalChecks, nth } from './library-model.ts';
 
 interface Entry {
   readonly offset: number;
@@ -176,5 +176,5 @@ export const indexes: LibraryModel<IndexedLog> = {
     build,
   },
   begin: async (stage) => new IndexedLog(stage),
-  end: nothingMore,
+  end: noFinalChecks,
 };

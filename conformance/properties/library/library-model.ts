@@ -38,7 +38,7 @@ export interface LibraryModel<State = unknown>
 }
 
 /** For a model that has checked everything in its steps. */
-export const nothingMore = async (): Promise<void> => undefined;
+export const noFinalChecks = async (): Promise<void> => undefined;
 
 /** The expected value of a check that accepts several: the actual one if it is among them, or else the first. */
 export const among = <Value>(actual: Value, allowed: readonly Value[]): Value | undefined =>

@@ -4,7 +4,7 @@ import type { LibraryArgs } from '../../driver/library/operations.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { stepKind } from '../scenarios/model.ts';
 import { bytesOf, DrawnLog, largestTimestampOf, rolling, waiting, writing } from './drawn-log.ts';
-import { type LibraryModel, nothingMore, nth } from './library-model.ts';
+import { type LibraryModel, noFinalChecks, nth } from './library-model.ts';
 
 type Args = LibraryArgs<'retention.apply'>;
 
@@ -121,5 +121,5 @@ export const retention: LibraryModel<DrawnLog> = {
   operations: ['retention.apply'],
   steps: { write: writing(70, oneOf(0)), roll: rolling(50), wait: waiting(20), apply },
   begin: async (stage) => new DrawnLog(stage),
-  end: nothingMore,
+  end: noFinalChecks,
 };

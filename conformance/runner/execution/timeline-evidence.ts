@@ -13,14 +13,14 @@ import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import type { FrameStore } from './evidence.ts';
 import type { JudgedRun } from './run-options.ts';
 
-const calm: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
+const withoutFailure: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
 
 /** None for a case that has not gone wrong, unless `everything` is set. */
 export function timelineEvidence(run: JudgedRun, store: FrameStore, everything: boolean): Evidence[] {
   const { verdict, ending } = run.judgement;
-  const isCalm = calm.includes(verdict) || ending?.cause === 'dismissed';
-  if (isCalm && !everything) return [];
-  return storedTimeline(timelineOf(run.observed, isCalm ? [{}] : suspicionsOf(run), everything), store);
+  const hasNoFailure = withoutFailure.includes(verdict) || ending?.cause === 'dismissed';
+  if (hasNoFailure && !everything) return [];
+  return storedTimeline(timelineOf(run.observed, hasNoFailure ? [{}] : suspicionsOf(run), everything), store);
 }
 
 export function storedTimeline({ accounts, outputs }: Timeline, store: FrameStore): Evidence[] {
@@ -48,7 +48,7 @@ export const isOfTimeline = ({ kind, of }: Evidence): boolean => kind === 'plot'
 /** The worst failure of each requirement, the worst first, and then the early end of the case. */
 function suspicionsOf({ executed: { trace }, judgement: { checks } }: JudgedRun): Suspicion[] {
   const counts = ({ passed, requirement }: Observation): boolean =>
-    !passed && checks.some(({ req, verdict }) => req === requirement && !calm.includes(verdict));
+    !passed && checks.some(({ req, verdict }) => req === requirement && !withoutFailure.includes(verdict));
   const severityOf = (each: Observation): number =>
     each.diagnosis === wrongResponse ? -1 : consequences.indexOf(consequenceOfObservation(each));
   const failed = failedObservations(trace, checks)

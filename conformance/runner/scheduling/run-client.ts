@@ -136,9 +136,10 @@ class ClientRun {
       claims,
     );
     const checks = judged.checks.map((check) => aboutTheClient(inPlainWords(check), testBed));
-    const isCalm = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
-    for (const scenario of isCalm ? [] : scenarios) this.#options.keepScenario(scenario);
-    const evidence = isCalm && !keepEveryFrame ? [] : clientEvidence(testBed, checks, store, keepEveryFrame);
+    const hasNoFailure = judged.verdict === 'pass' || judged.verdict === 'inapplicable';
+    for (const scenario of hasNoFailure ? [] : scenarios) this.#options.keepScenario(scenario);
+    const evidence =
+      hasNoFailure && !keepEveryFrame ? [] : clientEvidence(testBed, checks, store, keepEveryFrame);
     return caseResult({
       definition,
       axis,

@@ -104,8 +104,8 @@ async function resultOf(
     const exchange = isViolation(check) && checked.get(check.path);
     return exchange ? { ...check, call: callOf(exchange) } : check;
   });
-  const isCalm = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const evidence = isCalm ? [] : evidenceOf(exchanges, subject.diagnostics(), options.store);
+  const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
+  const evidence = hasNoFailure ? [] : evidenceOf(exchanges, subject.diagnostics(), options.store);
   const timing = { startedAt, durationMs: elapsedMs() - startedAt, attempt: 1 };
   return caseResult({
     definition,
