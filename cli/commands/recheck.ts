@@ -8,7 +8,7 @@ import { evidencePath } from '../../conformance/reports/report-folder.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { suiteFacts } from '../../conformance/runner/execution/header.ts';
-import { notRechecked, recheck } from '../../conformance/runner/execution/history/recheck.ts';
+import { notRechecked, recheck } from '../../conformance/runner/execution/recording/recheck.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';

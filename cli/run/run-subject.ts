@@ -12,7 +12,7 @@ import type { Claims } from '../../conformance/claims.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/subject/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
-import { historyOf } from '../../conformance/reports/evidence-history.ts';
+import { recordingEvidence } from '../../conformance/reports/evidence-recording.ts';
 import { caseName } from '../../conformance/result.ts';
 import { plannedMs, recordedDurations } from '../../conformance/runner/durations.ts';
 import { evidenceOf } from '../../conformance/runner/execution/evidence.ts';
@@ -253,7 +253,7 @@ function listenerOf(
       return [
         ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
         ...timelineEvidence(judged, report.folder, keepEveryFrame),
-        ...historyOf(judged, report.folder, keepEveryFrame || evidence === 'all'),
+        ...recordingEvidence(judged, report.folder, keepEveryFrame || evidence === 'all'),
         ...(request.moreEvidence?.(judged, report.folder) ?? []),
       ];
     },

@@ -8,7 +8,7 @@ import type { CaseResult } from '../result.ts';
 import { caseName } from '../result.ts';
 import {
   fewestPasses,
-  isRandomHistory,
+  isRandomScenario,
   passesIn,
   type SeenFailure,
   whyUndecided,
@@ -44,7 +44,7 @@ export function fixesOf(before: readonly Violation[], results: readonly CaseResu
       const result = byName.get(each.case);
       return result ? [{ ...each, result, passed: passesIn(id, result) }] : [];
     });
-    const certain = repeated.filter(({ result }) => !isRandomHistory(result));
+    const certain = repeated.filter(({ result }) => !isRandomScenario(result));
     const again = certain.length > 0 ? certain : repeated;
     const isUndecided = again.some(({ seen, result }) => whyUndecided(seen, result) !== undefined);
     if (again.length === 0 || violated.has(id) || isUndecided) continue;

@@ -141,7 +141,7 @@ const mostPasses = 10;
 const acceptedChance = 0.05;
 
 /** A situation asks the same questions again, but a random history may miss a fault that is still there. */
-export const isRandomHistory = ({ isDrawn, caseId }: CaseResult): boolean =>
+export const isRandomScenario = ({ isDrawn, caseId }: CaseResult): boolean =>
   isDrawn === true && !caseId.startsWith('situations/');
 
 /** The case went wrong beside others, and not alone. So no repetition of it alone decides anything. */
@@ -152,7 +152,7 @@ export const needsOtherCases = (result: CaseResult): boolean =>
 export const isSeenOnce = ({ ending }: CaseResult): boolean => ending?.cause === 'not-repeated';
 
 export const dependsOnChance = (result: CaseResult): boolean =>
-  isIntermittent(result) || isSeenOnce(result) || needsOtherCases(result) || isRandomHistory(result);
+  isIntermittent(result) || isSeenOnce(result) || needsOtherCases(result) || isRandomScenario(result);
 
 export const losesRecords = (requirement: string, { checks }: CaseResult): boolean =>
   checks.some(

@@ -23,7 +23,7 @@ import { caseName, hasFailed, isIntermittent } from '../../result.ts';
 import {
   type Conditions,
   conditionsOf,
-  isRandomHistory,
+  isRandomScenario,
   type SeenFailure,
   whyNotRepeated,
 } from '../../verdict/comparison.ts';
@@ -252,7 +252,7 @@ function coversByChance(row: BaselineRow, failure: FoundFailure, result: CaseRes
       check.verdict === 'fail' &&
       (isOfChecker(check) || check.consequence === 'lost'),
   );
-  const isListed = isRandomHistory(result)
+  const isListed = isRandomScenario(result)
     ? isOwnCase
     : row.cases.includes(caseName(result.caseId, result.axes));
   if (harmsData && !isListed) return false;

@@ -4,7 +4,7 @@ import { requirements } from '../../../spec/requirements/index.ts';
 import { ofRequirement, progressLines, progressText, totalProgress } from '../../checks/named-checks.ts';
 import type { CaseResult } from '../../result.ts';
 import { caseName } from '../../result.ts';
-import { isRandomHistory } from '../../verdict/comparison.ts';
+import { isRandomScenario } from '../../verdict/comparison.ts';
 import { harmless } from '../../wire/harmless.ts';
 import { fixedAndNewLines, fixesOf } from '../fixed-and-new.ts';
 import { someOf } from '../phrases.ts';
@@ -17,7 +17,7 @@ const shownLines = 20;
 /** The requirements that are fixed, those with a new failure, and those that the run has not decided. */
 export function baselineChanges(baseline: Baseline, results: readonly CaseResult[]): string[] {
   const byChance = baseline.failures.filter((row) => row.intermittent).map((row) => row.requirement);
-  const drawn = new Set(results.filter(isRandomHistory).map(({ caseId }) => caseId));
+  const drawn = new Set(results.filter(isRandomScenario).map(({ caseId }) => caseId));
   const known = baseline.failures
     .filter((row) => !byChance.includes(row.requirement))
     .flatMap((row) => row.cases.map((name) => ({ case: name, seen: seenBy(baseline, row, name) })))

@@ -22,7 +22,7 @@ import { caseName, isGone } from '../../result.ts';
 import {
   dependsOnChance,
   failsCheckOf,
-  isRandomHistory,
+  isRandomScenario,
   isSeenOnce,
   losesRecords,
   passesIn,
@@ -214,7 +214,7 @@ function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): P
 
 const byChance = (...results: readonly CaseResult[]): Change => {
   const frequency = results.map(frequencyText).find((text) => text !== undefined);
-  const otherwise = results.some(isRandomHistory) ? 'a random history' : 'no repetition confirmed it';
+  const otherwise = results.some(isRandomScenario) ? 'a random history' : 'no repetition confirmed it';
   return { kind: 'intermittent', note: frequency ? `failed in ${frequency}` : otherwise };
 };
 
@@ -234,7 +234,7 @@ function appearance(
   const isSerious = isGone(now) || harmsRecordsAnew([], failure.checks);
   const isKnown = (each: FoundFailure): boolean =>
     cause === undefined ? each.requirement === requirement : each.diagnosis === failure.diagnosis;
-  const mayBeOld = isRandomHistory(now) && (before.verdict !== 'pass' || ofRun.former.some(isKnown));
+  const mayBeOld = isRandomScenario(now) && (before.verdict !== 'pass' || ofRun.former.some(isKnown));
   if (!isSerious && (isSeenOnce(now) || mayBeOld)) return byChance(now);
   if (!isSerious && before.otherAttempts?.some((each) => failsCheckOf(requirement, each)))
     return { kind: 'intermittent', note: 'failed in one attempt of the earlier run' };

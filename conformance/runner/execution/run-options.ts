@@ -16,7 +16,7 @@ import type { Durations } from '../durations.ts';
 import type { AxisValues } from '../plan.ts';
 import type { Debugging } from './case-run.ts';
 import type { Executed } from './execute.ts';
-import type { Recorder } from './history/recorder.ts';
+import type { Recorder } from './recording/recorder.ts';
 import type { OpenReference } from './unusable-answers.ts';
 import type { VersionProbe } from './version-probe.ts';
 

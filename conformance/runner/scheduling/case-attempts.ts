@@ -14,7 +14,7 @@ import type { ClusterHost } from '../execution/cluster-host.ts';
 import type { AttemptsUnderWay, CutOff } from '../execution/cut-off.ts';
 import { DataAttempt } from '../execution/data-attempt.ts';
 import { type Executed, execute } from '../execution/execute.ts';
-import { Recorder } from '../execution/history/recorder.ts';
+import { Recorder } from '../execution/recording/recorder.ts';
 import { LastRequests, RequestKinds } from '../execution/request-kinds.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { judgeExecution } from '../execution/unusable-answers.ts';

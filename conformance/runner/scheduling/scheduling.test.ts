@@ -13,7 +13,7 @@ import { crashingSubject } from '../../faulty-brokers/crashing.ts';
 import { judge } from '../../verdict/attempt.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
-import { recheck } from '../execution/history/recheck.ts';
+import { recheck } from '../execution/recording/recheck.ts';
 import type { RunOptions } from '../execution/run-options.ts';
 import { ClusterPool } from './cluster-pool.ts';
 import { Run } from './run.ts';
@@ -184,16 +184,18 @@ test('a case that keeps the others waiting runs in a later round', async () => {
 });
 
 test('a case of a shared round can be judged again from its own record', async () => {
-  const histories: Uint8Array[] = [];
+  const recordings: Uint8Array[] = [];
   const results = [];
   const listener = {
-    keepEvidence: ({ recorder }) => [{ kind: 'history', path: `${histories.push(recorder.history()) - 1}` }],
+    keepEvidence: ({ recorder }) => [
+      { kind: 'history', path: `${recordings.push(recorder.recording()) - 1}` },
+    ],
     judged: (result) => results.push(result),
   };
   const cases = [restarts('a', ['kill']), restarts('b', ['kill'])];
   await verdictsOf(noting([]), cases, { listener });
   const header = { subject: { name: 'n', version: '1', address: 'a', claims }, invocation: { seed: 1 } };
-  const frames = new Map(histories.map((bytes, at) => [`${at}`, bytes]));
+  const frames = new Map(recordings.map((bytes, at) => [`${at}`, bytes]));
   const definition = cases.find(({ id }) => id === results[1].caseId);
   expect(await recheck({ result: results[1], header, frames }, definition, {})).toMatchObject({
     verdict: 'pass',

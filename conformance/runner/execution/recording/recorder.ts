@@ -96,7 +96,7 @@ export class Recorder {
   }
 
   /** The compressed record, or nothing if the case exchanged too much, or a credential. */
-  history(): Uint8Array | undefined {
+  recording(): Uint8Array | undefined {
     if (this.#characters > mostCharacters || this.#calls.some(hasCredential)) return undefined;
     const facts = { ...this.#facts, defaults: foundDefaults(this.session) };
     const lines = [facts, ...this.#calls].map((line) =>

@@ -9,7 +9,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../../../case.ts';
 import { digest } from '../../../driver/chance.ts';
 import { crashingSubject } from '../../../faulty-brokers/crashing.ts';
-import { historyOf } from '../../../reports/evidence-history.ts';
+import { recordingEvidence } from '../../../reports/evidence-recording.ts';
 import type { CaseResult, Header } from '../../../result.ts';
 import { Run } from '../../scheduling/run.ts';
 import { recheck } from './recheck.ts';
@@ -60,7 +60,7 @@ beforeAll(async () => {
       started: () => undefined,
       judged: () => undefined,
       note: () => undefined,
-      keepEvidence: (judged) => historyOf(judged, { store }, true),
+      keepEvidence: (judged) => recordingEvidence(judged, { store }, true),
     },
   });
   const { results } = await run.go();

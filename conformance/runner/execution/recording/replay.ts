@@ -2,7 +2,7 @@
  * Plays the subject from a record: each operation gets the recorded answer, in the recorded order of answers.
  *
  * Shape   an operation is found by its arguments. A case that asks for something else than recorded gets no answer, and `missing` says what.
- * Errors  `BadHistory` for a record that cannot be read.
+ * Errors  `BadRecording` for a record that cannot be read.
  */
 import { gunzipSync } from 'node:zlib';
 import { deadlinesOf } from '../../../driver/deadlines.ts';
@@ -13,8 +13,8 @@ import type { Session } from '../../../driver/subject/session.ts';
 import type { RecordedCall, RecordedSession } from './recorder.ts';
 
 /** A record that cannot be read. */
-export class BadHistory extends Error {
-  override readonly name = 'BadHistory';
+export class BadRecording extends Error {
+  override readonly name = 'BadRecording';
 }
 
 /** Turns of the event loop without progress after which the next answer is never asked for. */
@@ -37,9 +37,9 @@ export class Replay {
   #next = 0;
   #missing: string | undefined;
 
-  constructor(history: Uint8Array) {
+  constructor(recording: Uint8Array) {
     try {
-      const [facts, ...calls] = gunzipSync(history)
+      const [facts, ...calls] = gunzipSync(recording)
         .toString('utf8')
         .split('\n')
         .map((line) => JSON.parse(line) as unknown);
@@ -49,7 +49,7 @@ export class Replay {
         this.#calls.set(key, [...(this.#calls.get(key) ?? []), call]);
       }
     } catch (error) {
-      throw new BadHistory((error as Error).message);
+      throw new BadRecording((error as Error).message);
     }
   }
 
@@ -94,7 +94,7 @@ export class Replay {
 
   #refuse(operation: OperationName): never {
     this.#missing ??= operation;
-    throw new BadHistory(`the record has no such ${operation}`);
+    throw new BadRecording(`the record has no such ${operation}`);
   }
 
   async #turnOf(place: number): Promise<void> {

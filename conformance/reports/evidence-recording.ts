@@ -5,13 +5,15 @@ import type { FrameStore } from '../runner/execution/evidence.ts';
 import type { JudgedRun } from '../runner/execution/run-options.ts';
 
 /** For a case that did not pass, or for each if `everything` is set; none if the record would be too large. */
-export function historyOf(
+export function recordingEvidence(
   { judgement, recorder }: JudgedRun,
   store: FrameStore,
   everything: boolean,
 ): Evidence[] {
   const hasNoFailure = judgement.verdict === 'pass' || judgement.verdict === 'inapplicable';
-  const history = hasNoFailure && !everything ? undefined : recorder?.history();
-  if (history === undefined) return [];
-  return [{ kind: 'history', ...store.store(history), bytes: history.length, label: 'the whole exchange' }];
+  const recording = hasNoFailure && !everything ? undefined : recorder?.recording();
+  if (recording === undefined) return [];
+  return [
+    { kind: 'history', ...store.store(recording), bytes: recording.length, label: 'the whole exchange' },
+  ];
 }

@@ -19,7 +19,7 @@ import { type Executed, execute } from '../execute.ts';
 import type { JudgedRun } from '../run-options.ts';
 import { isOfTimeline } from '../timeline-evidence.ts';
 import { judgeExecution, type OpenReference } from '../unusable-answers.ts';
-import { BadHistory, Replay } from './replay.ts';
+import { BadRecording, Replay } from './replay.ts';
 
 /** What is known of the recorded run. */
 export interface RecordedCase {
@@ -82,15 +82,15 @@ async function recheckAttempt(
   if (result.surface !== 'wire') return 'only cases on brokers can be re-evaluated';
   const evidence = result.evidence.find(({ kind }) => kind === 'history');
   if (evidence === undefined) return hasRun(result) ? 'the report has no record of them' : 'they did not run';
-  const history = frames.get(evidence.path);
-  if (history === undefined) return 'a file of the evidence is missing';
+  const recording = frames.get(evidence.path);
+  if (recording === undefined) return 'a file of the evidence is missing';
   try {
     // Only one case of a cluster asks for the defaults of its topics; the record does not say which.
-    const known = await replayed({ result, header }, definition, history, true);
+    const known = await replayed({ result, header }, definition, recording, true);
     const { replay, executed } =
       known.replay.missing === undefined
         ? known
-        : await replayed({ result, header }, definition, history, false);
+        : await replayed({ result, header }, definition, recording, false);
     if (replay.missing !== undefined) return 'the case now sends something else';
     const { claims } = header.subject;
     const judged = {
@@ -119,7 +119,7 @@ async function recheckAttempt(
     const again = withDataChecks(own, ofData, Object.fromEntries(held));
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
   } catch (error) {
-    if (error instanceof BadHistory) return 'the record cannot be read';
+    if (error instanceof BadRecording) return 'the record cannot be read';
     throw error;
   }
 }
@@ -136,10 +136,10 @@ type Recorded = Pick<RecordedCase, 'result' | 'header'>;
 async function replayed(
   { result, header }: Recorded,
   definition: CaseDefinition,
-  history: Uint8Array,
+  recording: Uint8Array,
   knowsDefaults: boolean,
 ): Promise<{ replay: Replay; executed: Executed }> {
-  const replay = new Replay(history);
+  const replay = new Replay(recording);
   const { prefix, defaults } = replay.facts;
   const session = replay.session(header.subject, header.subject.claims.release);
   if (knowsDefaults && defaults) rememberDefaults(session, defaults);
