@@ -1,5 +1,6 @@
 /** Former addresses of the site. Each gets a page that redirects to the page that now covers its topic. */
 import { posix } from 'node:path';
+import { propertyCases } from '../../conformance/properties/property-cases.ts';
 
 const movedTo: Readonly<Record<string, string>> = {
   'bench-embedded': 'bench.html#start-of-the-embedded-broker',
@@ -39,6 +40,9 @@ const movedModules: Readonly<Record<string, string>> = {
   'conformance/runner/check-names': 'conformance/checks/check-names',
   'conformance/runner/execution/circumstances': 'conformance/runner/execution/unmet-preconditions',
   'conformance/runner/execution/disturbance': 'conformance/verdict/rule',
+  'conformance/runner/execution/history/recheck': 'conformance/runner/execution/recording/recheck',
+  'conformance/runner/execution/history/recorder': 'conformance/runner/execution/recording/recorder',
+  'conformance/runner/execution/history/replay': 'conformance/runner/execution/recording/replay',
   'conformance/runner/judging/attempts': 'conformance/verdict/result-of',
   'conformance/runner/judging/crashes': 'conformance/verdict/crashes',
   'conformance/runner/judging/excuses': 'conformance/verdict/preconditions',
@@ -93,6 +97,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/runner/deadline-failures': ['DeadlineFailures'],
   'conformance/runner/evidence': ['traceFrame'],
   'conformance/runner/exchanges': ['withExchanges'],
+  'conformance/runner/execution/history/replay': ['BadHistory'],
   'conformance/runner/failed-run': ['FailedRun'],
   'conformance/runner/long-waits': ['hasWaitedInVain'],
   'conformance/runner/repetitions': ['Repetitions'],
@@ -100,6 +105,7 @@ const formerDeclarations: Readonly<Record<string, readonly string[]>> = {
   'conformance/runner/rounds': ['Round', 'roundsOf'],
   'conformance/runner/suite': ['caseFiles'],
   'conformance/runner/verdicts': ['Claims', 'isClaimed', 'isEnforced', 'specUrlOf', 'tooLittleEvidence'],
+  'conformance/verdict/comparison': ['isRandomHistory'],
   'reference/cluster/controller/partition-changes': ['electedAgain'],
   'reference/cluster/election/change-partition': ['Wanted'],
   'reference/cluster/election/elect-leader': ['IsFit'],
@@ -141,6 +147,12 @@ const codeRedirects: readonly Redirect[] = [
     [`code/${from}`, `code/${to}.html`],
     [`source/${from}.ts`, `source/${to}.ts.html`],
   ]),
+  ...propertyCases.map(
+    ({ id }): Redirect => [
+      `source/conformance/${id}.property.ts`,
+      'source/conformance/properties/property-cases.ts.html',
+    ],
+  ),
   ...Object.entries(formerDeclarations).flatMap(([module, names]) => {
     const to = moves.find(([from]) => from === module)?.[1] ?? module;
     return names.map((name): Redirect => [`code/${formerPath(module)}/${name}`, `code/${to}.html`]);
