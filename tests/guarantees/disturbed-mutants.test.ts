@@ -4,7 +4,7 @@
  *         with the mutant and without it. `KTCK_SEED` chooses the mutants and the moments, and `KTCK_CELLS` says how many.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { attemptsOf, caseName } from '../../conformance/result.ts';
@@ -13,6 +13,7 @@ import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { asReal, onThreeBrokers, withLatency, withStall } from '../support/disturbed-subject.ts';
+import { loadInThread } from '../support/mutant-in-thread.ts';
 import { allProfiles, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
 
 const cells = Number(process.env.KTCK_CELLS ?? (isThorough ? 1_000 : 24));
@@ -38,9 +39,9 @@ const disturbances = {
   'an election': stalling(10_000, 14_000),
   'a stall': stalling(1_000, 8_000),
   'a slow broker': async (subject, play, draw) => await play(withLatency(subject, 20 + draw(180))),
-  async '--continue'(subject, play, ...rest) {
-    const [earlier] = await stalling(1_000, 14_000)(subject, play, ...rest);
-    return [resultAcrossRuns(earlier, (await play(subject))[0])];
+  async '--continue'(subject, play, draw, requests, undisturbed) {
+    const [earlier] = await stalling(1_000, 14_000)(subject, play, draw, requests);
+    return [resultAcrossRuns(earlier, undisturbed)];
   },
 };
 
@@ -51,35 +52,41 @@ const mutants = (await loadMutants())
 
 describe.each(mutants)('$id', (mutant) => {
   const definition = cases.get(mutant.killedBy);
-  const opened = {};
-  beforeAll(async () => void Object.assign(opened, await open()));
-  afterAll(async () => await opened.faulty?.stop());
+  let opened = {};
+  beforeAll(async () => {
+    opened = await open();
+  });
+  afterAll(() => {
+    // Frees the clusters.
+    opened = {};
+  });
 
   /** Finds the axis values with which the mutant fails, and counts the requests of the case. */
   async function open() {
-    const inner = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
+    const inner = await (await loadInThread(mutant))(allProfiles, '', seed);
     const options = { skipsRestarts: true, failFast: true };
-    const failed = (await simRun(onThreeBrokers(inner), [definition], {}, options)).results.at(-1);
+    const failed = (await simRun(asReal(onThreeBrokers(inner)), [definition], {}, options)).results.at(-1);
     const select = [caseName(failed.caseId, failed.axes)];
     const play = async (subject) => await run(subject, definition, select);
     const correct = onThreeBrokers(await openSimulated(allProfiles));
     const counted = withStall(correct, -1);
-    await play(counted.subject);
-    return { faulty: onThreeBrokers(inner), correct, play, requests: counted.seen.length };
+    const [passed] = await play(counted.subject);
+    return { faulty: onThreeBrokers(inner), correct, passed, failed, play, requests: counted.seen.length };
   }
 
   test.each(Object.keys(disturbances))('with %s', async (name) => {
-    const { faulty, correct, play, requests } = opened;
+    const { faulty, correct, passed, failed, play, requests } = opened;
     const again = `KTCK_CELLS=${cells} ${repeating('tests/guarantees/disturbed-mutants.test.ts')} -t '${mutant.id}'`;
-    for (const [subject, forbidden] of [
-      [correct, 1],
-      [faulty, 0],
+    for (const [subject, undisturbed, forbidden] of [
+      [correct, passed, 1],
+      [faulty, failed, 0],
     ]) {
       const results = await disturbances[name](
         subject,
         play,
         chanceOf(seed, `${mutant.id} ${name}`),
         requests,
+        undisturbed,
       );
       const attempts = results
         .flatMap(attemptsOf)

@@ -1,0 +1,52 @@
+/**
+ * Opens a mutant in the thread of the test. Only the changed file and the modules that import it are loaded again, so the
+ * others stay compiled. Unlike `openMutant`, this cannot end a mutant that loops, and it never frees the modules.
+ */
+import { readFileSync } from 'node:fs';
+import { registerHooks, stripTypeScriptTypes } from 'node:module';
+import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
+import type { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { replaceOnce } from '../../adapters/reference/replace-when-loaded.ts';
+
+const urlOf = (path: string): string => new URL(`../../${path}`, import.meta.url).href;
+const entry = urlOf('adapters/reference/reference-adapter.ts');
+const sourceOf = (url: string): string => readFileSync(new URL(url), 'utf8');
+
+const importers = new Map<string, string[]>([[entry, []]]);
+for (const url of importers.keys())
+  for (const [, path] of sourceOf(url).matchAll(
+    /^(?:import|export) (?!type )[^;]*? from '(\.[^']*\.ts)';/gm,
+  )) {
+    const imported = new URL(path!, url).href;
+    importers.set(imported, [...(importers.get(imported) ?? []), url]);
+  }
+
+const stripped = new Map<string, string>();
+
+function codeOf(url: string, mutant: Mutant): string {
+  if (url === urlOf(mutant.file)) return stripTypeScriptTypes(replaceOnce(sourceOf(url), mutant));
+  if (!stripped.has(url)) stripped.set(url, stripTypeScriptTypes(sourceOf(url)));
+  return stripped.get(url)!;
+}
+
+/** Returns `openSimulated` of the mutant. */
+export async function loadInThread(mutant: Mutant): Promise<typeof openSimulated> {
+  const affected = new Set([urlOf(mutant.file)]);
+  for (const url of affected) for (const importer of importers.get(url)!) affected.add(importer);
+  const query = `?${mutant.id}`;
+  const hooks = registerHooks({
+    resolve(specifier, context, next) {
+      const url = new URL(specifier, context.parentURL).href;
+      return affected.has(url) ? { url: url + query, shortCircuit: true } : next(specifier, context);
+    },
+    load: (url, context, next) =>
+      url.endsWith(query)
+        ? { format: 'module', source: codeOf(url.slice(0, -query.length), mutant), shortCircuit: true }
+        : next(url, context),
+  });
+  try {
+    return (await import(entry + query)).openSimulated;
+  } finally {
+    hooks.deregister();
+  }
+}
