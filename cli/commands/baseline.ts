@@ -113,7 +113,7 @@ function show({ failures, wholeRows = [] }: Baseline): void {
     const title = requirements[row.requirement as RequirementId]?.title ?? 'unknown requirement';
     const issue = row.issue === undefined ? '' : ` (${row.issue})`;
     const lines = [
-      `${keyOf(row)}: ${title}${row.intermittent ? ' (intermittent)' : ''}${row.onPurpose ? ' (on purpose)' : ''}`,
+      `${keyOf(row)}: ${title}${row.intermittent ? ' (flaky)' : ''}${row.onPurpose ? ' (on purpose)' : ''}`,
       `  ${row.reason}${issue}`,
       ...row.cases.map((name) => `  ${name}`),
     ];

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { upgradedBaseline } from '../../conformance/reports/baseline/earlier-baselines.ts';
 import { emptyBaseline, readBaseline, writeBaseline } from './baseline-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
@@ -52,7 +53,7 @@ test.each([commented, '# none yet\n'])(
     const written = readFileSync(path, 'utf8');
     expect(written.match(/.*#.*/g).slice(1)).toEqual(text.match(/.*#.*/g));
     expect(written).not.toMatch(/of the row\n.*FET-009/);
-    expect(readBaseline(path)).toEqual(baseline);
+    expect(readBaseline(path)).toEqual(upgradedBaseline(baseline));
   },
 );
 

@@ -8,9 +8,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { Document, parseDocument } from 'yaml';
 import type { Baseline, BaselineRow } from '../../conformance/reports/baseline/baseline.ts';
-import { isOfVerdict } from '../../conformance/reports/baseline/diagnoses.ts';
+import { upgradedBaseline } from '../../conformance/reports/baseline/earlier-baselines.ts';
 import type { Explanation } from '../../conformance/result.ts';
-import { replacedCases } from '../../conformance/runner/replaced-cases.ts';
 import { apis } from '../../spec/protocol/api-keys.ts';
 import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
@@ -54,11 +53,11 @@ export function readBaseline(path: string): Baseline {
     if (fault !== undefined) throw new CommandError(exitCodes.badData, `${path}: ${fault}.`);
   }
   const wholeRows = failures.filter((row) => !('cases' in row));
-  return {
+  return upgradedBaseline({
     ...rest,
-    failures: failures.flatMap((row) => ('cases' in row ? withCurrentCases(row) : [])),
+    failures: failures.filter((row) => 'cases' in row),
     ...(wholeRows.length > 0 && { wholeRows }),
-  };
+  });
 }
 
 function faultOfApiRow(api: string, requirement: string | undefined): string | undefined {
@@ -67,25 +66,14 @@ function faultOfApiRow(api: string, requirement: string | undefined): string | u
   return requirement && `a row has both ${requirement} and ${api}: give each a row of its own`;
 }
 
-/** A replaced case gets a row of its own, because its cell describes the same bug in another way. */
-function withCurrentCases(row: BaselineRow): BaselineRow[] {
-  const kept = row.cases.filter((name) => !replacedCases.has(name));
-  if (kept.length === row.cases.length) return [row];
-  const moved = row.cases
-    .flatMap((name) => replacedCases.get(name) ?? [])
-    .map(({ result, diagnosis }) => ({ ...row, ...(!isOfVerdict(row) && { diagnosis }), cases: [result] }));
-  return kept.length > 0 ? [{ ...row, cases: kept }, ...moved] : moved;
-}
-
 /** Writes a baseline with a comment that explains it. The comments of the user stay. */
 export function writeBaseline(path: string, { wholeRows = [], ...baseline }: Baseline): void {
   const comment =
     '# Known failures for `ktck run --baseline`. Edit "reason", "issue", "onPurpose", "intermittent" and the rows without cases; `ktck baseline update` writes the rest.\n';
   const former = existsSync(path) ? readText(path, 'The baseline').replace(/\r\n?/g, '\n') : '';
-  const document = new Document(
-    { ...baseline, failures: [...wholeRows, ...baseline.failures] },
-    { aliasDuplicateObjects: false },
-  );
+  const failures = [...wholeRows, ...baseline.failures.map(({ pattern: _pattern, ...row }) => row)];
+  const content = { ...baseline, failures, applicable: undefined };
+  const document = new Document(content, { aliasDuplicateObjects: false });
   copyComments(parseDocument(former.replace(/^# Known failures for `ktck.*\n/m, '')), document, [
     'requirement',
     'api',

@@ -12,6 +12,7 @@ import { resultOf } from '../../verdict/result-of.ts';
 import { undecided } from '../../verdict/undecided.ts';
 import { type Baseline, changed, forSeed, linesOf, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';
+import { upgradedBaseline } from './earlier-baselines.ts';
 
 const check = (req: string, diag: string, actual?: string) => ({
   checkId: 'a/b#1',
@@ -169,12 +170,6 @@ describe('is stable', () => {
     ['a case loses records for the first time', offset(), loss(), 1],
     ['a list has another error code', code(3), code(6), 1],
     ['a check has changed its matcher', code(3), named, 0],
-    [
-      'a row of an earlier release has the former matcher',
-      result('fail', [check('PRD-009', 'equals')]),
-      named,
-      0,
-    ],
     ['the topic of another case is refused', noTopic('a/b'), noTopic('a/c'), 2],
     [
       'a case that failed in one attempt passes',
@@ -184,6 +179,16 @@ describe('is stable', () => {
     ],
   ])('%s', (_, before, now, wanted) => {
     expect(exitCode(record(before), now)).toBe(wanted);
+  });
+
+  test.each([
+    ['equals', [0, 0, 0]],
+    ['is-error', [1, 1, 1]],
+    ['equals value', [0, 1, 1]],
+  ])('a row with the diagnosis "%s" covers what it did in its release', (diagnosis, wanted) => {
+    const failures = [{ requirement: 'PRD-009', diagnosis, reason: 'a bug', cases: ['a/b'] }];
+    const baseline = upgradedBaseline({ ...none, failures });
+    expect([offset(), loss(), named].map((each) => exitCode(baseline, each))).toEqual(wanted);
   });
 
   test('with another seed, a model that fails anyway counts only for wrong records and offsets', () => {

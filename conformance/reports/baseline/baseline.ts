@@ -60,11 +60,13 @@ export interface Baseline {
   readonly failures: readonly BaselineRow[];
   /** In the file they are the first of `failures`. */
   readonly wholeRows?: readonly Explanation[];
-  /** The failed checks of each listed case. Baselines of earlier releases lack this and the next fields. */
+  /** The failed checks of each listed case. */
   readonly checks?: Readonly<Record<string, FailedChecks>>;
   readonly conditions?: Readonly<Record<string, Conditions>>;
   /** See tested-cases.ts. */
   readonly tested?: readonly string[];
+  /** Not in the file: the cases that applied to the subject, by default the tested ones. */
+  readonly applicable?: readonly string[];
   /** What the subject advertised. */
   readonly apiVersions?: ApiVersions;
   /** Not in the file; see `forSeed`. */
@@ -161,7 +163,7 @@ function coveringRow(baseline: Baseline, failure: FoundFailure, result: CaseResu
   );
 }
 
-/** Earlier releases have no row for acknowledged data where the case has reported the same itself. */
+/** A loss that both the case and the checker of acknowledged data report needs only the row of the case. */
 function rowOfOwnCheck(
   baseline: Baseline,
   { requirement }: Failure,
@@ -434,7 +436,7 @@ const isDecided = (result: CaseResult): boolean =>
 /** Each case with a failure, as one line: what a change adds or removes. */
 export const linesOf = ({ failures }: Baseline): string[] =>
   failures.flatMap((row) =>
-    row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (intermittent)' : ''}`),
+    row.cases.map((name) => `${keyOf(row)}  ${name}${row.intermittent ? ' (flaky)' : ''}`),
   );
 
 /** The requirements that have a row, or name an API that has one. */

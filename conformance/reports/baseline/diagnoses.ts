@@ -18,12 +18,12 @@ import { causeTitle } from '../causes.ts';
 export interface Failure {
   readonly requirement: string;
   readonly diagnosis: string;
+  /** Not in the file: the further diagnoses that it stands for. */
+  readonly pattern?: RegExp;
 }
 
 /** A failure of a result. */
 export interface FoundFailure extends Failure {
-  /** As earlier releases wrote it: mostly the first part alone. */
-  readonly formerDiagnosis: string;
   /** The case ended early, so any of its requirements may stand here. */
   readonly isEnding: boolean;
   readonly checks: FailedChecks;
@@ -62,7 +62,7 @@ export function failuresOf(result: CaseResult): FoundFailure[] {
   )
     return found;
   const diagnosis = verdict === 'inconclusive' && ending ? `${verdict} ${ending.cause}` : verdict;
-  const whole = { requirement: reqs[0]!, diagnosis, formerDiagnosis: verdict, isEnding: true, checks: {} };
+  const whole = { requirement: reqs[0]!, diagnosis, isEnding: true, checks: {} };
   return [{ ...whole, apis: [result.exchange?.api], cause: causeOfVerdict(result) }, ...found];
 }
 
@@ -80,7 +80,7 @@ function failureOf(check: CheckResult): Omit<FoundFailure, 'checks' | 'apis'> {
     (difference ? isErrorName(difference.actual) : actual !== 'undefined');
   const diagnosis =
     consequence === undefined ? `${diag}${hasCode ? ` ${actual}` : ''}` : `${diag} ${whatDiffered(check)}`;
-  return { requirement, diagnosis, formerDiagnosis: hasCode ? diagnosis : diag, isEnding: isCutShort(check) };
+  return { requirement, diagnosis, isEnding: isCutShort(check) };
 }
 
 /** From the worst. A row with one of these also covers the milder ones. */
@@ -101,21 +101,19 @@ function partsOf({ diagnosis }: Failure): { how: string; what: string } {
 
 /** Whether the row has the diagnosis of the failure. A check may change its matcher. */
 export function hasDiagnosis(row: Failure, failure: FoundFailure): boolean {
-  if (row.diagnosis === failure.diagnosis || row.diagnosis === failure.formerDiagnosis) return true;
+  if (row.diagnosis === failure.diagnosis || row.pattern?.test(failure.diagnosis)) return true;
   const [known, found] = [partsOf(row), partsOf(failure)];
-  // Earlier releases compared many error codes with `equals`.
-  if (row.diagnosis === 'equals') return found.how === 'is-error';
-  if (failure.isEnding || known.what === '') return false;
+  if (failure.isEnding || found.what === '') return false;
   return (
     known.what === found.what ||
     (grades.includes(known.what) && grades.indexOf(found.what) > grades.indexOf(known.what))
   );
 }
 
-/** Whether the failure has lost or wrong records that the row does not mention. Rows of earlier releases do not tell. */
+/** Whether the failure has lost or wrong records that the row does not mention. */
 export function isWorseThan(row: Failure, failure: Failure): boolean {
   const [known, found] = [partsOf(row).what, partsOf(failure).what];
-  return known !== '' && known !== 'lost' && known !== found && (found === 'lost' || found === 'records');
+  return !row.pattern && known !== 'lost' && known !== found && (found === 'lost' || found === 'records');
 }
 
 /** Whether the row is about a verdict other than `fail`. Its requirement is just the first one of the case. */

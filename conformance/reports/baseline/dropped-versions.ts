@@ -36,7 +36,7 @@ export function ofDroppedVersions(
     return Array.from({ length: was.max - was.min + 1 }, (_, at) => was.min + at)
       .filter((version) => (own === is.min && version < is.min) || (own === is.max && version > is.max))
       .map((version) =>
-        skipped(result, { [name]: version }, `the subject no longer offers ${api} v${version}`),
+        skipped(result, { [name]: version }, `the broker no longer offers ${api} v${version}`),
       );
   });
 }

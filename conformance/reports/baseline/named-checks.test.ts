@@ -9,6 +9,7 @@ import { findingsOf } from '../findings.ts';
 import { verificationOf } from '../verification.ts';
 import { changed, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';
+import { upgradedBaseline } from './earlier-baselines.ts';
 import { markedIfUntested, testedAfter } from './tested-cases.ts';
 
 const claims = { release: '4.3.1', profiles: ['protocol'] };
@@ -102,7 +103,7 @@ test('a case that had a verdict and can no longer run makes the run undecided', 
       exitCodeOf([markedIfUntested(baseline, each, claimed)], false),
     );
   expect(exitCodes({ ...record(), tested })).toEqual([2, 2, 0]);
-  expect(exitCodes(record(at(codes({ a: 0 }), 3)))).toEqual([2, 2, 0]);
+  expect(exitCodes(upgradedBaseline(record(at(codes({ a: 0 }), 3))))).toEqual([2, 2, 0]);
   expect(exitCodes({ ...record(), tested }, { ...claims, profiles: ['disk'] })).toEqual([0, 0, 0]);
   expect(exitCodes({ ...record(), tested: testedAfter(tested, [skipped]) })).toEqual([0, 0, 0]);
 });

@@ -34,14 +34,13 @@ export function testedAfter(before: readonly string[], results: readonly CaseRes
 
 /** Marks the result of a listed case that the subject no longer lets run, which makes the run undecided. */
 export function markedIfUntested(
-  { tested, failures }: Baseline,
+  { tested = [], applicable = tested }: Baseline,
   result: CaseResult,
   claims: Claims,
 ): CaseResult {
   const { verdict, reqs, ending, claimedNotExercised } = result;
   if (!isSkipped(result) || claimedNotExercised) return result;
-  // A baseline of an earlier release names only the cases that failed.
-  const listed = tested ?? (verdict === 'inapplicable' ? failures.flatMap(({ cases }) => cases) : []);
+  const listed = verdict === 'inapplicable' ? applicable : tested;
   const isClaimed = reqs.some((id) => isEnforced(requirements[id as RequirementId], claims));
   if (!isClaimed || !listed.some((name) => idOf(name) === result.caseId && standsFor(name, result)))
     return result;

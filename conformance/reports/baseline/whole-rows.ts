@@ -23,5 +23,5 @@ export function coveringWholeRow(
   const mayCover = (rows ?? []).filter(({ api }) => !api || !Object.values(checks).includes('lost'));
   const ofResponses = mayCover.find(({ api }) => api && apis.every((each) => each === api));
   if (!isOfVerdict(failure)) return wholeRowOf(mayCover, requirement) ?? ofResponses;
-  return failure.formerDiagnosis === 'inconclusive' ? ofResponses : undefined;
+  return failure.diagnosis.startsWith('inconclusive') ? ofResponses : undefined;
 }

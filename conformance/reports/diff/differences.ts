@@ -32,6 +32,7 @@ import {
 } from '../../verdict/comparison.ts';
 import { frequencyText } from '../attempts-text.ts';
 import { causeOfVerdict, type FoundFailure, failuresOf, hasDiagnosis } from '../baseline/diagnoses.ts';
+import { withPattern } from '../baseline/earlier-baselines.ts';
 import { type Fixes, fixesOf, type Violation } from '../fixed-and-new.ts';
 
 /**
@@ -312,8 +313,8 @@ function changeOf(requirement: string, before: Side, now: Side, ofRun: OfRun): C
 
 /** Also if the first report is of an earlier release, with shorter diagnoses. */
 const areAlike = (before: readonly FoundFailure[], now: readonly FoundFailure[]): boolean =>
-  before.every((one) => now.some((other) => hasDiagnosis(one, other))) &&
-  now.every((other) => before.some((one) => hasDiagnosis(one, other)));
+  before.every((one) => now.some((other) => hasDiagnosis(withPattern(one), other))) &&
+  now.every((other) => before.some((one) => hasDiagnosis(withPattern(one), other)));
 
 const codesOf = (failures: readonly FoundFailure[]): string =>
   failures
