@@ -20,15 +20,21 @@ import { checkName, statementOfQuestion } from './check-names.ts';
 import { exchangeOfEnding, sourceOf } from './exchanges.ts';
 import { type Causes, causesIn, errorsBefore } from './first-cause.ts';
 
-/** One run of a case. */
-interface Checked {
-  readonly definition: CaseFacts;
+export interface Observations {
   readonly observations: readonly Observation[];
+  /** What the checks below the case have found; see first-cause.ts. */
   readonly wrongResponses?: readonly WrongResponse[] | undefined;
   readonly refusals?: readonly Refusal[] | undefined;
+  /** Those that the ending of an unmet precondition has replaced. */
+  readonly earlierEndings?: readonly Unexpected[];
+  /** The case has stopped, paused or cut off a node. */
+  readonly isAfterFault?: boolean;
+}
+
+/** One run of a case. */
+interface Checked extends Observations {
+  readonly definition: CaseFacts;
   readonly ending: Ending | undefined;
-  readonly earlierEndings?: readonly Unexpected[] | undefined;
-  readonly isAfterFault?: boolean | undefined;
   /** Whether a violation counts against the subject. */
   enforces(id: RequirementId): boolean;
 }
@@ -140,7 +146,8 @@ function impliedClause(id: RequirementId, errors: readonly string[] = []): numbe
 /** A rule for ordinary traffic is also checked after faults, and in random histories, which have races. */
 export function triggerIn({ trigger, isDrawn }: CaseFacts, id: RequirementId, isAfterFault = false): Trigger {
   const own = requirements[id].trigger;
-  if (trigger !== undefined || own !== 'ordinary') return trigger ?? own;
+  if (trigger !== undefined && !(trigger === 'invalid' && id === readableResponse)) return trigger;
+  if (own !== 'ordinary') return own;
   if (isDrawn) return 'fault';
   return isAfterFault ? 'node-loss' : own;
 }
@@ -195,7 +202,7 @@ function requirementOf({ definition, observations, enforces }: Checked, ending: 
   const candidates = open.length > 0 ? open : definition.checks;
   const next = candidates.find(enforces) ?? candidates[0]!;
   const isOfBroker = ending.after !== undefined && ending.after.length > 0;
-  const isValid = triggerIn(definition, next) !== 'invalid';
+  const isValid = ending.isAtValidRequest || triggerIn(definition, next) !== 'invalid';
   return isOfBroker && isValid && withoutResponse.includes(ending.diagnosis) ? readableResponse : next;
 }
 

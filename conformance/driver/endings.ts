@@ -90,6 +90,8 @@ export type Ending =
       readonly message: string;
       /** The requirement that this violates; by default the first one that the case has not checked yet. */
       readonly requirement?: RequirementId;
+      /** See `withValidRequests`. */
+      readonly isAtValidRequest?: boolean;
       readonly excusedBy?: Excuse;
       /** The promised state that did not come. */
       readonly awaited?: string;
@@ -162,6 +164,16 @@ export function unexpected(
   consequence?: Meaning['consequence'],
 ): never {
   throw new CaseEnded({ kind: 'unexpected', diagnosis, message, ...(consequence && { consequence }) });
+}
+
+/** For steps that send only valid requests. A missing response to one says nothing about an invalid request that the case sends later. */
+export async function withValidRequests<Result>(steps: Promise<Result>): Promise<Result> {
+  try {
+    return await steps;
+  } catch (error) {
+    if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
+    throw new CaseEnded({ ...error.ending, isAtValidRequest: true });
+  }
 }
 
 export const hasCause = (error: unknown, cause: Cause): boolean =>

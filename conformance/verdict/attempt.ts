@@ -10,22 +10,16 @@ import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import { triggers } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
-import { checksOf, heldNames, showsWrongData, triggerIn } from '../checks/checks.ts';
+import { checksOf, heldNames, type Observations, showsWrongData, triggerIn } from '../checks/checks.ts';
 import { exchangeOfEnding } from '../checks/exchanges.ts';
 import { type Claims, isEnforced } from '../claims.ts';
-import type { Observation } from '../driver/checks/expectations.ts';
 import type { RecentExchanges } from '../driver/client/transcript.ts';
-import type { Ending, Unexpected } from '../driver/endings.ts';
-import type { Refusal, WrongResponse } from '../driver/responses/wrong-response.ts';
+import type { Ending, UntestableCause } from '../driver/endings.ts';
 import type { Awaited } from '../driver/waits.ts';
 import type { Attribution, CaseResult, CheckResult, Exchange, ResultEnding, Verdict } from '../result.ts';
 
 /** The observations of one run of a case, and how it ended. */
-export interface Trace {
-  readonly observations: readonly Observation[];
-  /** What the checks below the case have found; see first-cause.ts. */
-  readonly wrongResponses?: readonly WrongResponse[] | undefined;
-  readonly refusals?: readonly Refusal[] | undefined;
+export interface Trace extends Observations {
   readonly counters: Readonly<Record<string, number>>;
   /** The parts of the case that did not run. */
   readonly leftOut?: readonly string[];
@@ -35,12 +29,8 @@ export interface Trace {
   readonly reached?: readonly Awaited[];
   /** How the case ended early; absent if it ran to its end. */
   readonly ending?: Ending;
-  /** Those that the ending of a circumstance has replaced. */
-  readonly earlierEndings?: readonly Unexpected[];
   /** The last requests of the case. */
   readonly after?: RecentExchanges;
-  /** The case has stopped, paused or cut off a node. */
-  readonly isAfterFault?: boolean;
   /** An error of the case or of the adapter, not of the subject. */
   readonly fault?: { readonly of: 'kit' | 'harness'; readonly message: string };
 }
@@ -98,15 +88,18 @@ function verdictOf(definition: CaseFacts, trace: Trace, claims: Claims): Judgeme
   if (worst === 'fail' || worst === 'warn') {
     return { verdict: worst, attribution: 'subject', checks, ...reasonOf(ending) };
   }
-  const anyEnforced = definition.checks.some((id) => isEnforced(requirements[id], claims));
+  const skipped = (cause: UntestableCause, reason: string): Judgement => ({
+    ...untestable(cause, reason),
+    checks,
+  });
+  const anyEnforced = definition.checks.some(enforces);
   if (lacking.length > 0 && (worst === 'pass' || (ending === undefined && anyEnforced))) {
-    return tooLittle(lacking, trace, checks);
+    const counts = lacking.map(([name, need]) => `${name} ${trace.counters[name] ?? 0} of ${need}`);
+    return skipped('too-little-evidence', `there is too little evidence for a verdict: ${counts.join(', ')}`);
   }
   const vacuous = trace.observations.find(({ requirement, isVacuous }) => isVacuous && enforces(requirement));
-  if (worst === 'inapplicable' && vacuous) {
-    const reason = `the situation of ${vacuous.requirement} did not occur`;
-    return { ...endedEarly(definition, { kind: 'untestable', cause: 'declined', reason }, trace), checks };
-  }
+  if (worst === 'inapplicable' && vacuous)
+    return skipped('declined', `the condition that ${vacuous.requirement} describes did not occur`);
   return {
     verdict: worst,
     attribution: worst === 'pass' ? 'subject' : 'environment',
@@ -120,31 +113,18 @@ function enforcedEnding({ ending, after = [] }: Trace, claims: Claims): Ending |
   if (ending?.kind !== 'unexpected') return ending;
   if (ending.requirement === undefined || isEnforced(requirements[ending.requirement], claims))
     return { after, ...ending };
-  const reason = `${ending.message}; the subject does not claim ${ending.requirement}, which promises this`;
+  const reason = `${ending.message}; ${ending.requirement} requires this, but the broker does not claim it`;
   return { kind: 'untestable', cause: 'declined', reason };
-}
-
-/** The judgement of a case that did not reach its minimum evidence: untestable. */
-function tooLittle(
-  lacking: readonly (readonly [string, number])[],
-  trace: Trace,
-  checks: readonly CheckResult[],
-): Judgement {
-  const named = lacking.map(([name, need]) => `${name} ${trace.counters[name] ?? 0} of ${need}`).join(', ');
-  const reason = `there is too little evidence for a verdict: ${named}`;
-  const ending = { cause: 'too-little-evidence' } as const;
-  return {
-    verdict: 'untestable',
-    attribution: 'environment',
-    checks,
-    reason,
-    ending,
-    claimedNotExercised: true,
-  };
 }
 
 const reasonOf = (ending: Ending | undefined): Pick<Judgement, 'reason' | 'ending'> =>
   ending?.kind === 'unexpected' ? { reason: ending.message, ending: { cause: ending.diagnosis } } : {};
+
+function untestable(cause: UntestableCause, reason: string): Omit<Judgement, 'checks'> {
+  const isClaimed = ['evidence', 'too-little-evidence', 'throttled', 'subject-gone'].includes(cause);
+  const claim = isClaimed && { claimedNotExercised: true };
+  return { verdict: 'untestable', attribution: 'environment', reason, ending: { cause }, ...claim };
+}
 
 function endedEarly(
   definition: CaseFacts,
@@ -152,17 +132,8 @@ function endedEarly(
   { after, isAfterFault }: Trace,
 ): Omit<Judgement, 'checks'> {
   switch (ending.kind) {
-    case 'untestable': {
-      const { cause, reason } = ending;
-      const claimed = cause === 'evidence' || cause === 'throttled' || cause === 'subject-gone';
-      return {
-        verdict: 'untestable',
-        attribution: 'environment',
-        reason,
-        ending: { cause },
-        ...(claimed ? { claimedNotExercised: true } : {}),
-      };
-    }
+    case 'untestable':
+      return untestable(ending.cause, ending.reason);
     case 'inapplicable':
       return {
         verdict: 'inapplicable',

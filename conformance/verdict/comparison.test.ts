@@ -113,7 +113,7 @@ test('a row whose fault is left out is undecided, also after an update', () => {
   const baseline = changed(record([before]), { results: [now], exists, reason: 'r' });
   expect(baseline).toEqual(record([before]));
   expect(exitCodeOf([marked(baseline, now)], false)).toBe(0);
-  expect(baselineChanges(baseline, [now])).toEqual(['Undecided: RCV-001: it left out a power loss']);
+  expect(baselineChanges(baseline, [now])).toEqual(['Undecided: RCV-001: it skipped a power loss']);
 });
 
 test('a failed preparation gets one line, and violates nothing', () => {

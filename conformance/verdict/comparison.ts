@@ -97,7 +97,7 @@ export function whyNotRepeated(seen: SeenFailure, result: CaseResult): string | 
   const faults = (seen.faults ?? []).filter((fault) => !performed.includes(fault));
   const why =
     parts.length > 0
-      ? `it left out ${parts.join('; ')}`
+      ? `it skipped ${parts.join('; ')}`
       : faults.length > 0
         ? `its records were not read back after ${faults.join(' and ')}`
         : reason;

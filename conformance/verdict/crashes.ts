@@ -49,23 +49,23 @@ export function afterSharedEnd(result: CaseResult, { cases, likeliest, repetitio
   if (cases.length === 1 && !wereRepeated) return result;
   const circumstances =
     cases.length === 1 && !isOutage(result)
-      ? 'this did not happen again when the case was repeated'
+      ? 'this did not happen again on a retry'
       : `these cases were running and ${outcomeOf(result, wereRepeated)}: ${cases.join(', ')}`;
   const reason = `${result.reason}; ${circumstances}`;
   return { ...result, reason, ending: { ...result.ending!, ...(wereRepeated && { isRace: true }) } };
 }
 
 function outcomeOf(result: CaseResult, wereRepeated: boolean): string {
-  if (!wereRepeated) return 'cannot run again';
+  if (!wereRepeated) return 'cannot be retried';
   return isOutage(result)
     ? 'did not stop a new cluster, so the cause may be an earlier request'
-    : 'did not end it alone';
+    : 'did not crash the broker when retried alone';
 }
 
 /** The attempt of a case that was running when another case ended the subject. A wrong answer before that still fails. */
 function besideCrash(result: CaseResult): CaseResult {
   if (failedChecks(result).every(({ isTransient }) => isTransient))
-    return undecided(result, 'neighbour', 'another case has probably ended the subject');
+    return undecided(result, 'neighbour', 'another case probably crashed the broker');
   const checks = result.checks.filter(({ isTransient }) => !isTransient);
   return { ...result, verdict: 'fail', checks, endedEarly: true, ending: { cause: 'neighbour' } };
 }

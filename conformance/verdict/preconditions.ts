@@ -27,6 +27,9 @@ export interface UnmetPrecondition {
   readonly leftOut?: string;
   /** The case has not lost a node for the reason that it assumes. */
   readonly explainsLostNode?: boolean;
+  /** For the runner: the cluster may be unusable, or the case must run again without shortened waits. */
+  readonly mayBeDown?: boolean;
+  readonly needsFullWaits?: boolean;
 }
 
 /** The requirements about configurations apply to every setting. */

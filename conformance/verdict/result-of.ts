@@ -123,7 +123,11 @@ function decide(attempts: readonly CaseResult[], mayDiffer: (attempt: CaseResult
 
 function withoutFailure(result: CaseResult): CaseResult {
   if (!hasFailed(result)) return result;
-  const open = undecided(result, 'not-repeated', 'the case failed once, and no retry has decided it');
+  const open = undecided(
+    result,
+    'not-repeated',
+    'the case failed once, and no retry has shown whether it is flaky',
+  );
   return result.whyUnread === undefined ? open : asUnread(open, result.whyUnread);
 }
 

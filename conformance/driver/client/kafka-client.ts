@@ -10,7 +10,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { CaseEnded, untestable } from '../endings.ts';
+import { CaseEnded, untestable, withValidRequests } from '../endings.ts';
 import { responsesOf } from '../responses/response-checks.ts';
 import type { Sent } from '../security/refusals.ts';
 import type { Restrictions } from '../security/restrictions.ts';
@@ -141,7 +141,7 @@ export class KafkaClient implements Client {
   }
 
   async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
-    const node = await this.#router.coordinators.find(keyType, id);
+    const node = await withValidRequests(this.#router.coordinators.find(keyType, id));
     if (node !== undefined) return node;
     return await (keyType === 'group'
       ? this.#withoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
@@ -194,7 +194,7 @@ export class KafkaClient implements Client {
   }
 
   async deleteTopic(name: string): Promise<void> {
-    await this.#topics.delete(name);
+    await withValidRequests(this.#topics.delete(name));
   }
 
   recentExchanges(): RecentExchanges {
@@ -209,7 +209,8 @@ export class KafkaClient implements Client {
   async topicId(name: string): Promise<string> {
     const { topicIds } = this.#router;
     const known =
-      topicIds.get(name) ?? (await topicIdOf(this.#session, await this.#connections.shared(), name));
+      topicIds.get(name) ??
+      (await withValidRequests(topicIdOf(this.#session, await this.#connections.shared(), name)));
     topicIds.set(name, known);
     return known;
   }
@@ -236,12 +237,14 @@ export class KafkaClient implements Client {
     records: Uint8Array,
     options: ProduceOptions = {},
   ): Promise<ProduceResult> {
-    return await whenLed(
-      this,
-      'refused',
-      `the records that the case needs were not stored in ${topic}-${partition}`,
-      async () => await this.produce(topic, partition, records, options),
-      leaderErrors,
+    return await withValidRequests(
+      whenLed(
+        this,
+        'refused',
+        `the records that the case needs were not stored in ${topic}-${partition}`,
+        async () => await this.produce(topic, partition, records, options),
+        leaderErrors,
+      ),
     );
   }
 
@@ -263,7 +266,7 @@ export class KafkaClient implements Client {
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
-    return await readToEnd(this, topic, partition, offset);
+    return await withValidRequests(readToEnd(this, topic, partition, offset));
   }
 
   async endOffset(topic: string, partition: number): Promise<bigint> {
@@ -286,7 +289,7 @@ export class KafkaClient implements Client {
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
     const { errorCode, producerId, producerEpoch } = await this.within(
       10_000,
-      async () => await this.call('InitProducerId', version, body),
+      async () => await withValidRequests(this.call('InitProducerId', version, body)),
       (response) => !startingCoordinatorErrors.has(response.errorCode),
     );
     if (errorCode === NONE) return { producerId, producerEpoch };
@@ -310,7 +313,7 @@ export class KafkaClient implements Client {
     if (!range) return;
     const connection = await WireConnection.open(this.#session, this.#transcript, node);
     try {
-      await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
+      await withValidRequests(connection.call('Metadata', versionUpTo(range, 9), { topics: [] }));
     } finally {
       await connection.close();
     }
@@ -343,7 +346,7 @@ export class KafkaClient implements Client {
   }
 
   async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
-    return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
+    return await withValidRequests(responsesOf(this.#transcript)?.crossChecking(work) ?? work());
   }
 
   /** No client sends the zero id. The case starts again, with the versions that name topics. */

@@ -63,14 +63,13 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
   const endPosition = transcript.position;
   const { cutOff = new CutOff() } = execution;
   const unmet = await cutOff.limit(unmetPreconditionsOf(run, seen), [
-    { label: 'outage', ending: cutOffEnding },
+    { label: 'outage', ending: cutOffEnding, mayBeDown: true },
   ]);
   const trace = unmet.reduce(without, seen);
-  const labels = unmet.map(({ label }) => label);
   if (!mayStartAgain(run, trace)) preconditions.again = undefined;
   if (preconditions.again?.roles) run.names.given.delete(preconditions.again.roles.topic);
   if (!preconditions.again) await cutOff.limit(handOver(run, trace), undefined);
-  const mayBeDown = labels.includes('outage') || (cutOff.isDue && caseSubject.hasDisturbed);
+  const mayBeDown = unmet.some((each) => each.mayBeDown) || (cutOff.isDue && caseSubject.hasDisturbed);
   const isDiscarded = mayBeDown && session.subject.capabilities.has('lifecycle');
   const deletesTopics = execution.tidy && !caseSubject.isHalted && !isDiscarded;
   const created = deletesTopics ? [...run.names.given].filter((name) => client.hasCreated(name)) : [];
@@ -83,7 +82,7 @@ async function executeOnce(execution: Execution, preconditions: Preconditions): 
     leftovers: await cutOff.limit(cleanUp(run, deletesTopics), created),
     scenarios: run.scenarios,
     waits: client.waits.ended,
-    needsFullWaits: labels.includes('shortened-wait'),
+    needsFullWaits: unmet.some((each) => each.needsFullWaits),
   };
 }
 

@@ -60,7 +60,7 @@ async function clusterOutage(run: CaseRun, seen: Trace): Promise<UnmetPreconditi
     message === undefined
       ? (execution.loss?.() ?? (await stallOf(watched, transcript.frames, () => names.next('probe'))))
       : { kind: 'gone', how: 'timeout', cause: 'stopped-serving', message };
-  return ending && { label: 'outage', ending };
+  return ending && { label: 'outage', ending, mayBeDown: true };
 }
 
 /** None if the case has only violated what a full wait has shown before. */
@@ -78,6 +78,7 @@ function shortenedWait(
     return undefined;
   return {
     label: 'shortened-wait',
+    needsFullWaits: true,
     checksBefore,
     isConditionOf: () => true,
     ending: { kind: 'inconclusive', cause: 'dismissed', reason: 'the runner had shortened a wait' },
