@@ -1,5 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -8,7 +8,26 @@ import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts'
 import { special } from '../../testkit/records/list-offsets.ts';
 
 /** Several times the pause of an idle cleaner. */
-const beginningMs = 1_000;
+const idleMs = 1_000;
+
+const isCleaned = async (table: Table): Promise<boolean> =>
+  dataOf(await table.read()).length < table.sent.length;
+
+/** A topic that needs cleaning as soon as its segment is closed. */
+async function smallTable(context: CaseContext, suffix: string): Promise<Table> {
+  const table = await Table.create(context, context.topicName(suffix));
+  await table.send(rowsOf(2, 1, suffix));
+  return table;
+}
+
+/** How long an idle cleaner takes for a small topic. */
+async function cleaningTimeMs({ client, untestable }: CaseContext, table: Table): Promise<number> {
+  await table.close();
+  const before = await client.now();
+  await table.readUntil((found) => found.length < table.sent.length);
+  if (!(await isCleaned(table))) untestable('the cleaner did not clean a small topic');
+  return (await client.now()).monotonicMs - before.monotonicMs;
+}
 
 export default defineCase({
   id: 'compaction/deleted-while-cleaned',
@@ -17,17 +36,28 @@ export default defineCase({
   since: '3.9',
   apis: { DeleteTopics: 0 },
   // Reading the log takes 12 s.
-  config: { 'log.cleaner.io.max.bytes.per.second': '5000', 'log.cleaner.backoff.ms': '100' },
+  config: {
+    'log.cleaner.io.max.bytes.per.second': '5000',
+    'log.cleaner.backoff.ms': '100',
+    'log.cleaner.threads': '1',
+  },
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     const table = await Table.create(context, topic, {}, 65_536);
     await table.send(rowsOf(1_000, 4, 'deleted'));
+    const [earlier, later] = [await smallTable(context, 'earlier'), await smallTable(context, 'later')];
+    const usualMs = await cleaningTimeMs(context, earlier);
+    // Apache Kafka does not throttle a cleaning that directly follows another one.
+    await client.sleep(idleMs);
     await table.close();
-    await client.sleep(beginningMs);
-    if (dataOf(await table.read()).length < table.sent.length)
-      untestable('the cleaning ended before the deletion');
+    await client.sleep(idleMs);
+    // No request shows a cleaning in progress, but the only cleaner thread then leaves other topics waiting.
+    await later.close();
+    if (await client.within(Math.ceil(idleMs + 2 * usualMs), () => isCleaned(later), Boolean))
+      untestable('the cleaner was not busy with the topic');
+    if (await isCleaned(table)) untestable('the cleaning ended before the deletion');
 
     await client.deleteTopic(topic);
     // In ZooKeeper mode the name is taken until all replicas are deleted.

@@ -1,11 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
 
-/** Long enough for a request to arrive before one on another connection. */
-const arrivalMs = 500;
-/** Between a request and its repetition. A broker may never answer the one that it reads first. */
-const repeatMs = 3_000;
+/** A broker may never answer the request that it has read first. */
+const pollMs = 500;
 
 export default defineCase({
   id: 'groups/repeated-requests',
@@ -23,15 +22,15 @@ export default defineCase({
     await newcomer.sendJoin();
     await first.heartbeatUntilError();
     await first.sendJoin();
-    await client.sleep(repeatMs);
+    await group.requireWaiting(first, 'JoinGroup');
     const again = await reconnected(first);
     await again.sendJoin();
-    await client.sleep(arrivalMs);
+    const earlyJoin = await group.responseUnlessWaiting(again, 'JoinGroup');
     const { generationId } = await other.join();
     await newcomer.receiveJoin();
-    const repeated = await again.receiveJoin();
+    const repeated = earlyJoin ? again.took(earlyJoin) : await again.receiveJoin();
     // A busy broker may have read the two requests in the other order.
-    if (repeated.errorCode !== 0 && (await first.poll(arrivalMs))?.errorCode === 0)
+    if (repeated.errorCode !== 0 && (await first.poll(pollMs))?.errorCode === 0)
       untestable('the first JoinGroup has returned the generation');
     expect('GRP-041.1', [repeated.errorCode, repeated.generationId], 'JoinGroup on the second connection', [
       'error',
@@ -42,7 +41,9 @@ export default defineCase({
     const members = [again, other, newcomer];
     for (const member of members) {
       const { leader } = member.joined;
-      const joined = await member.join();
+      await member.sendJoin();
+      const response = promised('GRP-041', 'the response to a JoinGroup before SyncGroup');
+      const joined = member.took(await client.waitFor(response, () => member.poll(pollMs)));
       expect(
         'GRP-041.2',
         [joined.errorCode, joined.generationId, joined.leader, rowsOf(joined.members).length],
@@ -56,13 +57,13 @@ export default defineCase({
     const leader = members.find(({ id, joined }) => joined.leader === id) ?? again;
     const follower = members.find((member) => member !== leader)!;
     await follower.sendSync();
-    await client.sleep(repeatMs);
+    await group.requireWaitingSync(follower);
     const second = await reconnected(follower);
     await second.sendSync();
-    await client.sleep(arrivalMs);
+    const earlySync = await group.responseUnlessWaiting(second, 'SyncGroup');
     await leader.sync({ [leader.id]: bytes('leader'), [follower.id]: bytes('follower') });
-    const synced = await second.receiveSync();
-    if (synced.errorCode !== 0 && (await follower.poll(arrivalMs))?.errorCode === 0)
+    const synced = earlySync ?? (await second.receiveSync());
+    if (synced.errorCode !== 0 && (await follower.poll(pollMs))?.errorCode === 0)
       untestable('the first SyncGroup has returned the assignment');
     expect('GRP-041.1', [synced.errorCode, text(synced.assignment)], 'SyncGroup on the second connection', [
       'error',

@@ -18,14 +18,21 @@ interface Waiting {
   isSilent(timeoutMs: number): Promise<boolean>;
 }
 
+/** How long a request that was just sent must stay unanswered to count as waiting. */
+export async function timeToArriveMs(
+  client: CaseContext['client'],
+  askAgain: Waiting['askAgain'],
+): Promise<number> {
+  const before = await client.now();
+  await askAgain();
+  return Math.ceil(leastSilenceMs + 2 * ((await client.now()).monotonicMs - before.monotonicMs));
+}
+
 /** Ends the case as untestable if the request does not wait, because the race then cannot happen. */
 export async function requireWaiting(
   { client, untestable }: Pick<CaseContext, 'client' | 'untestable'>,
   { what, askAgain, isSilent }: Waiting,
 ): Promise<void> {
-  const before = await client.now();
-  await askAgain();
-  const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
-  if (!(await isSilent(Math.ceil(leastSilenceMs + 2 * tookMs))))
+  if (!(await isSilent(await timeToArriveMs(client, askAgain))))
     untestable(`${what} did not wait for the event that the case was going to cause`);
 }

@@ -23,11 +23,11 @@ import type { Client, Connection } from '../../driver/client/client.ts';
 import type { Reply } from '../../driver/client/replies.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
-import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
+import { CaseEnded, unexpected, untestable, withValidRequests } from '../../driver/endings.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { untilDone } from '../cluster/retries.ts';
-import { requireWaiting } from '../cluster/waiting-requests.ts';
+import { timeToArriveMs } from '../cluster/waiting-requests.ts';
 import { bytes, ClassicRequests, type MemberOptions } from './classic-requests.ts';
 
 export { bytes, type MemberOptions, subscription } from './classic-requests.ts';
@@ -234,7 +234,7 @@ export class Group {
   async stable(...options: readonly MemberOptions[]): Promise<Member[]> {
     const members: Member[] = [];
     for (const each of options) members.push(await this.member(each));
-    await this.gather(members).catch((error: unknown) => {
+    await withValidRequests(this.gather(members)).catch((error: unknown) => {
       const ending = error instanceof CaseEnded ? error.ending : undefined;
       if (ending?.kind !== 'unexpected' || ending.diagnosis !== 'no-answer') throw error;
       untestable('declined', `several members cannot join one group (GRP-004): ${ending.message}`);
@@ -248,7 +248,7 @@ export class Group {
     const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});
-    for (const member of members) await member.receiveSync();
+    for (const member of members) await withValidRequests(member.receiveSync());
     return members;
   }
 
@@ -266,17 +266,23 @@ export class Group {
     }
   }
 
-  /** Goes on once the SyncGroup of this member is seen to wait. */
+  /** The response to the member's last request, or `undefined` once that request is seen to wait. */
+  async responseUnlessWaiting(member: Member, api: 'JoinGroup' | 'SyncGroup'): Promise<Tree | undefined> {
+    // A broker that admits an unknown member must not add it to this group.
+    const group = api === 'JoinGroup' ? new Group(this.#client, `${this.id}-other`, this.#node) : this;
+    const unknown = Object.assign(await group.member(), { id: 'ktck-nobody', generation: member.generation });
+    const askAgain = async () => await (api === 'JoinGroup' ? unknown.join() : unknown.sync());
+    return await member.poll(await timeToArriveMs(this.#client, askAgain));
+  }
+
+  /** Goes on once the member's last request is seen to wait. */
+  async requireWaiting(member: Member, api: 'JoinGroup' | 'SyncGroup'): Promise<void> {
+    if (await this.responseUnlessWaiting(member, api))
+      untestable('declined', `the ${api} did not wait for the event that the case was going to cause`);
+  }
+
   async requireWaitingSync(member: Member): Promise<void> {
-    const unknown = Object.assign(await this.member(), { id: 'ktck-nobody', generation: member.generation });
-    await requireWaiting(
-      { client: this.#client, untestable: (reason) => untestable('declined', reason) },
-      {
-        what: 'the SyncGroup',
-        askAgain: async () => await unknown.sync(),
-        isSilent: async (timeoutMs) => (await member.poll(timeoutMs)) === undefined,
-      },
-    );
+    await this.requireWaiting(member, 'SyncGroup');
   }
 
   /** The group in DescribeGroups. */
@@ -319,7 +325,7 @@ export async function findGroup(
     const { errorCode, nodeId } = await client.call('FindCoordinator', version, { key: id });
     return errorCode === NONE && (await isReady(client, id, nodeId!)) ? nodeId : undefined;
   };
-  const node = await client.within(30_000, find, (found) => found !== undefined);
+  const node = await withValidRequests(client.within(30_000, find, (found) => found !== undefined));
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 
