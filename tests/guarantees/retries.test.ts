@@ -7,8 +7,9 @@ import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
 import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
-import { hasFailed } from '../../conformance/result.ts';
+import { attemptsOf, failedChecks, hasFailed } from '../../conformance/result.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { stateOf } from '../../conformance/verdict/requirement-state.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';
@@ -17,7 +18,7 @@ import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { asReal, withLateRequests, withStall } from '../support/disturbed-subject.ts';
 import { isrClaims, openEqualNodes } from '../support/equal-nodes.ts';
 import { runCase } from '../support/one-case.ts';
-import { briefSuite, everyNth, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import { allProfiles, briefSuite, everyNth, lineOf, repeating, seed, simRun } from '../support/sim-run.ts';
 import { acknowledgedFencedWrite, lostCommit } from '../support/wrong-data.ts';
 
 const again = repeating('tests/guarantees/retries.test.ts');
@@ -129,6 +130,20 @@ describe('a missing or unreadable response fails PIPE-011, and leaves the requir
     expect(compare(baseline, result).kind).toBe('new');
   });
 
+  test.each([
+    ['a valid', 'store', -1, 'PIPE-011'],
+    ['the invalid', 'produce', 2, 'PRD-002'],
+  ])('a case about an invalid request that ends at %s one', async (_, method, acks, req) => {
+    const run = async ({ client, topicName }) => {
+      const topic = topicName();
+      await client.createTopic(topic);
+      await client[method](topic, 0, buildBatch({ records: [{ value: 'a' }] }), { acks });
+    };
+    const subject = withLimitations(await oneBroker(), [limitationNamed('closes:Produce:0')]);
+    const { results } = await simRun(subject, [{ id: 'a/b', why: '', checks: ['PRD-002'], run }], {}, brief);
+    expect(failedChecks(results[0])).toMatchObject([{ req, diag: 'closed' }]);
+  });
+
   test('also after a kill', async () => {
     let wasKilled = false;
     const cut = { apis: ['Produce'], frame: (payload) => (wasKilled ? payload.subarray(0, -1) : payload) };
@@ -198,6 +213,7 @@ test.each([
   ['PURG-006-a', 'Fetch'],
   ['PURG-008-a', 'Fetch'],
   ['GRP-009-a', 'SyncGroup'],
+  ['GRP-041-a', 'JoinGroup'],
 ])('%s fails although each %s arrives late', async (id, api) => {
   const mutant = (await loadMutants()).find((each) => each.id === id);
   const subject = await openMutant(mutant, `builtin:mutant/${id}`, seed);
@@ -269,4 +285,32 @@ test.each([
   const limitations = [{ apis: ['Metadata'], response }];
   const result = await runCase('guarantees/one-log', await openEqualNodes(seed), limitations, before, brief);
   expect(result, lineOf(result)).toMatchObject({ exitCode, otherAttempts: [expect.anything()] });
+});
+
+test.each([
+  ['in one attempt', false, 0],
+  ['in each attempt', true, 1],
+])('a situation in which all brokers are fenced %s', async (_, recurs, exitCode) => {
+  let isFenced = false;
+  const before = (name, count) => {
+    if (name === 'cluster.start') isFenced = false;
+    if (name === 'CreateTopics') isFenced ||= count === 1 || recurs;
+  };
+  const response = (body) => (isFenced ? { ...body, brokers: [], controllerId: -1, topics: [] } : body);
+  const subject = { ...(await openSimulated(allProfiles)), mostBrokers: 3 };
+  const result = await runCase('situations/late', subject, [{ apis: ['Metadata'], response }], before, brief);
+  const failed = attemptsOf(result).flatMap(failedChecks);
+  expect(failed.map(({ req }) => req)).toContain('META-017');
+  expect(result.exitCode, lineOf(result)).toBe(exitCode);
+});
+
+test.each([
+  [{}, 'pass'],
+  [{ 'log.cleaner.io.max.bytes.per.second': '1000000000' }, 'untestable'],
+  [{ 'log.cleaner.enable': 'false' }, 'untestable'],
+])('with %o, the deletion during a cleaning gets the verdict %s', async (changes, verdict) => {
+  const [definition] = named('compaction/deleted-while-cleaned');
+  const config = { ...definition.config, ...changes };
+  const { results } = await simRun(await oneBroker(), [{ ...definition, config }], {}, brief);
+  expect(results[0].verdict, lineOf(results[0])).toBe(verdict);
 });

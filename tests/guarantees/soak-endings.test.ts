@@ -13,12 +13,13 @@ import { repeating, seed } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/soak-endings.test.ts');
 
-async function soakWith(api, path, change, from = 'kill', options = {}) {
+async function soakWith(api, path, change, from = 'kill', { downMs = 0, ...options } = {}) {
   let isWrong = from === 'start';
   const response = (body) => (isWrong ? withRows(body, path, change) : body);
   const inner = withLimitations(await openEqualNodes(seed), [{ apis: [api], response }]);
   const call = async (name, args) => {
     isWrong ||= from === 'kill' && name === 'node.stop';
+    if (name === 'node.start' && downMs > 0) await inner.call('time.advance', { ms: downMs });
     // In the simulator the pauses of all clients add up.
     if (name === 'time.advance') return await inner.call(name, { ms: Math.ceil(args.ms / 5) });
     return await inner.call(name, args);
@@ -117,4 +118,10 @@ test('a row of the baseline does not cover lost commits', async () => {
     options,
   );
   expect(result.problems, command).toContainEqual(expect.stringMatching(/^ACK-004/));
+}, 300_000);
+
+test('a transaction that times out while a node is down is no loss', async () => {
+  const options = { hasOnlyRecords: false, downMs: 620_000 };
+  const result = await soakWith('Metadata', 'topics', (row) => row, 'end', options);
+  expect(result, command).toMatchObject({ durability: 'kept', problems: [], counts: { kills: 1 } });
 }, 300_000);

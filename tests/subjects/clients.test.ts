@@ -246,6 +246,22 @@ test('with a budget, a stall is repeated at once, and stays in the report if the
   ]);
 });
 
+test('a warning that waits for its retry stays in the report if the budget ends first', limits, async () => {
+  const stop = new AbortController();
+  const progress = new Progress({ columns: 80, isTTY: false, colour: false, write() {} });
+  const notes = [];
+  progress.note = (line) => line.includes('clients/commit-after-marker') && notes.push(line) && stop.abort();
+  const outcome = await run('', ['commit-after-marker', 'committed-offset'], {
+    address: 'builtin:mutant/CLT-101/commit-only-after-records',
+    timeoutScale: 0.5,
+    budget: performance.now() + 600_000,
+    progress,
+    signal: stop.signal,
+  });
+  expect(notes).toHaveLength(1);
+  expect(verdictsOf(outcome)).toMatchObject({ 'commit-after-marker': 'warn' });
+});
+
 test.each([
   ['only after a closed connection fails', 'chunk === null', 'fail', 1],
   [
