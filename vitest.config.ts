@@ -1,13 +1,14 @@
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const testTimeout = 120_000;
 
 const filesOf = (pattern: string, exclude: string[] = []): string[] =>
   globSync(pattern, { cwd: import.meta.dirname, exclude: [...exclude, '**/node_modules/**'] });
-const textOf = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8');
+const textOf = (path: string): string => readFileSync(resolve(import.meta.dirname, path), 'utf8');
 
 /** Their tests run whole clusters, campaigns or exhaustive searches. */
 const wholeSystems = ['reference/{hosts,simulation}/**', 'conformance/{campaigns,model,faulty-brokers}/**'];
@@ -40,11 +41,27 @@ const withMocks = long.filter((path) => /\bvi\.(mock|doMock)\(/.test(textOf(path
 /** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
 
+/** The `limits` of tests/support/sim-run.ts also raise the timeout. */
+const mayTakeMinutes = (text: string): boolean => raisesTimeout(text) || /\blimits\b[^;]*sim-run/.test(text);
+
+/**
+ * In a fresh clone vitest starts the largest files first. Some of the slowest are small, such as the test of the package,
+ * and would run alone at the end.
+ */
+class SlowFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files);
+    const slow = sorted.filter(({ moduleId }) => mayTakeMinutes(textOf(moduleId)));
+    return [...slow, ...sorted.filter((file) => !slow.includes(file))];
+  }
+}
+
 /** Tests lie beside what they test. */
 export default defineConfig({
   test: {
     setupFiles: ['tests/support/property-seed.ts'],
     pool: 'forks',
+    sequence: { sequencer: SlowFilesFirst },
     // Many tests wait for a broker, so that more of them than there are cores keep the machine busy.
     maxWorkers: availableParallelism() + 1,
     // With all cases the tests that otherwise take a sample need much longer.

@@ -9,9 +9,19 @@ import { rmSync } from 'node:fs';
 
 const ktck = 'node_modules/kafka-tck/dist/ktck.js';
 const tried = new Set();
+const running = new Set();
+/** Other tests run on the same machine, and some of them have deadlines. */
+const mostRunning = 3;
 
 /** Runs the words of `line`, and returns the standard output. */
-function run(line, expected = [0]) {
+async function run(line, expected = [0]) {
+  while (running.size >= mostRunning) await Promise.race(running).catch(() => undefined);
+  const command = execute(line, expected).finally(() => running.delete(command));
+  running.add(command);
+  return await command;
+}
+
+function execute(line, expected) {
   const words = Array.isArray(line) ? line : line.split(' ');
   tried.add(words[0]);
   return new Promise((resolve, reject) => {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { distinctFaults, faultTable, isErrorOrOutage } from '../../conformance/client/fuzz/fault-table.ts';
@@ -113,6 +113,9 @@ test.each([
 });
 
 const example = join(root, 'conformance/client/example/adapter.ts');
+// A run kills its adapters, and Node.js writes its compile cache only at a normal exit.
+beforeAll(() => void spawnSync(process.execPath, [example]));
+
 const allOperations = ['consumer.open', 'producer.open', 'producer.send', 'producer.transaction', 'events'];
 
 /** An adapter with all operations and features. `does` runs for each operation, and may add to `events`. */
