@@ -183,8 +183,9 @@ export function formerPages(
   urls: readonly string[],
   others: readonly Redirect[] = [],
 ): Map<string, string> {
-  const moved = urls.flatMap((url) =>
-    withoutMoves(url).map((former): Redirect => [former.replace(/\.html$/, ''), url]),
+  const current = [...urls.map((url): Redirect => [url.replace(/\.html$/, ''), url]), ...others];
+  const moved = current.flatMap(([slug, target]) =>
+    withoutMoves(slug).map((former): Redirect => [former, target]),
   );
   return new Map(
     [...Object.entries(movedTo), ...(hasCode ? codeRedirects : []), ...moved, ...others].map(redirectPage),

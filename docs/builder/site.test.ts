@@ -111,6 +111,15 @@ it('redirects the addresses that the runner had before its folders', () => {
     );
 });
 
+it('redirects an export from the address that its module had before the subfolders', () => {
+  const pages = formerPages(
+    true,
+    [],
+    [['code/conformance/driver/subject/plug-in/PlugIn', 'api/PlugIn.html']],
+  );
+  expect(pages.get('code/conformance/driver/plug-in/PlugIn.html')).toContain('../api/PlugIn.html');
+});
+
 describe('the navigation', async () => {
   const ledger = await collectLedger(root);
   const pages = await sitePages(root, ledger);

@@ -51,6 +51,8 @@ export async function faultsOfSearch(page: Page): Promise<string[]> {
   await box.fill('QUO-055');
   await box.press('Enter');
   await page.waitForURL('**/requirements/QUO-055.html');
+  // TypeDoc hides the page until its sidebar is built, and a hidden field cannot get the focus.
+  await box.waitFor();
   await page.keyboard.press('/');
   await page.locator('.site-search input:focus').waitFor();
   if (await page.locator('#tsd-search-trigger').isVisible()) faults.push('the page has a second search');
