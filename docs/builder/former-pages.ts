@@ -155,7 +155,9 @@ const codeRedirects: readonly Redirect[] = [
   ),
   ...Object.entries(formerDeclarations).flatMap(([module, names]) => {
     const to = moves.find(([from]) => from === module)?.[1] ?? module;
-    return names.map((name): Redirect => [`code/${formerPath(module)}/${name}`, `code/${to}.html`]);
+    return [module, formerPath(module)].flatMap((former) =>
+      names.map((name): Redirect => [`code/${former}/${name}`, `code/${to}.html`]),
+    );
   }),
 ];
 

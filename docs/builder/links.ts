@@ -38,6 +38,8 @@ function rewrite(target: string, from: string, root: string, pages: ReadonlySet<
   if (external.test(target) || picture.test(target)) return target;
   const [file = '', anchor] = target.split('#');
   const path = normalize(join(dirname(from), decodeURI(file)));
+  // TypeDoc would link to the folder of the site, which does not open from the disk.
+  if (path === 'docs/index.md') return target.replace(file, 'page:index');
   if (pages.has(path) && anchor && !hasHeading(path, anchor)) return `page:${slugOf(path)}#${anchor}`;
   if (pages.has(path)) return /^L\d+$/.test(anchor ?? '') ? file : target;
   if (!existsSync(join(root, path))) return target;

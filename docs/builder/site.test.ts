@@ -33,6 +33,7 @@ describe('Markdown', () => {
       '[p](../../spec/text/07-produce.md#PRD-002)',
       '[p](page:chapters/07-produce#PRD-002)',
     ],
+    ['the start page is named', '[s](../index.md#guides)', '[s](page:index#guides)'],
     ['a source becomes a listing', '[b](../build.ts#L3)', '[b](source:docs/build.ts#L3)'],
     ['a folder becomes a listing', '[d](../decisions/)', '[d](source:docs/decisions/)'],
     ['a picture stays', '![c](../generated/bench-lookup.svg)', '![c](../generated/bench-lookup.svg)'],
