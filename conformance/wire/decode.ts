@@ -21,20 +21,38 @@ export interface DecodeContext {
   readonly onField?: (path: string, start: number, end: number, value: Value | undefined) => void;
 }
 
+/** The fields that one version of a struct has. */
+interface Layout {
+  readonly untagged: readonly Field[];
+  readonly tagged: readonly Field[];
+}
+
+const layouts = new WeakMap<readonly Field[], Layout[]>();
+
+function layoutOf(fields: readonly Field[], version: number): Layout {
+  if (!layouts.has(fields)) layouts.set(fields, []);
+  const byVersion = layouts.get(fields)!;
+  byVersion[version] ??= {
+    untagged: fields.filter((field) => field.inVersion(version) && !field.isTagged(version)),
+    tagged: fields.filter((field) => field.isTagged(version)),
+  };
+  return byVersion[version];
+}
+
 /** Reads one struct, its tagged section included. `unknown` collects what the schema does not know. */
 export function decodeStruct(fields: readonly Field[], context: DecodeContext, unknown: UnknownTag[]): Tree {
   const { version, reader } = context;
   const tree: { [key: string]: Value } = {};
-  for (const field of fields) {
-    if (!field.inVersion(version) || field.isTagged(version)) continue;
+  const { untagged, tagged } = layoutOf(fields, version);
+  for (const field of untagged) {
     tree[field.key] = reader.within(field.key, () =>
       traced(context, () => decodeField(field, context, false)),
     );
   }
   if (context.flexible) decodeTags(fields, context, tree, unknown);
   if (context.fillDefaults) {
-    for (const field of fields) {
-      if (field.isTagged(version) && !(field.key in tree)) tree[field.key] = defaultOf(field, version);
+    for (const field of tagged) {
+      if (!(field.key in tree)) tree[field.key] = defaultOf(field, version);
     }
   }
   return tree;
