@@ -176,7 +176,7 @@ async function soakAction(named: string | undefined, flags: SoakFlags): Promise<
     if (result.timeline) showTimeline(result.timeline, `Soak of ${name}, seed ${seed}`, summary, flags.out);
     process.exitCode = result.problems.length > 0 ? 1 : result.undecided === undefined ? 0 : 2;
     say(
-      `${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, kills, seed }))}`,
+      `${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, kills, seed, brokers: result.brokers }))}`,
     );
     if (process.exitCode === 0) return;
     if (flags.keepData !== undefined) say(await copyData(subject, flags.keepData, 'the soak'));
@@ -264,6 +264,8 @@ function commandOf(address: string | undefined, flags: SoakFlags): string {
   return [
     'ktck soak',
     ...words,
-    `--brokers ${brokers} --kills ${kills} --records ${records} --seed ${seed}`,
+    // With any other size, the subject has ignored the flag.
+    ...(brokers >= fewestForFailover && brokers <= mostNodes ? [`--brokers ${brokers}`] : []),
+    `--kills ${kills} --records ${records} --seed ${seed}`,
   ].join(' ');
 }

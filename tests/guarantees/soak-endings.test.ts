@@ -1,5 +1,6 @@
 /** Tests that a soak reads back what was acknowledged however it ends, on simulated nodes that give wrong responses. */
 import { expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { soakSummary } from '../../cli/soak-summary.ts';
 import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
 import { withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
@@ -9,7 +10,7 @@ import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts
 import { joinBytes } from '../../conformance/wire/bytes.ts';
 import { errorCodes } from '../../spec/protocol/errors.ts';
 import { openEqualNodes } from '../support/equal-nodes.ts';
-import { repeating, seed } from '../support/sim-run.ts';
+import { allProfiles, repeating, seed } from '../support/sim-run.ts';
 
 const command = repeating('tests/guarantees/soak-endings.test.ts');
 
@@ -125,3 +126,29 @@ test('a transaction that times out while a node is down is no loss', async () =>
   const result = await soakWith('Metadata', 'topics', (row) => row, 'end', options);
   expect(result, command).toMatchObject({ durability: 'kept', problems: [], counts: { kills: 1 } });
 }, 300_000);
+
+test('it does not wait for its final read when the only node no longer starts', async () => {
+  const inner = await openSimulated(allProfiles);
+  let waitedMs = 0;
+  const call = async (name, args) => {
+    if (name === 'time.advance') waitedMs += args.ms;
+    if (name !== 'node.start') return await inner.call(name, args);
+    waitedMs = 0;
+    return { error: { code: 'START_FAILED', message: 'the state file is empty' } };
+  };
+  const capabilities = new Set(['wire', 'time', 'lifecycle', 'crash']);
+  const session = await startCluster(
+    { ...inner, capabilities, call },
+    { config: {}, brokers: 1, release: '4.3.1' },
+  );
+  const result = await soakCluster(session, {
+    kills: 1,
+    records: 50,
+    seed,
+    hasOnlyRecords: true,
+    progress() {},
+  });
+  expect(result, command).toMatchObject({ brokers: 1, durability: 'unknown', finalRead: { read: 0 } });
+  expect(result.finalRead.unread, command).toBeGreaterThanOrEqual(result.acknowledged);
+  expect(waitedMs, command).toBeLessThan(5_000);
+});

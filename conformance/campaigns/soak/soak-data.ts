@@ -35,6 +35,13 @@ export class SoakData {
     }));
   }
 
+  /** Counts the data of the current round as unread. */
+  async giveUp(why: string): Promise<void> {
+    await this.#data.giveUp(why);
+    const { found, lost, unread } = this.#data.readBack!;
+    this.finalRead.unread += found + lost + unread;
+  }
+
   /** Returns why some data could not be read. */
   async read(): Promise<string | undefined> {
     await this.#data.read(this.#journal.nowMs() + this.#session.deadlines.scaled(finalReadMs));

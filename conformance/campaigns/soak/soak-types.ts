@@ -63,6 +63,8 @@ export interface SoakResult {
   readonly undecided?: string;
   /** Of a soak that has not passed. */
   readonly timeline?: Timeline;
+  /** The size of the cluster, which may differ from the requested one. */
+  readonly brokers: number;
   readonly counts: FaultCounts;
   readonly acknowledged: number;
   /** Only these records have had to survive a fault. */

@@ -14,7 +14,7 @@ import { chanceOf } from '../../driver/chance.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';
 import { prefixOf, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
-import { probeAll, type Session } from '../../driver/subject/session.ts';
+import { probe, probeAll, type Session } from '../../driver/subject/session.ts';
 import { untilEnded } from '../../timeline/node-output.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { activate } from './active-controller.ts';
@@ -195,6 +195,7 @@ class Soak {
       durability: all.some(isLoss) ? 'lost' : isReadBack ? 'kept' : 'unknown',
       ...(hasNoVerdict ? { undecided: undecided! } : {}),
       finalRead,
+      brokers: this.#session.nodes.length,
       counts: this.#faults.counts,
       acknowledged: history.total,
       beforeLastFault: this.#beforeLastFault,
@@ -239,8 +240,14 @@ class Soak {
     const history = this.#history;
     const hasRecovered = this.#undecided === undefined && !history.mayHaveLoss;
     const { nodes, controllers = [] } = this.#session;
-    if (!hasRecovered)
-      await endFaults(this.#watch, this.#session, [...controllers, ...nodes.map(({ id }) => id)]);
+    const brokers = nodes.map(({ id }) => id);
+    const refusal = hasRecovered
+      ? undefined
+      : await endFaults(this.#watch, this.#session, [...controllers, ...brokers]);
+    if (refusal !== undefined && !(await this.#hasLiveBroker())) {
+      this.#tell('nothing can be read again, because no broker starts');
+      return await this.#data.giveUp(refusal);
+    }
     this.#tell('reading everything again');
     const reads = [
       ...this.#targets().map((target) => readAgain(target, hasRecovered)),
@@ -251,6 +258,11 @@ class Soak {
     const whyUnread = await this.#data.read();
     this.#undecided ??= whyUnread;
     for (const finding of this.#data.findings) history.note(finding);
+  }
+
+  async #hasLiveBroker(): Promise<boolean> {
+    for (const { id } of this.#session.nodes) if ((await probe(this.#session, id)).alive) return true;
+    return false;
   }
 
   async #compareAndDelete(): Promise<void> {
