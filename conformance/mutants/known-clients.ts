@@ -66,4 +66,12 @@ export const knownClientMutants: readonly Mutant[] = [
     to: 'answers(name, { ...entry, timestamp: partitions[0]!.timestamp }))',
     killedBy: 'protocol/independent-entries',
   },
+  {
+    id: 'RSP-022-b',
+    requirement: 'RSP-022',
+    file: 'reference/node/apis/acl-handlers.ts',
+    from: 'const filters = body.filters.map(filterIn);',
+    to: 'const filters = body.filters.map(() => filterIn(body.filters[0]!));',
+    killedBy: 'protocol/independent-acls',
+  },
 ];

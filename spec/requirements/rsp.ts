@@ -274,7 +274,7 @@ export const rsp = area('RSP', {
   }),
   'RSP-022': must({
     title: 'The entries of one request are independent',
-    text: `If a request lists different topics, partitions, groups or transactional ids, each well-formed entry MUST get the same
+    text: `If a request lists different topics, partitions, groups, members, ACLs or transactional ids, each well-formed entry MUST get the same
       result, and have the same effect, as in a request of its own. This does not apply to AddPartitionsToTxn, which adds all partitions
       or none, or to limits on the size of a response.`,
     why: 'Clients put whatever is ready into one request, so its entries are in different states.',

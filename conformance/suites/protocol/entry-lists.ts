@@ -1,7 +1,14 @@
 /** For each API with a list: entries that are in different states, and the request for some of them. */
 import type { CaseContext } from '../../case.ts';
+import type { Requester } from '../../driver/client/client.ts';
+import { promised } from '../../driver/waits.ts';
+import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
-import { openProducer } from '../../testkit/producers/transactions.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { fetchStableOffset } from '../../testkit/groups/committed-offsets.ts';
+import { consumerApis, openConsumers, untilAssigned } from '../../testkit/groups/consumer-member.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
@@ -10,6 +17,8 @@ export interface Entries {
   readonly entries: readonly Value[];
   /** Those of its topic that one broker leads, if the subject has chosen them. */
   readonly partitions?: readonly number[];
+  /** By default the client, which chooses the broker. */
+  readonly requester?: Requester;
   body(entries: readonly Value[]): Tree;
   /** Reads what the entries have changed. */
   readonly effect?: () => Promise<Tree>;
@@ -21,6 +30,8 @@ export interface EntryList {
   readonly alsoNeeds?: readonly string[];
   /** Its request changes the state, so the single requests get a state of their own. */
   readonly changes?: boolean;
+  /** The list of the response whose results are identified only by their position. */
+  readonly unnamedResults?: string;
   /** All its names begin with `name(…)`. */
   prepare(context: CaseContext, name: (suffix: string) => string): Promise<Entries>;
 }
@@ -29,6 +40,7 @@ type Prepare = EntryList['prepare'];
 
 const timeoutMs = 15_000;
 const unknownPartition = 99;
+const unknownBroker = 987_654;
 const topicResource = 2;
 
 /** Three partitions of one leader, with three, no and five records. */
@@ -96,6 +108,13 @@ const committedIn = async (
     groupId: name,
     topics: [{ name, partitionIndexes }],
   });
+
+/** The metadata of the second one is too large. */
+const commitEntries = [0, 1, unknownPartition, 2].map((partitionIndex) => ({
+  partitionIndex,
+  committedOffset: BigInt(10 + partitionIndex),
+  committedMetadata: 'm'.repeat(partitionIndex === 1 ? 5_000 : partitionIndex),
+}));
 
 const alteration = (more: Tree): Prepare =>
   ofTopics(
@@ -263,11 +282,7 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
       const topic = name('t');
       await context.client.createTopic(topic, { partitions: 3 });
       return {
-        entries: [0, 1, unknownPartition, 2].map((partitionIndex) => ({
-          partitionIndex,
-          committedOffset: BigInt(10 + partitionIndex),
-          committedMetadata: 'm'.repeat(partitionIndex === 1 ? 5_000 : partitionIndex),
-        })),
+        entries: commitEntries,
         body: (partitions) => ({ groupId: topic, topics: [{ name: topic, partitions }] }),
         effect: async () => await committedIn(context, topic, [0, 1, 2]),
       };
@@ -318,6 +333,129 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
       await open.add(name('t'));
       const entries = [open.transactionalId, name('missing'), empty.transactionalId];
       return { entries, body: (transactionalIds) => ({ transactionalIds }) };
+    },
+  },
+  TxnOffsetCommit: {
+    versions: [0, 4],
+    alsoNeeds: [...Object.keys(transactionApis), 'AddOffsetsToTxn', 'OffsetFetch'],
+    changes: true,
+    async prepare(context, name) {
+      const topic = name('t');
+      await context.client.createTopic(topic, { partitions: 3 });
+      const producer = new TransactionalProducer(context.client, name('producer'));
+      await producer.init();
+      await producer.addOffsets(topic);
+      const { transactionalId, producerId, producerEpoch } = producer;
+      return {
+        entries: commitEntries,
+        body: (partitions) => ({
+          transactionalId,
+          producerId,
+          producerEpoch,
+          groupId: topic,
+          topics: [{ name: topic, partitions }],
+        }),
+        async effect() {
+          await producer.end(true);
+          await context.client.waitFor(
+            promised('TXN-012', 'the offset of the committed transaction'),
+            async () => await fetchStableOffset(context.client, topic, topic),
+            ({ committedOffset = -1n }) => committedOffset >= 0n,
+          );
+          return await committedIn(context, topic, [0, 1, 2]);
+        },
+      };
+    },
+  },
+  FindCoordinator: {
+    versions: [4, 6],
+    alsoNeeds: ['OffsetCommit'],
+    prepare: ofGroups((coordinatorKeys) => ({ coordinatorKeys })),
+  },
+  LeaveGroup: {
+    versions: [3, 5],
+    alsoNeeds: Object.keys(groupApis),
+    changes: true,
+    async prepare(context, name) {
+      if (context.client.version('JoinGroup') < 5) context.untestable('static members need JoinGroup v5');
+      const group = await findGroup({ ...context, topicName: () => name('group') });
+      await group.gather([
+        await group.member({ instanceId: 'stays' }),
+        await group.member({ instanceId: 'leaves' }),
+      ]);
+      return {
+        entries: [
+          { groupInstanceId: 'stays', memberId: 'ktck-nobody' },
+          { groupInstanceId: 'leaves', memberId: '' },
+          { groupInstanceId: 'missing', memberId: '' },
+        ],
+        body: (members) => ({ groupId: group.id, members }),
+      };
+    },
+  },
+  ElectLeaders: {
+    versions: [0, 2],
+    changes: true,
+    prepare: ofTopics(
+      (topic) => ({ topic, partitions: [0, 1] }),
+      (topicPartitions) => ({ topicPartitions, timeoutMs }),
+    ),
+  },
+  AlterPartitionReassignments: {
+    versions: [0, 1],
+    // A cancellation without a reassignment, a missing topic and an unknown broker have different errors.
+    prepare: ofTopics(
+      (name, at) => ({
+        name,
+        partitions: [{ partitionIndex: 0, replicas: at === 0 ? null : [unknownBroker] }],
+      }),
+      (topics) => ({ topics, timeoutMs }),
+    ),
+  },
+  DescribeLogDirs: {
+    versions: [0, 5],
+    async prepare(context, name) {
+      const { client } = context;
+      const topic = name('t');
+      return {
+        entries: [unknownPartition, ...(await threePartitions(context, topic))],
+        requester: await client.connect(await client.leaderOf(topic)),
+        body: (partitions) => ({ topics: [{ topic, partitions }] }),
+      };
+    },
+  },
+  AlterReplicaLogDirs: {
+    versions: [0, 2],
+    alsoNeeds: ['DescribeLogDirs'],
+    async prepare(context, name) {
+      const { client, untestable } = context;
+      const topic = name('t');
+      const [first, , third] = await threePartitions(context, topic);
+      const directories = await describe(await atLeaderOf(client, topic), [{ topic, partitions: [first] }]);
+      const own =
+        directories.find(({ replicas }) => replicas.length > 0) ??
+        untestable('DescribeLogDirs does not list the partition');
+      return {
+        entries: [
+          { path: '/ktck-no-such-directory', topics: [{ name: topic, partitions: [third] }] },
+          { path: own.path, topics: [{ name: topic, partitions: [first] }] },
+        ],
+        requester: await client.connect(await client.leaderOf(topic)),
+        body: (dirs) => ({ dirs }),
+      };
+    },
+  },
+  ConsumerGroupDescribe: {
+    versions: [0, 1],
+    alsoNeeds: [...Object.keys(consumerApis), 'OffsetCommit'],
+    async prepare(context, name) {
+      await context.client.createTopic(name('t'));
+      await commit(context, name('classic'), name('t'), { 0: 1n });
+      const members = await openConsumers({ ...context, topicName: () => name('stable') }, 1, {
+        topics: [name('t')],
+      });
+      await untilAssigned(context, members, 1);
+      return { entries: ['classic', 'stable', 'missing'].map(name), body: (groupIds) => ({ groupIds }) };
     },
   },
 };

@@ -1,30 +1,6 @@
-import { errorName } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/client/destinations.ts';
-import { CaseEnded } from '../../driver/endings.ts';
-import type { Tree, Value } from '../../wire/tree.ts';
-import { type Entries, entryLists } from './entry-lists.ts';
-
-const identifying = /^(name|topic|resourceName|groupId|transactionalId|index|partition|partitionIndex)$/;
-/** Ids, times and leaders may differ between two requests. */
-const compared =
-  /^(errorCode|(base|end|committed)?[oO]ffset|(high|low)Watermark|numPartitions|value|metadata|(group|transaction)State)$/;
-
-/** One line for each compared field, as in `…-t 0 baseOffset=3`. Each of `partitions` is named by its position there. */
-function resultsIn(row: Tree, partitions: readonly Value[] = [], path = ''): string[] {
-  const fields = Object.entries(row);
-  const names = fields
-    .filter(([key]) => identifying.test(key))
-    .map(([, name]) => (partitions.includes(name) ? partitions.indexOf(name) : name));
-  const here = `${path}${names.map((name) => `${name} `).join('')}`;
-  return fields.flatMap(([key, value]) => {
-    if (!compared.test(key))
-      return rowsOf(value).flatMap((each) =>
-        typeof each === 'object' ? resultsIn(each, partitions, here) : [],
-      );
-    return `${here}${key}=${key === 'errorCode' ? errorName(Number(value)) : String(value).slice(0, 20)}`;
-  });
-}
+import { compareEntries } from './compare-entries.ts';
+import { entryLists } from './entry-lists.ts';
 
 export default defineCase({
   id: 'protocol/independent-entries',
@@ -32,44 +8,5 @@ export default defineCase({
   checks: ['RSP-022'],
   axes: { api: Object.keys(entryLists) },
 
-  async run(context) {
-    const { client, expect, axis, topicName } = context;
-    const api = String(axis.api);
-    const { versions, alsoNeeds = [], changes, prepare } = entryLists[api]!;
-    for (const needed of alsoNeeds) client.version(needed);
-    const version = client.version(api, versions[1]);
-    if (version < versions[0])
-      throw new CaseEnded({
-        kind: 'inapplicable',
-        reason: `the subject does not offer ${api} v${versions[0]}`,
-      });
-    const first = await prepare(context, (suffix) => topicName(`a-${suffix}`));
-    const second = changes ? await prepare(context, (suffix) => topicName(`b-${suffix}`)) : first;
-    const shown = ({ partitions }: Entries, responses: readonly Tree[]): string[] =>
-      [
-        ...new Set(
-          responses
-            .flatMap((each) => resultsIn(each, partitions))
-            .map((line) => line.replace(/\S*independent-entries-([ab]-)?/g, '')),
-        ),
-      ].sort();
-
-    const alone: Tree[] = [];
-    for (const entry of first.entries) alone.push(await client.request(api, version, first.body([entry])));
-    const together = await client.request(api, version, second.body(second.entries));
-    const after = context.recentExchanges();
-    const compare = (what: string, actual: string[], expected: string[]): void => {
-      const only = (these: string[], those: string[]): string =>
-        these.filter((line) => !those.includes(line)).join(', ') || 'nothing';
-      const message = `${what} of ${api} is ${only(actual, expected)} for entries in one request, and ${only(expected, actual)} for each alone`;
-      expect('RSP-022.1', actual, `${what} of the entries in one request`, {
-        after,
-        message,
-        consequence: 'state',
-      }).equals(expected);
-    };
-    compare('the result', shown(second, [together]), shown(first, alone));
-    if (first.effect && second.effect)
-      compare('the effect', shown(second, [await second.effect()]), shown(first, [await first.effect()]));
-  },
+  run: async (context) => await compareEntries(context, entryLists),
 });
