@@ -19,6 +19,7 @@ const passing: Record<string, string[]> = {
   'design:split-batches': ofBatches,
   'design:merged-batches': ofBatches,
   'design:recompressed': ofBatches,
+  'design:filtered-aborts': ['markers/aborted-list', 'markers/beginning-deleted', 'markers/restarts'],
   'design:any-order': [
     'committed-offsets/what-is-fetched',
     'markers/describe-producers',

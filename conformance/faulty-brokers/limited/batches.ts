@@ -1,6 +1,7 @@
 /** Correct brokers that store records in a format of their own, and build the batches of each Fetch response. */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
+import { isCommitted } from '../../testkit/records/read-committed.ts';
 import {
   buildBatch,
   deleteHorizonMs,
@@ -119,3 +120,21 @@ export const recompressedBatches = rebuilding((stored) =>
     return hasData(one) ? buildBatch({ ...specOf(one), codec: 'lz4', attributes }) : one.bytes;
   }),
 );
+
+/** A Fetch with isolation level 1 has no aborted records, and lists no aborted transactions. */
+export const filteredAborts: Limitation = {
+  apis: ['Fetch'],
+  response: (body) =>
+    withRows(body, 'responses.partitions', (row) => {
+      const listed = rowsOf(row.abortedTransactions);
+      if (listed.length === 0 || !(row.records instanceof Uint8Array)) return row;
+      const stored = parseBatches(row.records, { tolerant: true });
+      const isDelivered = isCommitted(listed);
+      const served = stored.flatMap((one) => {
+        if (isDelivered(one) || one.control) return [one.bytes];
+        // An empty batch moves the consumer past the last records of the response.
+        return one === stored.at(-1) ? [buildBatch({ ...specOf(one), records: [], recordsCount: 0 })] : [];
+      });
+      return { ...row, abortedTransactions: [], records: joinBytes(served) };
+    }),
+};

@@ -1,7 +1,7 @@
 /** Designs that differ from Apache Kafka, and on which its clients work. None may violate a MUST of the profile `protocol`. */
 import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { mergedBatches, recompressedBatches, splitBatches } from './batches.ts';
+import { filteredAborts, mergedBatches, recompressedBatches, splitBatches } from './batches.ts';
 import { type Limitation, withRows } from './limitation.ts';
 
 /** The first replica is the preferred leader, synonyms are listed by precedence, and offsets from the newest. */
@@ -73,6 +73,7 @@ export const designs: Readonly<Record<string, Limitation>> = {
   'design:split-batches': splitBatches,
   'design:merged-batches': mergedBatches,
   'design:recompressed': recompressedBatches,
+  'design:filtered-aborts': filteredAborts,
   'design:any-order': anyOrder,
   'design:forwarding': { forwards: true },
   'design:all-replicas': allReplicas,

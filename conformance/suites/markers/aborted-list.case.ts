@@ -57,9 +57,9 @@ async function expectLongTransactionListed(context: CaseContext, version: number
     await long.add(1, largeValueBytes);
   const marker = (await long.end(false)).baseOffset;
   await endsOnceStable(context, topic, marker + 1n, version);
-  const { aborted } = await readCommitted(context, topic, first, { version, partitionMaxBytes: 1 });
+  const { hides } = await readCommitted(context, topic, first, { version, partitionMaxBytes: 1 });
   const what = 'whether an aborted transaction of 1 MiB is listed at its first record';
-  context.expect('MARK-007', aborted.includes(`${long.id}@${first}`), what, 'records').equals(true);
+  context.expect('MARK-007', hides(long.id, first), what, 'records').equals(true);
 }
 
 export default defineCase({
@@ -92,7 +92,9 @@ export default defineCase({
       });
       expect.undeclared('FET-004', read.batches.length, `batches at offset ${from}`).atLeast(1).orStop();
       const to = lastOffset(read.batches.at(-1)!);
-      const data = read.batches.filter((one) => !one.control && lastOffset(one) >= from);
+      const data = read.batches.filter(
+        (one) => !one.control && one.records.length > 0 && lastOffset(one) >= from,
+      );
       const isInData = ({ producerId, first, marker }: Written): boolean =>
         data.some(
           (one) => one.producerId === producerId && one.baseOffset >= first && one.baseOffset < marker,
@@ -113,7 +115,10 @@ export default defineCase({
         `transactions listed at offset ${from} that were committed or ended before it`,
         'records',
       ).equals([]);
-      evidence('listed', due.length);
+      const leftOut = written.filter(
+        (one) => one.aborted && one.first >= from && one.first <= to && !isInData(one),
+      );
+      evidence('listed', due.length + leftOut.length);
       evidence('reads');
     }
     const behind = await readCommitted(context, topic, end, { version });

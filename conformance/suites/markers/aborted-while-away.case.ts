@@ -48,7 +48,7 @@ export default defineCase({
     for (const offset of aborted) {
       const read = await readCommitted(context, topic, offset, { partitionMaxBytes: 1 });
       expect('MARK-007', read.batches.length, `batches at offset ${offset}`, 'records').atLeast(1).orStop();
-      listed.push(read.aborted.includes(`${aborting.id}@${offset}`));
+      listed.push(read.hides(aborting.id, offset));
     }
     expect('MARK-007', listed, 'whether the new leader lists each of two aborted transactions', {
       compares: 'records',

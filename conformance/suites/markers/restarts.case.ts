@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
-import { readCommitted } from '../../testkit/producers/markers.ts';
+import { offsetsRead, readCommitted } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -40,8 +40,9 @@ export default defineCase({
       await TxnWriter.open(context, topic, 'b'),
       await TxnWriter.open(context, topic, 'open'),
     ];
+    const abortedOffsets: bigint[] = [];
     for (let round = 0; round < 4; round++) {
-      await a.add(1, 150);
+      abortedOffsets.push(await a.add(1, 150));
       await b.add(2, 150);
       await a.add(1, 150);
       await b.end(round === 2);
@@ -52,7 +53,9 @@ export default defineCase({
     await a.end(false);
     const before = await endsOnceStable(context, topic, first);
     const seen = await views(context, topic, before.lastStableOffset);
-    evidence('aborted', abortedIn(seen));
+    // A broker lists an aborted transaction, or leaves out its records.
+    const served = await offsetsRead(context, topic, 0n, { isolationLevel: 1 });
+    evidence('aborted', abortedIn(seen) + abortedOffsets.filter((each) => !served.includes(each)).length);
     const isHeld = expect
       .undeclared('MARK-003', before.lastStableOffset, 'last stable offset before the stop')
       .equals(first).passed;
@@ -86,12 +89,9 @@ export default defineCase({
     const end = (await open.end(false)).baseOffset + 1n;
     const ended = await endsOnceStable(context, topic, end);
     expect('MARK-019.1', ended.lastStableOffset, 'last stable offset after its marker').atLeast(end);
-    const { aborted } = await readCommitted(context, topic, first);
-    expect(
-      'MARK-018',
-      aborted.includes(`${open.id}@${first}`),
-      'the transaction that was open is listed',
-      'records',
-    ).equals(true);
+    const { hides } = await readCommitted(context, topic, first);
+    expect('MARK-018', hides(open.id, first), 'the transaction that was open is listed', 'records').equals(
+      true,
+    );
   },
 });

@@ -195,6 +195,13 @@ export async function readCommitted(
   return {
     ...result,
     aborted,
+    /** Whether a consumer skips the transaction: it is listed, or the broker has left out the records of its producer. */
+    hides: (producerId: bigint, firstOffset: bigint): boolean =>
+      aborted.includes(`${producerId}@${firstOffset}`) ||
+      (result.batches.length > 0 &&
+        !result.batches.some(
+          (one) => one.producerId === producerId && !one.control && one.records.length > 0,
+        )),
     offsets: result.batches.flatMap((one) => one.records.map(({ offset: at }) => at)),
   };
 }
