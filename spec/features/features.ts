@@ -16,7 +16,8 @@ export const featureTexts = {
     title: 'Records',
     summary: 'The broker validates record batches, appends them to a partition, and returns them by offset.',
     needs: ['protocol'],
-    apis: { Produce: 3, Fetch: 4 },
+    // Clients need these versions for zstd.
+    apis: { Produce: 7, Fetch: 10 },
     furtherApis: { CreateTopics: 2, ListOffsets: 1 },
     chapters: ['records', 'produce', 'validation', 'fetch', 'offsets', 'legacy'],
     areas: ['BAT', 'PRD', 'VAL', 'FET', 'LOF', 'OLD'],
@@ -30,7 +31,7 @@ export const featureTexts = {
     chapters: ['requests', 'purgatory', 'fetch-sessions'],
     areas: ['PIPE', 'PURG', 'FSN'],
     also: ['FET-007', 'FET-008', 'FET-021', 'FET-025', 'FET-026', 'FET-030', 'FET-031'],
-    firstTest: { case: 'fetch/long-poll', requirement: 'FET-007' },
+    firstTest: { case: 'fetch/long-poll', requirement: 'PURG-002' },
   },
   indexing: {
     title: 'Indexing',

@@ -4,7 +4,8 @@
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 if no cell
  *         says "works" wrongly and enough cells agree, 1 if not, 69 if a tool is missing. A cell agrees if it
  *         says "works" exactly when the real client works; "not tested" does not agree. `--only tansu` takes
- *         the brokers whose name contains the word, `--seeds 1-30` limited brokers and mutants instead.
+ *         the brokers whose name contains the word, `--seeds 1-30` limited brokers and mutants instead, and
+ *         `--lowest` the reference with only the lowest versions of the features.
  *         `--without Java` leaves out a client, and `--all` also prints the failures that agree.
  */
 import { parseArgs } from 'node:util';
@@ -15,7 +16,8 @@ import { playedClients } from '../../conformance/emulated-clients/clients.ts';
 import { type ClientCell, clientFeatures } from '../../conformance/result.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { versionsOf } from '../../conformance/wire/schema.ts';
-import { type ComparedBroker, generatedBrokers } from '../real-clients/features/generated-brokers.ts';
+import { at, type ComparedBroker, generatedBrokers } from '../real-clients/features/generated-brokers.ts';
+import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { tryOnNewTopic } from '../real-clients/features/real-clients.ts';
 import { withSubject, youngBrokers } from '../real-clients/features/young-brokers.ts';
 import { conclude } from '../support/external-session.ts';
@@ -29,6 +31,7 @@ const { values } = parseArgs({
     only: { type: 'string' },
     seeds: { type: 'string' },
     without: { type: 'string' },
+    lowest: { type: 'boolean' },
     all: { type: 'boolean' },
   },
 });
@@ -75,10 +78,17 @@ function print(name: string, results: readonly Comparison[]): void {
   }
 }
 
+async function chosenBrokers(): Promise<ComparedBroker[]> {
+  if (values.seeds) return (await Promise.all(versionsOf(values.seeds).map(generatedBrokers))).flat();
+  if (!values.lowest) return youngBrokers(values.only);
+  return clientFeatures.map((column) => ({
+    ...at(`builtin:limited/${lowestVersionsFor(column)}?sockets`),
+    features: [column],
+  }));
+}
+
 await conclude(async () => {
-  const brokers: ComparedBroker[] = values.seeds
-    ? (await Promise.all(versionsOf(values.seeds).map(generatedBrokers))).flat()
-    : youngBrokers(values.only);
+  const brokers = await chosenBrokers();
   const { NODE_OPTIONS = '' } = process.env;
   const all: Comparison[] = [];
   for (const broker of brokers) {

@@ -1,15 +1,19 @@
 /** Compares the emulated clients with recordings of the real ones: their requests, and the brokers on which they fail. */
 import { expect, test } from 'vitest';
+import { limitationsOf } from '../../adapters/reference/limited-adapter.ts';
 import { KafkaClient } from '../../conformance/driver/client/kafka-client.ts';
 import { Transcript } from '../../conformance/driver/client/transcript.ts';
 import { connect } from '../../conformance/emulated-clients/api-versions.ts';
 import { playedClients } from '../../conformance/emulated-clients/clients.ts';
+import { clientFeatures } from '../../conformance/emulated-clients/columns.ts';
 import { features } from '../../conformance/emulated-clients/features.ts';
 import { formsOf } from '../../conformance/emulated-clients/forms.ts';
 import { Player } from '../../conformance/emulated-clients/player.ts';
 import { prepareTopic } from '../../conformance/emulated-clients/preparation.ts';
 import { decoded, recordings } from '../../conformance/emulated-clients/recorded.ts';
+import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { lowestVersionsFor } from '../real-clients/features/lowest-versions.ts';
 import { oddities } from '../real-clients/features/oddities.ts';
 import broken from '../real-clients/features/recorded/broken-clients.json' with { type: 'json' };
 import { faultyBroker } from '../support/faulty-broker.ts';
@@ -73,5 +77,20 @@ test.each(everyNth(2, Object.entries(oddities(1))))(
       failing.map(({ client, state }) => `${client} ${state}`),
       failing.map(({ cause }) => cause).join('\n'),
     ).toEqual(broken[name].map((client) => `${client} breaks`));
+  },
+);
+
+test.each(clientFeatures)(
+  '%s works for every client with the lowest versions of the features',
+  limits,
+  async (column) => {
+    const broker = withLimitations(await faultyBroker([]), limitationsOf(lowestVersionsFor(column)));
+    const cells = await playColumns(broker, {
+      claims: { profiles: ['protocol'], release },
+      features: [column],
+    });
+    expect(
+      cells.filter(({ state }) => state !== 'works').map(({ client, cause }) => `${client}: ${cause}`),
+    ).toEqual([]);
   },
 );

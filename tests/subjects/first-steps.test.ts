@@ -88,7 +88,7 @@ test('doctor and run name the first stage for a broker that answers only ApiVers
 test('doctor and run name the same next stage', limits, () => {
   const words = (text: string): string => text.replace(/\s+/g, ' ');
   const stage =
-    'is 2, "Write and read records": implement Produce v3, Fetch v4, CreateTopics v2, ListOffsets v1.';
+    'is 2, "Write and read records": implement Produce v7, Fetch v10, CreateTopics v2, ListOffsets v1.';
   expect(words(ktck('doctor', 'builtin:limited/stage:1').stdout)).toContain(stage);
   expect(
     words(ktck('run', 'builtin:limited/stage:1', '--select', 'protocol/joined-frames').stdout),

@@ -38,6 +38,13 @@ const ids: Readonly<Record<string, Limitation>> = {
 };
 const fixed = new Map<string, Limitation>([
   ['lists-missing-apis', { apis: [], listsMissingApis: true }],
+  [
+    'no-feature-levels',
+    {
+      apis: ['ApiVersions'],
+      response: (body) => ('finalizedFeatures' in body ? { ...body, finalizedFeatures: [] } : body),
+    },
+  ],
   ...Object.entries(placements),
   ...Object.entries(ids),
   ...Object.entries(designs),
