@@ -13,7 +13,7 @@ import { isClaimed } from '../claims.ts';
 import type { UntestableCause } from '../driver/endings.ts';
 import { grouped } from '../driver/grouped.ts';
 import { type Subject, securityCapabilities } from '../driver/subject/operations.ts';
-import { specifiedRange } from '../driver/subject/ranges.ts';
+import { onlyRemovedVersions, specifiedRange } from '../driver/subject/ranges.ts';
 import { appliesTo } from '../driver/subject/releases.ts';
 import type { Session } from '../driver/subject/session.ts';
 import { zstdApis } from '../testkit/records/batches.ts';
@@ -316,8 +316,10 @@ export function expandAxes(definition: CaseDefinition, session: Session): AxisVa
     return { verdict: 'untestable', cause: 'capability', reason };
   }
   const missing = missingApi(definition.apis ?? {}, session);
-  if (missing !== undefined)
-    return { verdict: 'inapplicable', reason: `the subject does not offer ${missing}` };
+  if (missing !== undefined) {
+    const [removed] = Object.keys(definition.apis!).flatMap((api) => onlyRemovedVersions(session, api) ?? []);
+    return { verdict: 'inapplicable', reason: removed ?? `the subject does not offer ${missing}` };
+  }
   let product: AxisValues[] = [{}];
   for (const [name, axis] of Object.entries(definition.axes ?? {})) {
     const values = axisValues(axis, session);

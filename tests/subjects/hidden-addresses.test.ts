@@ -32,3 +32,20 @@ test('the entry shows the response that has the hidden address', async () => {
 test('another address fails nothing', async () => {
   expect(new Set((await resultsWith(21_123)).map(({ verdict }) => verdict))).toEqual(new Set(['pass']));
 });
+
+test.each([
+  ['produce/leader-hint', 'Produce'],
+  ['fetch/leader-hint', 'Fetch'],
+  ['guarantees/leader-hints', expect.stringMatching(/Produce|Fetch/)],
+])('%s shows the response whose leader hint the proxy has not rewritten', async (id, api) => {
+  const response = (row) => 'port' in row && { port: hidden.port };
+  const broker = await faultyBroker(['Produce', 'Fetch'].map((each) => ({ api: each, response })));
+  const { results } = await simRun(
+    { ...broker, hiddenBrokers: () => [hidden] },
+    await loadCases([id]),
+    {},
+    { skipsRestarts: true, failFast: true },
+  );
+  expect(findingsOf({ cases: results })).toMatchObject([{ requirement: 'META-036', exchange: { api } }]);
+  expect(results.at(-1).durationMs, 'simulated time').toBeLessThan(60_000);
+});

@@ -169,7 +169,8 @@ export class KafkaClient implements Client {
   }
 
   version(api: string, atMost?: number): number {
-    return highestVersion({ common: (name) => this.versions(name) }, api, atMost);
+    const { advertised, release } = this.#session;
+    return highestVersion({ advertised, release, common: (name) => this.versions(name) }, api, atMost);
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {

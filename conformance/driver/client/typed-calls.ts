@@ -2,6 +2,7 @@
 import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { CaseEnded } from '../endings.ts';
+import { onlyRemovedVersions } from '../subject/ranges.ts';
 import type { Session } from '../subject/session.ts';
 import type { RequestOptions } from './replies.ts';
 
@@ -29,7 +30,7 @@ const compatibleFrom: Readonly<Record<string, number>> = {
 
 /** The highest common version, at most `atMost`, or else a later one that is compatible. Ends the case as inapplicable if there is none. */
 export function highestVersion(
-  session: Pick<Session, 'common'>,
+  session: Pick<Session, 'common' | 'advertised' | 'release'>,
   api: string,
   atMost = Number.MAX_SAFE_INTEGER,
 ): number {
@@ -37,7 +38,8 @@ export function highestVersion(
   if (range && range.min <= atMost) return Math.min(range.max, atMost);
   if (range && atMost >= (compatibleFrom[api] ?? Number.POSITIVE_INFINITY)) return range.min;
   const limit = atMost === Number.MAX_SAFE_INTEGER ? '' : ` up to v${atMost}`;
-  throw new CaseEnded({ kind: 'inapplicable', reason: `the subject offers no version of ${api}${limit}` });
+  const reason = onlyRemovedVersions(session, api) ?? `the subject offers no version of ${api}${limit}`;
+  throw new CaseEnded({ kind: 'inapplicable', reason });
 }
 
 export function typedCall(request: Request, versionOf: (api: string) => number): Call {

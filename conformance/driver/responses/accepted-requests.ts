@@ -5,7 +5,15 @@ import { rowsOf } from '../client/destinations.ts';
 import { batchHeaders } from './batch-headers.ts';
 import type { Exchange } from './wrong-response.ts';
 
-export type Accepted = Api | 'idempotent batch' | 'transactional batch';
+export type Accepted = Api | 'idempotent batch' | 'transactional batch' | 'topic setting';
+
+const topicConfigSource = 1;
+
+/** A broker may accept a setting without storing it, so only its description counts. Version 0 has no source. */
+const describesTopicSetting = ({ results }: Tree): boolean =>
+  rowsOf(results)
+    .flatMap(({ configs }) => rowsOf(configs))
+    .some(({ configSource, isDefault }) => configSource === topicConfigSource || isDefault === false);
 
 /** Whether the response, or one of its entries, has no error. */
 function hasSuccess(row: Tree): boolean {
@@ -17,6 +25,7 @@ function hasSuccess(row: Tree): boolean {
 }
 
 export function noteAccepted(accepted: Set<Accepted>, { api, body, response }: Exchange): void {
+  if (api === 'DescribeConfigs' && describesTopicSetting(response)) accepted.add('topic setting');
   const isKnown = accepted.has(api === 'Produce' ? 'transactional batch' : (api as Api));
   if (isKnown || !hasSuccess(response)) return;
   accepted.add(api as Api);

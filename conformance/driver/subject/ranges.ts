@@ -97,3 +97,17 @@ export function usableRange(
     api in lastWithoutIds && (highest('Metadata') ?? 10) < 10 && (highest('CreateTopics') ?? 0) < 7;
   return servedPart(api, lacksIds ? withoutTopicIds(api, range) : range, unserved[api]);
 }
+
+/** Why no case uses an API that the subject advertises only in versions that the release has removed, and what to change. */
+export function onlyRemovedVersions(
+  {
+    advertised,
+    release,
+  }: { readonly advertised: ReadonlyMap<string, VersionRange>; readonly release: string },
+  api: string,
+): string | undefined {
+  const [offered, specified] = [advertised.get(api), specifiedRange(api, release)];
+  if (!offered || !specified || offered.max < 0 || offered.max >= specified.min) return undefined;
+  const orOlder = api in lowestUsedVersion ? '' : ', or set claims.release to 3.9.2 in the subject file';
+  return `the subject offers ${api} only up to v${offered.max}, which Kafka ${release} no longer has; implement v${specified.min}${orOlder}`;
+}

@@ -15,7 +15,7 @@ import type { Requester, TopicOptions } from '../client/client.ts';
 import { rowsOf } from '../client/destinations.ts';
 import { CaseEnded, hasCause, unexpected, untestable } from '../endings.ts';
 import { perform } from '../subject/perform.ts';
-import { needsTopicIds, versionUpTo } from '../subject/ranges.ts';
+import { needsTopicIds, onlyRemovedVersions, versionUpTo } from '../subject/ranges.ts';
 import type { Session } from '../subject/session.ts';
 import { runningNodes } from '../subject/session.ts';
 import { thresholds } from '../thresholds.ts';
@@ -222,7 +222,8 @@ async function createByMetadata(
   options: TopicOptions,
 ): Promise<string | undefined> {
   const { partitions = 1, mayHaveMore, configs = {}, replicas } = options;
-  const cannot = 'without CreateTopics a topic cannot be given partitions or a configuration';
+  const removed = onlyRemovedVersions(session, 'CreateTopics');
+  const cannot = removed ?? 'without CreateTopics a topic cannot be given partitions or a configuration';
   const hasDefaults = Object.entries(configs).every(([key, value]) => isDefault(key, value));
   if ((partitions !== 1 && !mayHaveMore) || !hasDefaults || replicas) untestable('declined', cannot);
   const range = session.common('Metadata');
@@ -241,7 +242,10 @@ async function createByMetadata(
     }
     await perform(session.subject, 'time.advance', { ms: 50 });
   }
-  return untestable('declined', 'the subject has no CreateTopics and did not create the topic on Metadata');
+  return untestable(
+    'declined',
+    removed ?? 'the subject has no CreateTopics and did not create the topic on Metadata',
+  );
 }
 
 /** Repeats ListOffsets until every partition answers without an error. */

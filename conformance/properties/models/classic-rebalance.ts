@@ -85,7 +85,8 @@ export class ClassicGroup {
         'the error code of a SyncGroup that waited',
         (await this.#answer(one)).errorCode,
         rebalanceInProgress,
-        'error',
+        // The response may have been sent before the rebalance.
+        { compares: 'error', isVacuous: true },
       );
     const idle = this.all.filter(({ waiting }) => waiting === undefined);
     for (const one of isNew ? idle : [])

@@ -12,6 +12,7 @@ export type Premise = Accepted | PerformedFault;
 const neededBy: Partial<Record<Premise, readonly RequirementId[]>> = {
   'idempotent batch': ['IDM-001', 'IDM-003', 'IDM-007', 'IDM-017', 'GUA-020', 'GUA-021', 'REP-018'],
   'transactional batch': ['MARK-003', 'MARK-007', 'MARK-008', 'MARK-019', 'GUA-034', 'GUA-035', 'TIR-026'],
+  'topic setting': ['GUA-010'],
   EndTxn: ['TXN-005', 'TXN-006', 'GUA-034'],
   TxnOffsetCommit: ['TXN-012', 'GOF-015', 'GUA-037'],
   OffsetCommit: ['GOF-001', 'GOF-004', 'GUA-030', 'GUA-031'],

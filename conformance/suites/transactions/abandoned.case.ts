@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { endsOf } from '../../testkit/producers/markers.ts';
-import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
-import { endOffset } from '../../testkit/records/appends.ts';
+import {
+  newProducer,
+  openPatientProducer,
+  openProducer,
+  settled,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
@@ -14,9 +21,11 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const before = await openProducer(context);
+    // The timeout must not end the transaction while the case waits for its abort.
+    const before = (await openPatientProducer(context)) ?? (await openProducer(context));
     await before.add(topic);
     await before.write(topic, 'left open ');
+    await client.store(topic, 0, batch([{ value: 'behind it', timestamp: await wallClock(client) }]));
 
     const after = await newProducer(context);
     const next = await settled(client, async () => await after.tryInit());
@@ -27,6 +36,12 @@ export default defineCase({
     expect('TXN-004.2', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,
     );
+    const behind = await committedValues(client, topic, 1);
+    expect('TXN-004.1', behind, 'committed records when InitProducerId has succeeded', {
+      consequence: behind.length === 0 ? 'stall' : 'records',
+    })
+      .equals(['behind it'])
+      .orStop();
     const { errorCode } = await before.tryWrite(topic, 'fenced ');
     expect(
       'TXN-003.2',
@@ -41,7 +56,7 @@ export default defineCase({
     await after.add(topic);
     await after.write(topic, 'after ');
     await after.finish(true);
-    const values = await committedValues(client, topic, 1);
-    expect('TXN-004.1', values, 'committed records', 'records').equals(['after 0']);
+    const values = await committedValues(client, topic, 2);
+    expect('TXN-004.1', values, 'committed records', 'records').equals(['behind it', 'after 0']);
   },
 });

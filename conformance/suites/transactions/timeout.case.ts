@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import {
+  endedWith,
+  openPatientProducer,
+  openProducer,
+  settled,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
@@ -13,15 +19,27 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
+    await client.createTopic(topicName('patient'));
+    const patient = await openPatientProducer(context, 'patient');
+    await patient?.add(topicName('patient'));
     const slow = await openProducer(context, { timeoutMs: 1_000 });
     await slow.add(topic);
     await slow.write(topic, 'too late ');
     const other = await openProducer(context, { name: 'other' });
     await other.add(topic);
     await other.write(topic, 'in time ');
-    await other.finish(true);
+    await other.end(true);
     const values = await committedValues(client, topic, 1);
     expect('TXN-010.1', values, 'committed records after the timeout', 'records').equals(['in time 0']);
+    // The abort has no deadline. But with one timeout for all transactions, the older one has been aborted too.
+    if (patient) {
+      const kept = await endedWith(client, patient.followCoordinator(), true);
+      expect(
+        'TXN-010.1',
+        kept,
+        'error code of EndTxn for an older transaction with a longer timeout',
+      ).isError('NONE');
+    } else context.leaveOut('a transaction with a timeout of minutes, which the subject refuses');
     const fenced = (api: string): string =>
       client.version(api) < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
     // The coordinator completes the abort only after its markers.

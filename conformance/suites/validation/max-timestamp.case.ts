@@ -21,7 +21,9 @@ export default defineCase({
 
     const stored = await client.fetchAll(topic, 0);
     const { stated, largest } = maxTimestamps(stored);
-    expect('VAL-024', stated, 'max timestamp of each batch', 'time').equals(largest);
+    // A broker that replaces the timestamps of the records has nothing to correct.
+    const isVacuous = !largest.includes(times[1]!);
+    expect('VAL-024', stated, 'max timestamp of each batch', { compares: 'time', isVacuous }).equals(largest);
     if (axis.codec === 'none' || axis.claimed === 'none')
       expect('VAL-009', stated, 'max timestamp of each batch', 'time').equals(largest);
     expect('VAL-009', stored[0]?.crcValid, 'the checksum is valid').equals(true);

@@ -4,6 +4,7 @@
  * Errors  a broker without transactions ends the case as inapplicable or untestable.
  */
 
+import { INVALID_TRANSACTION_TIMEOUT, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
 import { transactionErrors } from '../../driver/client/retriable-errors.ts';
@@ -11,6 +12,9 @@ import { untilDone } from '../cluster/retries.ts';
 import { TransactionalProducer } from './transactional-producer.ts';
 
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
+
+/** A transaction timeout that outlasts a case, and is a third of Kafka's default `transaction.max.timeout.ms`. */
+const longTransactionMs = 300_000;
 
 /** The state of transactions has one replica, so that their coordinator stays the same broker. */
 export const fixedCoordinator = {
@@ -68,5 +72,20 @@ export async function newProducer(
 export async function openProducer(...asked: Parameters<typeof newProducer>): Promise<TransactionalProducer> {
   const producer = await newProducer(...asked);
   await producer.init();
+  return producer;
+}
+
+/** A producer whose transactions do not time out during a case, or `undefined` if the broker refuses such a timeout. */
+export async function openPatientProducer(
+  context: CaseContext,
+  name = 'producer',
+): Promise<TransactionalProducer | undefined> {
+  const producer = await newProducer(context, { name, timeoutMs: longTransactionMs });
+  const result = await untilDone(context.client, 'InitProducerId', async () => {
+    const answer = await producer.tryInit();
+    return answer.errorCode === INVALID_TRANSACTION_TIMEOUT ? { errorCode: NONE } : answer;
+  });
+  if (!('producerId' in result)) return undefined;
+  producer.take(result);
   return producer;
 }
