@@ -115,8 +115,9 @@ export default defineCase({
         `transactions listed at offset ${from} that were committed or ended before it`,
         'records',
       ).equals([]);
+      // A broker that leaves out aborted records lists nothing.
       const leftOut = written.filter(
-        (one) => one.aborted && one.first >= from && one.first <= to && !isInData(one),
+        (one) => one.aborted && one.marker > from && one.first <= to && !read.aborted.includes(named(one)),
       );
       evidence('listed', due.length + leftOut.length);
       evidence('reads');
