@@ -77,7 +77,7 @@ const serious = [
     ),
     'FET-016',
   ],
-  ['FET-007', field('Fetch', 'request', 'maxWaitMs', () => 0)],
+  ['PURG-002', field('Fetch', 'request', 'maxWaitMs', () => 0), 'FET-007'],
   ['FET-015', { api: 'Fetch', response: batches((batch) => ({ ...batch, crc: 1 })) }],
   ['FET-042', field('Fetch', 'response', 'records', (bytes) => (bytes?.length > 0 ? bytes : null))],
   [
