@@ -9,11 +9,11 @@
  */
 
 import { chanceOf } from '../driver/chance.ts';
+import type { Sent } from '../driver/security/refusals.ts';
 import type { Subject } from '../driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../driver/subject/perform.ts';
-import { decodeRequest, decodeResponse, encodeResponse } from '../wire/request.ts';
 import type { Tree, Value } from '../wire/tree.ts';
-import { WireError } from '../wire/wire-error.ts';
+import { withChangedMessages } from './limited/changed-messages.ts';
+import { withBody } from './limited/limitation.ts';
 
 type Random = (bound: number) => number;
 type Path = readonly (string | number)[];
@@ -37,20 +37,14 @@ export class WrongAnswers {
   #responsesToSpare = Number.POSITIVE_INFINITY;
   #fault: Fault | undefined;
   #operations = 0;
-  /** Requests without a response, by connection and correlation id. */
-  readonly #asked = new Map<string, { readonly api: string; readonly version: number }>();
 
   constructor(inner: Subject) {
+    const spoiled = withChangedMessages(inner, [{ frame: (payload, sent) => this.#spoiled(payload, sent) }]);
     const call: Subject['call'] = async (operation, args) => {
       if (operation === 'cluster.start') this.end();
       if (++this.#operations > mostOperations)
         return { error: { code: 'ENDLESS', message: 'too many operations', definite: true } };
-      const { connection, bytes } = args as { readonly connection?: number; readonly bytes?: string };
-      if (operation === 'wire.send') this.#noteRequest(connection!, fromBase64(bytes!));
-      const answer = await inner.call(operation, args);
-      const frame = 'ok' in answer ? (answer.ok as { readonly frame?: string }).frame : undefined;
-      if (frame === undefined) return answer;
-      return { ok: { frame: toBase64(this.#spoiled(connection!, fromBase64(frame))) } } as typeof answer;
+      return await spoiled.call(operation, args);
     };
     this.subject = { ...inner, call };
   }
@@ -72,26 +66,15 @@ export class WrongAnswers {
     this.#fault = undefined;
     this.#responsesToSpare = Number.POSITIVE_INFINITY;
     this.#operations = 0;
-    this.#asked.clear();
   }
 
-  #noteRequest(connection: number, bytes: Uint8Array): void {
-    const request = unlessInvalid(() => decodeRequest(bytes.subarray(4)));
-    if (request) this.#asked.set(`${connection} ${request.header.correlationId}`, request);
-  }
-
-  #spoiled(connection: number, frame: Uint8Array): Uint8Array {
-    const correlationId = frame.length < 4 ? -1 : new DataView(frame.buffer, frame.byteOffset).getInt32(0);
-    const request = this.#asked.get(`${connection} ${correlationId}`);
-    if (!request) return frame;
-    this.#asked.delete(`${connection} ${correlationId}`);
-    const { api, version } = request;
+  #spoiled(frame: Uint8Array, sent: Sent): Uint8Array {
+    const { api } = sent;
     const isFirst = this.#responsesToSpare-- === 0;
     if (!isFirst && !(this.#fault?.isLasting && this.#fault.api === api)) return frame;
-    const spoiled = unlessInvalid(() => {
-      const { body } = decodeResponse(api, version, frame);
+    const spoiled = withBody(frame, sent, (body) => {
       const { path, change } = isFirst ? this.#choose(api, body) : this.#fault!;
-      return encodeResponse(api, version, changedAt(body, path, change) as Tree, { correlationId });
+      return changedAt(body, path, change) as Tree;
     });
     // The field cannot hold that value, so the next response gets a fault.
     if (isFirst && !spoiled) this.#responsesToSpare = 0;
@@ -109,15 +92,6 @@ export class WrongAnswers {
     this.changed = `${api} ${path.join('.')}: ${how}${isLasting ? ', from then on' : ''}`;
     this.#fault = { api, path, change, isLasting };
     return this.#fault;
-  }
-}
-
-export function unlessInvalid<Result>(attempt: () => Result): Result | undefined {
-  try {
-    return attempt();
-  } catch (error) {
-    if (error instanceof WireError) return undefined;
-    throw error;
   }
 }
 

@@ -6,12 +6,11 @@
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
-import { fromBase64, toBase64 } from '../../conformance/driver/subject/perform.ts';
 import { noTopic } from '../../conformance/driver/topics/topics.ts';
+import { withChangedMessages } from '../../conformance/faulty-brokers/limited/changed-messages.ts';
 import { WrongAnswers } from '../../conformance/faulty-brokers/wrong-answers.ts';
 import { unusableAnswers } from '../../conformance/runner/execution/unusable-answers.ts';
 import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
-import { decodeRequest, decodeResponse, encodeResponse } from '../../conformance/wire/request.ts';
 import {
   allProfiles,
   briefSuite,
@@ -48,19 +47,8 @@ test('wrong answers give verdicts, and no case throws or runs for ever', limits,
 
 /** The reference, with the responses of these APIs changed. It keeps its topics, as a broker does that ktck did not start. */
 async function answering(changes) {
-  const inner = await openSimulated(allProfiles);
-  const asked = new Map();
-  const call = async (operation, args) => {
-    if (operation === 'wire.send')
-      asked.set(args.connection, decodeRequest(fromBase64(args.bytes).subarray(4)));
-    const answer = await inner.call(operation, args);
-    const request = asked.get(args.connection);
-    if (answer.ok?.frame === undefined || !(request.api in changes)) return answer;
-    const { api, version } = request;
-    const { header, body } = decodeResponse(api, version, fromBase64(answer.ok.frame));
-    return { ok: { frame: toBase64(encodeResponse(api, version, changes[api](body), header)) } };
-  };
-  return { ...inner, call, keepsTopics: true };
+  const limitations = Object.entries(changes).map(([api, response]) => ({ apis: [api], response }));
+  return { ...withChangedMessages(await openSimulated(allProfiles), limitations), keepsTopics: true };
 }
 
 const caseOf = (run) => defineCase({ id: 'metadata/x', why: 'for this test', checks: ['META-001'], run });

@@ -1,15 +1,9 @@
 /** A subject, by default the simulated reference, behind a proxy that changes requests and responses. */
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { Subject } from '../../conformance/driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../conformance/driver/subject/perform.ts';
-import { framed } from '../../conformance/driver/subject/session.ts';
 import type { DecodedRequest } from '../../conformance/emulated-clients/forms.ts';
-import {
-  decodeRequest,
-  decodeResponse,
-  encodeRequest,
-  encodeResponse,
-} from '../../conformance/wire/request.ts';
+import { withChangedMessages } from '../../conformance/faulty-brokers/limited/changed-messages.ts';
+import { unlessInvalid, withBody } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import type { Tree, Value } from '../../conformance/wire/tree.ts';
 import { allProfiles } from './sim-run.ts';
 
@@ -33,21 +27,10 @@ function changed(value: Value, change: Change, request: Tree): Value {
   return { ...inner, ...change(inner, request) };
 }
 
-/** Messages that cannot be decoded pass as they are. */
-function orUnchanged(bytes: string, change: (payload: Uint8Array) => Uint8Array | undefined): string {
-  try {
-    const result = change(fromBase64(bytes));
-    return result ? toBase64(result) : bytes;
-  } catch {
-    return bytes;
-  }
-}
-
 export const faultyBroker = async (faults: readonly Fault[]): Promise<Subject> =>
   withFaults(await openSimulated(allProfiles), faults);
 
 export function withFaults(inner: Subject, faults: readonly Fault[]): Subject {
-  const asked = new Map<string, ReturnType<typeof decodeRequest>>();
   const applied = (side: 'request' | 'response', body: Tree, request: DecodedRequest): Tree =>
     faults.reduce(
       (tree, fault) =>
@@ -56,28 +39,13 @@ export function withFaults(inner: Subject, faults: readonly Fault[]): Subject {
           : tree,
       body,
     );
-  const onRequest = (connection: number, bytes: Uint8Array): Uint8Array | undefined => {
-    const request = decodeRequest(bytes.subarray(4));
-    const { api, version, header, body } = request;
-    asked.set(`${connection} ${header.correlationId}`, request);
-    const next = applied('request', body, request);
-    return next === body ? undefined : framed(encodeRequest(api, version, next, header as never));
-  };
-  const onResponse = (connection: number, frame: Uint8Array): Uint8Array | undefined => {
-    const request = asked.get(`${connection} ${Buffer.from(frame).readInt32BE(0)}`)!;
-    const { api, version } = request;
-    const { header, body } = decodeResponse(api, version, frame);
-    const next = applied('response', body, request);
-    return next === body ? undefined : encodeResponse(api, version, next, header as never);
-  };
-  const call = async (operation: string, args: { connection: number; bytes: string }): Promise<unknown> => {
-    const isSent = operation === 'wire.send';
-    const sent = isSent
-      ? { ...args, bytes: orUnchanged(args.bytes, (bytes) => onRequest(args.connection, bytes)) }
-      : args;
-    const answer = (await inner.call(operation as never, sent as never)) as { ok?: { frame?: string } };
-    if (answer.ok?.frame === undefined) return answer;
-    return { ok: { frame: orUnchanged(answer.ok.frame, (frame) => onResponse(args.connection, frame)) } };
-  };
-  return { ...inner, call: call as Subject['call'] };
+  return withChangedMessages(inner, [
+    {
+      request: (sent) => ({
+        ...sent,
+        body: unlessInvalid(() => applied('request', sent.body, sent)) ?? sent.body,
+      }),
+      frame: (payload, sent) => withBody(payload, sent, (body) => applied('response', body, sent)),
+    },
+  ]);
 }

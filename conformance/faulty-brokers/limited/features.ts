@@ -6,9 +6,8 @@ import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Capability } from '../../driver/subject/operations.ts';
 import { buildBatch, type ParsedBatch, parseBatches, specOf } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { unlessInvalid } from '../wrong-answers.ts';
 import { smallFaults } from './faults.ts';
-import { type Limitation, withNumbers, withRows } from './limitation.ts';
+import { type Limitation, unlessInvalid, withNumbers, withRows } from './limitation.ts';
 
 const changing = (names: readonly string[], change: (body: Tree) => Tree): Limitation => ({
   apis: names,

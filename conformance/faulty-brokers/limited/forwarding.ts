@@ -12,7 +12,7 @@ import { framed } from '../../driver/subject/session.ts';
 import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { unlessInvalid } from '../wrong-answers.ts';
+import { unlessInvalid } from './limitation.ts';
 
 const timeoutMs = 5_000;
 const clientId = 'forwarding-node';

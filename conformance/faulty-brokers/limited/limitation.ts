@@ -4,7 +4,9 @@ import { rowsOf } from '../../driver/client/destinations.ts';
 import type { Sent } from '../../driver/security/refusals.ts';
 import type { Capability } from '../../driver/subject/operations.ts';
 import type { VersionRange } from '../../driver/subject/ranges.ts';
+import { decodeResponse, encodeResponse } from '../../wire/request.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
+import { WireError } from '../../wire/wire-error.ts';
 
 export interface Limitation {
   /** The APIs whose messages it changes; by default all. */
@@ -33,8 +35,31 @@ export interface Limitation {
   response?(body: Tree, sent: Sent, correlationId: number): Tree;
   /** The response to a request that the broker does not get. */
   answer?(sent: Sent): Tree | undefined;
-  /** The bytes of the response that the client gets. */
-  frame?(payload: Uint8Array, sent: Sent): Uint8Array;
+  /** The bytes of the response that the client gets; `undefined` leaves them unchanged. */
+  frame?(payload: Uint8Array, sent: Sent): Uint8Array | undefined;
+}
+
+export function unlessInvalid<Result>(attempt: () => Result): Result | undefined {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+/** The response with another body, or `undefined` if it cannot be decoded or its version cannot hold the new body. */
+export function withBody(
+  payload: Uint8Array,
+  { api, version }: Sent,
+  change: (body: Tree) => Tree,
+): Uint8Array | undefined {
+  return unlessInvalid(() => {
+    const { header, body } = decodeResponse(api, version, new Uint8Array(payload));
+    const changed = change(body);
+    if (changed === body) return payload;
+    return encodeResponse(api, version, changed, { correlationId: header.correlationId as number });
+  });
 }
 
 /** Changes each row at a path of lists, such as `topics.partitions`. */

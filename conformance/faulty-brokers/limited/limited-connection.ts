@@ -11,8 +11,7 @@ import { commonRange, type VersionRange } from '../../driver/subject/ranges.ts';
 import { framed } from '../../driver/subject/session.ts';
 import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../wire/request.ts';
 import { sameValue, type Tree } from '../../wire/tree.ts';
-import { unlessInvalid } from '../wrong-answers.ts';
-import type { Limitation } from './limitation.ts';
+import { type Limitation, unlessInvalid } from './limitation.ts';
 
 const maxRequestBytes = 104_857_600;
 const unknownVersion = 32_767;
@@ -75,6 +74,8 @@ export class LimitedConnection {
     if (answer) return encodeResponse(api, sent.version, answer, { correlationId });
     if (this.#unserved(api, sent.version) === 'truncates') return payload.subarray(0, -1);
     if (writtenVersion(sent, payload) !== sent.version) return payload;
+    const mayChange = api === 'ApiVersions' || this.#changing(api).some(({ response }) => response);
+    if (version === sent.version && !mayChange) return payload;
     const body = unlessInvalid(() => decodeResponse(api, version, new Uint8Array(payload)).body);
     if (!body) return payload;
     const changed = this.#changing(api).reduceRight(

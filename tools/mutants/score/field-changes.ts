@@ -5,58 +5,27 @@
  *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text by one
  *         more letter. A list or bytes lose their last entry; if they are empty they get one, except for lists of structs.
  */
+
+import type { Sent } from '../../../conformance/driver/security/refusals.ts';
 import type { Subject } from '../../../conformance/driver/subject/operations.ts';
-import { fromBase64, toBase64 } from '../../../conformance/driver/subject/perform.ts';
-import { decodeResponse, encodeResponse } from '../../../conformance/wire/request.ts';
+import { withChangedMessages } from '../../../conformance/faulty-brokers/limited/changed-messages.ts';
+import { withBody } from '../../../conformance/faulty-brokers/limited/limitation.ts';
 import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
 import type { Tree, Value } from '../../../conformance/wire/tree.ts';
-import { WireError } from '../../../conformance/wire/wire-error.ts';
-import { apiName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Switches } from './instrument.ts';
 
 const dayMs = 86_400_000;
 const isTime = /(Ms|[tT]ime|[tT]imestamp)$/;
 
-interface Asked {
-  readonly api: string;
-  readonly version: number;
-}
-
 export function withChangedFields(inner: Subject, switches: Switches): Subject {
-  const asked = new Map<string, Asked>();
-  const call = async (name: string, args: { connection: number; bytes: string }): Promise<unknown> => {
-    if (name === 'wire.send') noteRequests(asked, args.connection, Buffer.from(args.bytes, 'base64'));
-    const answer = (await inner.call(name as never, args as never)) as { ok?: { frame?: string } };
-    if (name !== 'wire.receive' || answer.ok?.frame === undefined) return answer;
-    const frame = Buffer.from(fromBase64(answer.ok.frame));
-    const request = frame.length < 4 ? undefined : asked.get(`${args.connection} ${frame.readInt32BE(0)}`);
-    return request ? { ok: { frame: toBase64(changedFrame(request, frame, switches)) } } : answer;
+  const frame = (payload: Uint8Array, sent: Sent): Uint8Array | undefined => {
+    const { api, version } = sent;
+    if (!switches.isRecording && ![...switches.on].some((id) => id.startsWith(`${api}.`))) return payload;
+    const { fields } = messageOf(`${api}Response`);
+    return withBody(payload, sent, (body) => changedStruct(fields, body, { path: api, version, switches }));
   };
-  return { ...inner, call: call as Subject['call'] };
-}
-
-/** Notes API and version of the requests in these bytes, by connection and correlation id. */
-function noteRequests(asked: Map<string, Asked>, connection: number, bytes: Buffer): void {
-  for (let at = 0; at + 12 <= bytes.length; at += 4 + bytes.readUInt32BE(at)) {
-    const api = apiName(bytes.readInt16BE(at + 4));
-    const version = bytes.readInt16BE(at + 6);
-    if (api !== undefined) asked.set(`${connection} ${bytes.readInt32BE(at + 8)}`, { api, version });
-  }
-}
-
-function changedFrame({ api, version }: Asked, frame: Uint8Array, switches: Switches): Uint8Array {
-  if (!switches.isRecording && ![...switches.on].some((id) => id.startsWith(`${api}.`))) return frame;
-  try {
-    const { header, body } = decodeResponse(api, version, new Uint8Array(frame));
-    const changed = changedStruct(messageOf(`${api}Response`).fields, body, { path: api, version, switches });
-    if (changed === body) return frame;
-    return encodeResponse(api, version, changed, { correlationId: header.correlationId as number });
-  } catch (error) {
-    // Some cases send requests that lie about their version, or speak to ZooKeeper.
-    if (error instanceof WireError) return frame;
-    throw error;
-  }
+  return withChangedMessages(inner, [{ frame }]);
 }
 
 interface Place {
