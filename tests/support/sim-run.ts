@@ -1,4 +1,4 @@
-/** Runs cases on a simulated subject for tests, without a report. */
+/** Runs cases on a simulated subject for tests and for planted bugs, without a report. */
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';

@@ -8,14 +8,13 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
-import type { KillResult } from './kill-result.ts';
+import type { Kill } from './kill-result.ts';
 
 const hungAfterMs = 20_000;
 
 export const isKilledByVectors = ({ killedBy }: Mutant): boolean => killedBy.startsWith('spec/vectors/');
 
-export async function tryOnVectors(mutant: Mutant): Promise<KillResult> {
-  const beganMs = performance.now();
+export async function tryOnVectors(mutant: Mutant): Promise<Kill> {
   const worker = new Worker(new URL('../../tests/vectors/mutant-worker.ts', import.meta.url), {
     workerData: mutant,
   });
@@ -26,11 +25,5 @@ export async function tryOnVectors(mutant: Mutant): Promise<KillResult> {
   ]).catch((error: Error) => [error.message]);
   await worker.terminate();
   const killed = difference !== undefined;
-  return {
-    killers: killed ? [mutant.killedBy] : [],
-    killed,
-    disturbed: 0,
-    kitFaults: [],
-    elapsedMs: performance.now() - beganMs,
-  };
+  return { killers: killed ? [mutant.killedBy] : [], killed, kitFaults: [] };
 }

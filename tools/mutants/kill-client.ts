@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
-import type { KillResult } from './kill-result.ts';
+import type { Kill } from './kill-result.ts';
 
 export const isOfClient = ({ killedBy }: Mutant): boolean => killedBy.startsWith('clients/');
 
-export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): Promise<KillResult> {
-  const beganMs = performance.now();
+export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): Promise<Kill> {
   const out = mkdtempSync(join(tmpdir(), 'ktck-mutant-'));
   const { report } = await runSubject({
     address: `builtin:mutant/${id}`,
@@ -26,11 +25,5 @@ export async function tryOnClient({ id, requirement, killedBy, axis }: Mutant): 
   const kitFaults = cases
     .filter(({ verdict }) => verdict === 'kit-fault')
     .map(({ caseId, reason }) => `${caseId}: ${reason}`);
-  return {
-    killers: killed ? [killedBy] : [],
-    killed,
-    disturbed: 0,
-    kitFaults,
-    elapsedMs: performance.now() - beganMs,
-  };
+  return { killers: killed ? [killedBy] : [], killed, kitFaults };
 }

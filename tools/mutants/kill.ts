@@ -10,11 +10,10 @@ import { newestRelease } from '../../cli/subjects/releases.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import { isViolation, readableResponse } from '../../conformance/checks/checks.ts';
 import type { CaseResult } from '../../conformance/result.ts';
-import { Run } from '../../conformance/runner/scheduling/run.ts';
+import { allProfiles, simRun } from '../../tests/support/sim-run.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
 import { isOfClient, tryOnClient } from './kill-client.ts';
-import type { KillResult } from './kill-result.ts';
-import { silent } from './silent-listener.ts';
+import type { Kill, KillResult } from './kill-result.ts';
 
 const isFailure = (result: CaseResult): boolean =>
   ['fail', 'warn', 'crash', 'timeout'].includes(result.verdict);
@@ -27,48 +26,40 @@ export function isKill(result: CaseResult, requirement: string): boolean {
   );
 }
 
-/** Runs `cases` on the mutant. With `untilKilled` the first failure ends it. */
+interface Options {
+  /** The first failure ends the run. */
+  readonly untilKilled: boolean;
+  readonly seed?: number;
+}
+
 export async function tryMutant(
   mutant: Mutant,
   cases: readonly CaseDefinition[],
-  options: { readonly untilKilled: boolean; readonly seed?: number },
+  options: Options,
 ): Promise<KillResult> {
+  const beganMs = performance.now();
+  const kill = await killOf(mutant, cases, options);
+  const disturbed = kill.killers.filter((id) => id !== mutant.killedBy).length;
+  return { ...kill, disturbed, elapsedMs: performance.now() - beganMs };
+}
+
+async function killOf(mutant: Mutant, cases: readonly CaseDefinition[], options: Options): Promise<Kill> {
   if (isKilledByVectors(mutant)) return await tryOnVectors(mutant);
   if (isOfClient(mutant)) return await tryOnClient(mutant);
-  const beganMs = performance.now();
-  const seed = options.seed ?? 1;
+  const { untilKilled, seed = 1 } = options;
   const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
-  try {
-    const run = new Run({
-      subject,
-      cases,
-      select: [],
-      claims: { profiles: ['protocol', 'disk', 'apache'], release: mutant.release ?? newestRelease },
-      allowCrash: true,
-      jobs: 1,
-      seed,
-      timeoutScale: 1,
-      failFast: options.untilKilled,
-      listener: silent,
-    });
-    const { results } = await run.go();
-    const failed = results.filter(isFailure);
-    const killers = [...new Set(failed.map((result) => result.caseId))];
-    const own = failed.filter((result) => result.caseId === mutant.killedBy);
-    const killed = own.some((result) => isKill(result, mutant.requirement));
-    // An earlier axis value has failed under another requirement.
-    if (!killed && own.length > 0 && options.untilKilled)
-      return await tryMutant(mutant, cases, { ...options, untilKilled: false });
-    return {
-      killers,
-      killed,
-      disturbed: killers.filter((id) => id !== mutant.killedBy).length,
-      kitFaults: results
-        .filter((r) => r.verdict === 'kit-fault')
-        .map((r) => `${r.caseId}: ${r.reason ?? ''}`),
-      elapsedMs: performance.now() - beganMs,
-    };
-  } finally {
-    await subject.stop();
-  }
+  const claims = { ...allProfiles, release: mutant.release ?? newestRelease };
+  const settings = { claims, seed, failFast: untilKilled, openReference: undefined };
+  const { results } = await simRun(subject, cases, {}, settings).finally(() => subject.stop());
+  const failed = results.filter(isFailure);
+  const own = failed.filter((result) => result.caseId === mutant.killedBy);
+  const killed = own.some((result) => isKill(result, mutant.requirement));
+  // An earlier axis value has failed under another requirement.
+  if (!killed && own.length > 0 && untilKilled)
+    return await killOf(mutant, cases, { seed, untilKilled: false });
+  return {
+    killers: [...new Set(failed.map((result) => result.caseId))],
+    killed,
+    kitFaults: results.filter((r) => r.verdict === 'kit-fault').map((r) => `${r.caseId}: ${r.reason ?? ''}`),
+  };
 }

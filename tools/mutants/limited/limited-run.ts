@@ -17,8 +17,7 @@ import type { CaseResult } from '../../../conformance/result.ts';
 import type { RunOptions } from '../../../conformance/runner/execution/run-options.ts';
 import { VersionProbe } from '../../../conformance/runner/execution/version-probe.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
-import { Run } from '../../../conformance/runner/scheduling/run.ts';
-import { silent } from '../silent-listener.ts';
+import { simRun } from '../../../tests/support/sim-run.ts';
 
 const release = '4.3.1';
 
@@ -88,18 +87,6 @@ export async function runLimited(
   const subject = withLimitations(inner, limitations, brokers);
   const cases = [selected].flat();
   const probe = limitations.some(({ unserved, frame }) => unserved ?? frame) ? new VersionProbe() : undefined;
-  const options = {
-    select: [],
-    allowCrash: false,
-    jobs: 1,
-    seed: 1,
-    timeoutScale: 1,
-    failFast: 'id' in selected,
-    ...(openReference && { openReference }),
-  };
-  try {
-    return (await new Run({ ...options, subject, claims, cases, probe, listener: silent }).go()).results;
-  } finally {
-    await subject.stop();
-  }
+  const options = { claims, allowCrash: false, seed: 1, failFast: 'id' in selected, probe, openReference };
+  return (await simRun(subject, cases, {}, options).finally(() => subject.stop())).results;
 }

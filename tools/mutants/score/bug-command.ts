@@ -1,10 +1,3 @@
-/**
- * `npm run mutants -- --bugs`: runs each bug on its recorded case, and searches for the others.
- *
- * Shape   known bugs that three equal nodes do not show are also tried on the other clusters. Each find is written at once.
- * Errors  the exit code is 1 if a bug with a recorded case is no longer found.
- */
-import type { CaseDefinition } from '../../../conformance/case.ts';
 import { inParallel } from '../in-parallel.ts';
 import {
   type Bug,
@@ -18,17 +11,9 @@ import {
 } from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal, progress } from './journal.ts';
+import type { ScoreRequest } from './score-request.ts';
 
-interface Request {
-  readonly list: BugList;
-  readonly only: string;
-  readonly cases: readonly CaseDefinition[];
-  readonly hasAllCases: boolean;
-  readonly jobs: number;
-  readonly isOwnOnly: boolean;
-  readonly isContinued: boolean;
-  readonly isWritten: boolean;
-}
+type Request = ScoreRequest & { readonly list: BugList };
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 

@@ -1,29 +1,15 @@
-/** `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case that notices it. */
-import type { CaseDefinition } from '../../../conformance/case.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { whyFree } from '../../../spec/free-fields.ts';
 import { type Notice, readFields, writeFields } from './field-record.ts';
 import { openJournal, progress } from './journal.ts';
+import type { ScoreRequest } from './score-request.ts';
 import { type Candidate, type Finding, Search } from './search.ts';
 import { servedFields } from './served-fields.ts';
 import { Trials } from './trials.ts';
 
-export interface FieldRequest {
-  /** A part of the names of the fields to change. */
-  readonly only: string;
-  readonly cases: readonly CaseDefinition[];
-  /** Only the fields for which the record names no case. */
-  readonly isChangedOnly: boolean;
-  /** Only the cases that the record names. */
-  readonly isOwnOnly: boolean;
-  readonly jobs: number;
-  readonly isContinued: boolean;
-  readonly isWritten: boolean;
-}
-
 /** Returns the exit code: 1 if a field is neither noticed nor free. */
-export async function runFields(request: FieldRequest): Promise<number> {
+export async function runFields(request: ScoreRequest): Promise<number> {
   const { only, jobs, isChangedOnly, isOwnOnly } = request;
   const [served, recorded] = [await servedFields(), readFields().fields];
   const chosen = served.filter(

@@ -12,6 +12,7 @@ import type { CaseResult } from '../../../conformance/result.ts';
 import { runLimited } from '../limited/limited-run.ts';
 import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';
 import { progress } from './journal.ts';
+import type { ScoreRequest } from './score-request.ts';
 
 const mostEntries = 3;
 /** The first cases always run, and the others while none has failed. */
@@ -68,15 +69,8 @@ export function flawsOf(entries: readonly Finding[], fault: string): string[] {
 export const falseLossIn = (entries: readonly Finding[], fault: string): Finding | undefined =>
   hidesRecords.test(fault) ? undefined : entries.find(isLoss);
 
-export interface ReportRequest {
-  readonly only: string;
-  readonly cases: readonly CaseDefinition[];
-  readonly size: number;
-  readonly seed: number;
-}
-
 /** Returns the exit code: 1 if fewer than 90 % of the reports are good, or one has a false loss. */
-export async function runReports({ only, cases, size, seed: firstSeed }: ReportRequest): Promise<number> {
+export async function runReports({ only, cases, size, seed: firstSeed }: ScoreRequest): Promise<number> {
   progress('Running the cases without a fault.');
   const seen = await seenCases(cases);
   let [good, withLoss] = [0, 0];

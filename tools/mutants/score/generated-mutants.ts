@@ -1,5 +1,3 @@
-/** `npm run mutants -- --generated`: runs the cases on a sample of mechanical changes, and says which share they find. */
-import type { CaseDefinition } from '../../../conformance/case.ts';
 import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import type { Profile } from '../../../spec/requirements/define.ts';
@@ -8,21 +6,12 @@ import { isOfChapter } from './chapters.ts';
 import { openJournal, progress } from './journal.ts';
 import { drawSample, type SampledMutation } from './sample.ts';
 import { type Labels, readLabels, type ScoredMutant, type ScoreRecord, writeScore } from './score-record.ts';
+import type { ScoreRequest } from './score-request.ts';
 import { type Score, zooKeeperCode } from './scores.ts';
 import { type Candidate, type Finding, isFound, Search } from './search.ts';
 import { nameOf, Trials } from './trials.ts';
 
-export interface SampleRequest {
-  readonly score: Score;
-  readonly size: number;
-  readonly seed: number;
-  /** A part of the id or of the path of the mutants to run. */
-  readonly only: string;
-  readonly cases: readonly CaseDefinition[];
-  readonly jobs: number;
-  readonly isContinued: boolean;
-  readonly isWritten: boolean;
-}
+type SampleRequest = ScoreRequest & { readonly score: Score };
 
 /** What the cases did with a sample. */
 type Outcome = Pick<ScoreRecord, 'caseRuns' | 'unusable' | 'mutants'>;

@@ -1,18 +1,11 @@
-/**
- * Measures which bugs of the reference the cases for libraries find through `builtin:library`.
- *
- * Shape   a bug is found if a case fails or hangs with it at seed 1. The fixed examples run first, so their share is known too.
- * Units   real milliseconds.
- */
-import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
 import { libraryCases } from '../../../conformance/library/library-cases.ts';
 import { libraryModels } from '../../../conformance/properties/library/library-models.ts';
 import { temporaryDirectory } from '../../../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse, wholeNumber } from '../../flags.ts';
 import { changesOf, readBugs } from './bug-lists.ts';
-import type { LibraryChanges, LibraryResult, LibraryTrial } from './library-worker.ts';
 import { drawSample } from './sample.ts';
+import type { LibraryTrial, Setup, TrialResult } from './trial.ts';
+import { TrialProcess } from './trial-process.ts';
 
 const help = `Runs the cases for libraries on bugs of the reference.
 
@@ -38,52 +31,28 @@ const mechanisms =
   /^reference\/(core\/fencing|storage\/(index|log|markers|retention|compaction)|cluster\/(controller|election|membership|quorum)|partitions\/(isr|replication|followers|leader-and-isr))\//;
 const drawnForEach = 5;
 
+type SeededCase = Pick<LibraryTrial, 'caseId' | 'seed'>;
+
 const modelled = new Set([
   'log.flush',
   ...libraryModels.flatMap(({ operations, anyOperations = [] }) => [...operations, ...anyOperations]),
 ]);
 const cases = libraryCases.filter(({ operations }) => operations.every((name) => modelled.has(name)));
-const trialsAt = (seed: number, isDrawn: boolean): LibraryTrial[] =>
+const trialsAt = (seed: number, isDrawn: boolean): SeededCase[] =>
   cases.filter((each) => (each.isDrawn ?? false) === isDrawn).map(({ id }) => ({ caseId: id, seed }));
 const fixed = trialsAt(1, false);
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Replaces its thread after a trial that hangs or ends it. */
-class Trials {
-  readonly #changes: Omit<LibraryChanges, 'workDirectory'>;
-  readonly #directory = temporaryDirectory('ktck-');
-  #worker: Worker | undefined;
-  #starts = 0;
+const directory = temporaryDirectory('ktck-');
+const processWith = (changes: Partial<Setup>): TrialProcess =>
+  new TrialProcess({ isLibrary: true, onAtLoad: [], replacements: [], ...changes });
 
-  constructor(changes: Omit<LibraryChanges, 'workDirectory'>) {
-    this.#changes = changes;
-  }
-
-  async run(trial: LibraryTrial): Promise<LibraryResult> {
-    if (this.#worker === undefined) {
-      const workerData = { ...this.#changes, workDirectory: `${this.#directory.path}/${this.#starts++}` };
-      this.#worker = new Worker(new URL('library-worker.ts', import.meta.url), {
-        workerData,
-        resourceLimits: { maxOldGenerationSizeMb: 1_000 },
-      });
-      await once(this.#worker, 'message');
-    }
-    const limitMs =
-      hungAfterMs[trial.on && fixed.some(({ caseId }) => caseId === trial.caseId) ? 'fixed' : 'drawn'];
-    this.#worker.postMessage(trial);
-    try {
-      return (await once(this.#worker, 'message', { signal: AbortSignal.timeout(limitMs) }))[0];
-    } catch {
-      await this.#worker.terminate();
-      this.#worker = undefined;
-      return { failure: 'no answer', responses: '', reached: [] };
-    }
-  }
-
-  async stop(): Promise<void> {
-    await this.#worker?.terminate();
-    await this.#directory.remove();
-  }
+/** Without `on`, the result says which mutants would have made a difference. */
+async function run(trials: TrialProcess, trial: SeededCase, on?: readonly string[]): Promise<TrialResult> {
+  const endlessAfterMs = hungAfterMs[on && fixed.includes(trial) ? 'fixed' : 'drawn'];
+  const switching = { on: on ?? [], isRecording: on === undefined, endlessAfterMs };
+  const result = await trials.run({ ...trial, ...switching, directory: directory.path });
+  return result.responses === undefined ? { ...result, failure: 'no answer' } : result;
 }
 
 /** A mutant that is missing here has changed no response. */
@@ -91,14 +60,14 @@ type Outcomes = Map<string, 'fixed' | 'drawn' | 'missed'>;
 
 /** Tries the mutants together, and each half again if a response has changed. */
 async function tryGroup(
-  trials: Trials,
-  trial: LibraryTrial,
-  responses: string,
+  trials: TrialProcess,
+  trial: SeededCase,
+  responses: TrialResult['responses'],
   on: readonly string[],
   outcomes: Outcomes,
 ): Promise<void> {
   if (on.length === 0) return;
-  const result = await trials.run({ ...trial, on });
+  const result = await run(trials, trial, on);
   if (result.responses === responses) return;
   if (on.length === 1) {
     const finder = fixed.includes(trial) ? 'fixed' : 'drawn';
@@ -112,17 +81,17 @@ async function tryGroup(
 
 async function scoreMutants(size: number, seed: number): Promise<void> {
   const { sample } = await drawSample(size * drawnForEach, seed, (file) => mechanisms.test(file));
-  const recording = new Trials({ mutations: sample, replacements: [] });
-  const unchanged = new Map<LibraryTrial, LibraryResult>();
+  const recording = processWith({ mutations: sample });
+  const unchanged = new Map<SeededCase, TrialResult>();
   for (const trial of [...fixed, ...seeds.flatMap((each) => trialsAt(each, true))]) {
-    unchanged.set(trial, await recording.run(trial));
+    unchanged.set(trial, await run(recording, trial));
     if (unchanged.get(trial)!.failure)
       throw new Error(`${trial.caseId} fails at seed ${trial.seed} without a mutant`);
   }
   const reached = new Set([...unchanged.values()].flatMap((result) => result.reached));
   const mutants = sample.filter(({ id }) => reached.has(id)).slice(0, size);
-  await recording.stop();
-  const trials = new Trials({ mutations: mutants, replacements: [] });
+  recording.stop();
+  const trials = processWith({ mutations: mutants });
   const outcomes: Outcomes = new Map();
   const count = (outcome: string): number => [...outcomes.values()].filter((each) => each === outcome).length;
   const summary = (): string =>
@@ -137,7 +106,7 @@ async function scoreMutants(size: number, seed: number): Promise<void> {
       await tryGroup(trials, trial, baseline.responses, group, outcomes);
     say(`After ${trial.caseId}, seed ${trial.seed}: ${summary()}`);
   }
-  await trials.stop();
+  trials.stop();
   for (const { file, line, from, to } of mutants.filter(({ id }) => outcomes.get(id) === 'missed'))
     say(`not found: ${file}:${line} ${`${from} → ${to}`.replace(/\s+/g, ' ')}`);
   say(summary());
@@ -149,13 +118,13 @@ async function scoreBugs(list: 'known' | 'held-out', from: number): Promise<void
     .slice(from - 1);
   let found = 0;
   for (const bug of bugs) {
-    const trials = new Trials({ mutations: [], replacements: changesOf(bug) });
+    const trials = processWith({ replacements: changesOf(bug) });
     const finders: string[] = [];
     for (const trial of libraryCases.map(({ id }) => ({ caseId: id, seed: 1 }))) {
-      const { failure } = await trials.run(trial);
+      const { failure } = await run(trials, trial);
       if (failure) finders.push(`${trial.caseId} (${failure})`);
     }
-    await trials.stop();
+    trials.stop();
     found += Number(finders.length > 0);
     say(`${bug.id}: ${finders.length > 0 ? `found by ${finders.join(', ')}` : 'not found'}`);
   }
@@ -170,3 +139,4 @@ else
     wholeNumber(help, 'sample', values.sample ?? '200'),
     wholeNumber(help, 'seed', values.seed ?? '1', 0),
   );
+await directory.remove();

@@ -5,11 +5,10 @@ import type { Claims } from '../../../conformance/claims.ts';
 import { type Subject, SubjectUnavailable } from '../../../conformance/driver/subject/operations.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { refusalOf } from '../../../conformance/runner/plan.ts';
-import { Run } from '../../../conformance/runner/scheduling/run.ts';
 import { loadCases, loadSuite } from '../../../conformance/runner/suite.ts';
 import { exitCodeOf } from '../../../conformance/verdict/exit-code.ts';
 import { openEqualNodes } from '../../../tests/support/equal-nodes.ts';
-import { silent } from '../silent-listener.ts';
+import { simRun } from '../../../tests/support/sim-run.ts';
 import { openLikeExample } from './example-cluster.ts';
 import { withChangedFields } from './field-changes.ts';
 import type { Switches } from './instrument.ts';
@@ -21,7 +20,7 @@ export interface Bench {
   operationBegins(): void;
 }
 
-export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict> {
+export async function runTrial(trial: Trial, bench: Bench): Promise<{ verdict: TrialVerdict }> {
   const { caseId, release, mode, exampleProfiles, hasEqualNodes } = trial;
   const definition = await caseOf(caseId.split('[')[0]!);
   const claims: Claims = { profiles: exampleProfiles ?? ['protocol', 'disk', 'apache'], release, mode };
@@ -31,7 +30,7 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict
   const open = async (): Promise<Subject> =>
     watched(await (exampleProfiles ? openLikeSubjectFile() : openSimulated(claims)), bench);
   const reference = await open();
-  if (refusalOf(definition, reference, { ...claims, allowCrash })) return 'inapplicable';
+  if (refusalOf(definition, reference, { ...claims, allowCrash })) return { verdict: 'inapplicable' };
   // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
   const { switches, changesFields } = bench;
   const { on } = switches;
@@ -39,26 +38,16 @@ export async function runTrial(trial: Trial, bench: Bench): Promise<TrialVerdict
   const started = (): void => {
     switches.on = on;
   };
-  const run = new Run({
-    subject: changesFields ? withChangedFields(reference, switches) : reference,
-    cases: [definition],
-    select: [caseId],
-    claims,
-    allowCrash,
-    jobs: 1,
-    seed: 1,
-    timeoutScale: 1,
-    failFast: true,
-    openReference: async () => await openUnchanged(open, switches),
-    listener: { ...silent, started },
-  });
+  const subject = changesFields ? withChangedFields(reference, switches) : reference;
+  const openReference = (): Promise<Subject> => openUnchanged(open, switches);
+  const options = { select: [caseId], claims, allowCrash, seed: 1, failFast: true, openReference };
   try {
-    return verdictOf((await run.go()).results);
+    return { verdict: verdictOf((await simRun(subject, [definition], { started }, options)).results) };
   } catch (error) {
     // A whole run ends with an error only if its first cluster, the plain one, does not start.
     const { config = {}, nodes = 1, controllers } = definition;
     const isPlain = Object.keys(config).length === 0 && nodes === 1 && controllers === undefined;
-    return error instanceof SubjectUnavailable && isPlain ? 'crash' : 'inconclusive';
+    return { verdict: error instanceof SubjectUnavailable && isPlain ? 'crash' : 'inconclusive' };
   }
 }
 

@@ -42,27 +42,24 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
     refuse(help, '--write records a whole sample on all cases: leave out --only and --select.');
-  const size = wholeNumber(help, 'sample', flags.sample ?? '100');
-  const seed = wholeNumber(help, 'seed', flags.seed ?? '1', 0);
   const request = {
+    size: wholeNumber(help, 'sample', flags.sample ?? '100'),
+    seed: wholeNumber(help, 'seed', flags.seed ?? '1', 0),
     only: flags.only ?? '',
     cases: await selectedCases(help, flags.select ?? []),
+    hasAllCases: !flags.select,
+    isChangedOnly: flags.changed,
+    isOwnOnly: flags.own,
     jobs: wholeNumber(help, 'jobs', flags.jobs ?? '2'),
     isContinued: flags.continue,
     isWritten: flags.write,
   };
-  if (flags.reports) return await runReports({ ...request, size, seed });
+  if (flags.reports) return await runReports(request);
   if (flags.bugs === 'known' || flags.bugs === 'held-out')
-    return await runBugs({ ...request, list: flags.bugs, isOwnOnly: flags.own, hasAllCases: !flags.select });
+    return await runBugs({ ...request, list: flags.bugs });
   if (flags.bugs !== undefined) refuse(help, `--bugs takes known or held-out, not '${flags.bugs}'.`);
-  return flags.generated
-    ? await runGenerated({
-        ...request,
-        score: flags['subject-file'] ? bySubjectFile : withAllMeans,
-        size,
-        seed,
-      })
-    : await runFields({ ...request, isChangedOnly: flags.changed, isOwnOnly: flags.own });
+  if (!flags.generated) return await runFields(request);
+  return await runGenerated({ ...request, score: flags['subject-file'] ? bySubjectFile : withAllMeans });
 }
 
 async function selectedCases(help: string, select: readonly string[]): Promise<CaseDefinition[]> {

@@ -6,7 +6,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { withCompileCache } from '../../compile-cache.ts';
-import type { Setup, Trial, TrialResult } from './trial.ts';
+import type { LibraryTrial, Setup, Trial, TrialResult } from './trial.ts';
 
 const heapMiB = 1_024;
 
@@ -36,7 +36,7 @@ export class TrialProcess {
     return { ...loaded, verdict: 'crash' };
   }
 
-  async run(trial: Trial): Promise<TrialResult> {
+  async run(trial: Trial | LibraryTrial): Promise<TrialResult> {
     const loaded = this.#child ? undefined : await this.start();
     return loaded?.verdict === 'crash' ? loaded : await this.#ask(trial);
   }
@@ -46,7 +46,7 @@ export class TrialProcess {
     this.#child = undefined;
   }
 
-  async #ask(message: Setup | Trial): Promise<TrialResult> {
+  async #ask(message: Setup | Trial | LibraryTrial): Promise<TrialResult> {
     const child = this.#child!;
     return await new Promise((resolve) => {
       const ended = (_code: number | null, signal: string | null): void => {

@@ -9,10 +9,10 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { changeWhenLoaded, replaceOnce } from '../../../adapters/reference/replace-when-loaded.ts';
 import { instrument, Switches } from './instrument.ts';
-import type { Setup, Trial, TrialResult } from './trial.ts';
+import type { LibraryTrial, Setup, Trial, TrialResult } from './trial.ts';
 
 process.once('disconnect', () => process.exit());
-const [{ mutations, onAtLoad, replacements }] = (await once(process, 'message')) as [Setup];
+const [{ mutations, onAtLoad, replacements, isLibrary }] = (await once(process, 'message')) as [Setup];
 
 const switches = new Switches();
 switches.on = new Set(onAtLoad);
@@ -29,26 +29,30 @@ changes.set('reference/core/base/assert.ts', (text) => text.replace('if (!condit
 changes.set('conformance/properties/scenarios/model-case.ts', (text) =>
   text.replace('model.limits?.attempts ?? mostAttempts', '0'),
 );
+changes.set('conformance/library/cases/model-cases.ts', (text) =>
+  text.replace('first, mostAttempts', 'first, 0'),
+);
 changeWhenLoaded(changes);
 
-const { runTrial } = await import('./run-trial.ts');
+const { runTrial } = isLibrary ? await import('./run-library-trial.ts') : await import('./run-trial.ts');
 /** The number of operations so far, and the limit for one in milliseconds. */
 const watched = new Int32Array(new SharedArrayBuffer(8));
 new Worker(new URL('./watchdog.ts', import.meta.url), { workerData: watched }).unref();
 
-process.on('message', async (trial: Trial) => {
+process.on('message', async (trial: Trial & LibraryTrial) => {
   const before = process.cpuUsage();
   switches.on = new Set(trial.on);
   switches.reached = new Set();
   switches.isRecording = trial.isRecording;
+  Atomics.add(watched, 0, 1);
   Atomics.store(watched, 1, trial.endlessAfterMs);
-  const verdict = await runTrial(trial, {
+  const outcome = await runTrial(trial, {
     switches,
     changesFields: mutations === undefined,
     operationBegins: () => Atomics.add(watched, 0, 1),
   });
   const { user, system } = process.cpuUsage(before);
   const cpuMs = Math.ceil((user + system) / 1_000);
-  process.send!({ verdict, reached: [...switches.reached], cpuMs } satisfies TrialResult);
+  process.send!({ ...outcome, reached: [...switches.reached], cpuMs } satisfies TrialResult);
 });
 process.send!({ verdict: 'pass', reached: [...switches.reached], cpuMs: 0 } satisfies TrialResult);

@@ -11,6 +11,8 @@ export interface Setup {
   readonly onAtLoad: readonly string[];
   /** Changes without a switch, which last as long as the process. */
   readonly replacements: readonly Replacement[];
+  /** The process gets only trials for libraries. */
+  readonly isLibrary?: boolean;
 }
 
 /** One case with all values of its axes, or those in brackets after its id, on a new simulated cluster. */
@@ -20,11 +22,21 @@ export interface Target {
   readonly mode: 'kraft' | 'zk';
 }
 
-export interface Trial extends Target {
+export interface Trial extends Target, Switching {
   /** The subject claims only these profiles, and has only the means of `examples/cluster`. */
   readonly exampleProfiles?: readonly Profile[] | undefined;
   /** The subject has three equal nodes instead of those of the example. */
   readonly hasEqualNodes?: boolean;
+}
+
+/** One case for libraries. The whole case counts as one operation. */
+export interface LibraryTrial extends Switching {
+  readonly caseId: string;
+  readonly seed: number;
+  readonly directory: string;
+}
+
+interface Switching {
   /** The mutants that are on. */
   readonly on: readonly string[];
   /** Whether to note the mutants that are off and would make a difference. */
@@ -40,4 +52,7 @@ export interface TrialResult {
   readonly verdict: TrialVerdict;
   readonly reached: readonly string[];
   readonly cpuMs: number;
+  /** For a library: the requirement of the first failed check, and a digest of all responses. */
+  readonly failure?: string | undefined;
+  readonly responses?: string;
 }
