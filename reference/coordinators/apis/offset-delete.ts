@@ -41,7 +41,9 @@ export const offsetDeleteHandler =
       }),
     }));
     const deleted = group.offsets.partitions().filter((place) => named.get(...place)); // GOF-014
-    shard.deleteOffsets(group, deleted, false, now, (errorCode) =>
-      respond.answer(errorCode === errorCodes.NONE ? { errorCode, topics } : { errorCode }),
-    );
+    const answer = (errorCode: number): void =>
+      respond.answer(errorCode === errorCodes.NONE ? { errorCode, topics } : { errorCode });
+    // A retry finds nothing to delete, although the first deletion may not be replicated yet.
+    if (deleted.length === 0) shard.writer.whenCommitted(now, answer);
+    else shard.deleteOffsets(group, deleted, false, now, answer);
   };
