@@ -45,10 +45,15 @@ const disturbances = {
   },
 };
 
+/** A cell of each has failed once. */
+const regressions = ['CMP-006-e', 'GOF-024-a', 'GRP-012-b', 'ISR-001-a', 'RET-002-b', 'TXN-018-a'];
+
 const mutants = (await loadMutants())
   .filter(fits)
+  // With many of these no cluster of several nodes starts.
+  .filter(({ fundamental }) => !fundamental)
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
-  .slice(0, cells / Object.keys(disturbances).length);
+  .filter(({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id));
 
 describe.each(mutants)('$id', (mutant) => {
   const definition = cases.get(mutant.killedBy);

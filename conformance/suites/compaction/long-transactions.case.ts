@@ -37,10 +37,10 @@ export default defineCase({
         ['shared', `lost${at}`],
         [`own${at}`, 'lost'],
       ]);
+      // It begins after the other aborted transaction, and ends before it. In one segment, every cleaning meets both.
+      if (at === 0) await brief.send([['shared', 'brief']]);
       await table.close();
     }
-    // This transaction begins after the other aborted one, and ends before it.
-    await brief.send([['shared', 'brief']]);
     await brief.end(false);
     await kept.end(true);
     await lost.end(false);

@@ -52,9 +52,12 @@ export default defineCase({
       evidence('restarts');
     }
 
-    const newcomer = await group.member({ rebalanceTimeoutMs });
+    // Its timeout keeps the rebalance open on a slow broker.
+    const newcomer = await group.member({ rebalanceTimeoutMs: 60_000 });
     await newcomer.sendJoin();
+    await members[0]!.heartbeatUntilError();
     await members[0]!.sendJoin();
+    await group.requireWaiting(members[0]!, 'JoinGroup');
     const successor = await group.member({ ...instance(0), joinVersion });
     await successor.sendJoin();
     const { errorCode } = await members[0]!.receiveJoin();

@@ -31,6 +31,7 @@ export default defineCase({
     const hold = await holdBack(context, topic, [slow]);
     await storeAtLeader(client, topic, 1);
     const shrunk = await eventualIsr(client, topic, [leader, follower]);
+    if (shrunk.isr.includes(slow)) await hold.requireSameLeader();
     expect('ISR-001.1', shrunk.isr, 'ISR after the follower was held back')
       .equals(sorted([leader, follower]))
       .orStop();

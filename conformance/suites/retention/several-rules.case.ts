@@ -2,6 +2,8 @@ import { errorText } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
 import {
   afterRetention,
   batchBytesOf,
@@ -19,6 +21,8 @@ interface Scenario {
   readonly agesMs: readonly bigint[];
   /** retention.bytes, in segments. */
   readonly segments: number;
+  /** The size of a further segment before these, in segments. */
+  readonly firstSize?: number;
   readonly deletedBelow?: bigint;
   readonly start: bigint;
 }
@@ -48,6 +52,15 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     deletedBelow: 2n,
     start: 2n,
   },
+  // The first segment is too large for retention by size, so no retention check can remove it before DeleteRecords.
+  'start-of-large-segment': {
+    requirement: 'RET-002',
+    firstSize: 1.45,
+    agesMs: [0n, 0n, 0n],
+    segments: 3.75,
+    deletedBelow: 1n,
+    start: 1n,
+  },
 };
 
 export default defineCase({
@@ -60,7 +73,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName, untestable } = context;
     const batchBytes = await batchBytesOf(context);
-    for (const [name, { agesMs, segments, deletedBelow }] of Object.entries(scenarios)) {
+    for (const [name, { agesMs, segments, firstSize, deletedBelow }] of Object.entries(scenarios)) {
       const topic = topicName(name);
       // Half a segment less, so that the result does not depend on how a broker counts bytes.
       const bytes = (segments - 0.5) * batchBytes;
@@ -68,6 +81,8 @@ export default defineCase({
         'retention.ms': String(dayMs),
         'retention.bytes': String(bytes),
       });
+      if (firstSize)
+        await client.store(topic, 0, sizedBatch(Math.round(firstSize * batchBytes), await wallClock(client)));
       await produceAged(context, topic, agesMs);
       if (deletedBelow === undefined) continue;
       const { errorCode } = await deleteRecords(client, topic, deletedBelow);

@@ -31,7 +31,9 @@ export default defineCase({
         ({ key }) =>
           versionOf(key!) === 0 && new TextDecoder().decode(key!.subarray(4)) === producer.transactionalId,
       );
-      return own.map(({ value }) => value![stateAt]);
+      const all = own.map(({ value }) => value![stateAt]);
+      // Each retry of InitProducerId stores the state Empty again.
+      return all.filter((state, at) => state !== 0 || all[at - 1] !== 0);
     };
     const states = await client.eventually(look, (found) => found.length >= 7);
     const wanted = [0, 1, 2, 4, 1, 3, 5];

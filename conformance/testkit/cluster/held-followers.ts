@@ -11,7 +11,7 @@
  */
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import { hasCause, untestable } from '../../driver/endings.ts';
+import { CaseEnded, hasCause, untestable } from '../../driver/endings.ts';
 import { brokerSetting } from '../admin/broker-settings.ts';
 import { steadyReplicas } from '../admin/move-leader.ts';
 import { aBatch } from '../records/waiting-fetch.ts';
@@ -53,6 +53,8 @@ export const lagTimeOf = async (context: CaseContext): Promise<number> =>
 export interface Hold {
   /** Ends the case unless the followers are still in the ISR. */
   requireInSync(): Promise<void>;
+  /** Ends the case if an election has given the followers a leader from which they are not cut off. */
+  requireSameLeader(): Promise<void>;
   /** Kills the leader, and lets the followers run without what it has sent them. */
   killLeader(): Promise<void>;
   release(): Promise<void>;
@@ -77,6 +79,11 @@ export async function holdBack(
     await Promise.all(away.splice(0).map((node) => (canPause ? cluster.resume(node) : cluster.start(node))));
   return {
     requireInSync: async () => await requireInSync(context, topic, followers),
+    async requireSameLeader() {
+      if (!isCut || (await partitionState(client, topic)).leader === leader) return;
+      const reason = 'the leader changed while a follower was held back';
+      throw new CaseEnded({ kind: 'inconclusive', cause: 'leader-moved', reason });
+    },
     async killLeader() {
       await cluster.stop(leader, 'kill');
       await bringBack();
