@@ -45,8 +45,18 @@ const disturbances = {
   },
 };
 
-/** A cell of each has failed once. */
-const regressions = ['CMP-006-e', 'GOF-024-a', 'GRP-012-b', 'ISR-001-a', 'RET-002-b', 'TXN-018-a'];
+/** A cell of each has failed with seed 1 or 2. */
+const regressions = [
+  'CMP-006-e',
+  'GOF-003-a',
+  'GOF-009-a',
+  'GOF-024-a',
+  'GRP-012-b',
+  'ISR-001-a',
+  'PURG-001-a',
+  'RET-002-b',
+  'TXN-018-a',
+];
 
 const mutants = (await loadMutants())
   .filter(fits)

@@ -35,8 +35,9 @@ export default defineCase({
     expect('GRP-001', own.length, `records of the group in partition ${partition}`).atLeast(3).orStop();
     const offsets = own.filter(({ key }) => versionOf(key!) === 1);
     const states = own.filter(({ key }) => versionOf(key!) === 2);
-    expect('GOF-003', offsets.length, 'records of the offset').equals(2).orStop();
-    const [committed, deleted] = offsets.map(({ value }) => value);
+    // A request that was retried may have stored its record twice.
+    expect('GOF-003', offsets.length, 'records of the offset').atLeast(2).orStop();
+    const [committed, deleted] = [offsets[0]!.value, offsets.at(-1)!.value];
     expect('GOF-003', versionOf(committed!), 'version of the value').oneOf([1, 2, 3, 4]);
     expect('GOF-003', new DataView(committed!.buffer, committed!.byteOffset).getBigInt64(2), 'offset').equals(
       5n,

@@ -6,6 +6,7 @@ import { decodeResponse } from '../../wire/request.ts';
 
 const rounds = 25;
 const waitMs = 40;
+const longestProduceMs = 1_000;
 
 export default defineCase({
   id: 'purgatory/answered-once',
@@ -13,16 +14,25 @@ export default defineCase({
   checks: ['PURG-001'],
   minEvidence: { races: rounds },
 
-  async run({ client, expect, evidence, topicName, random }) {
+  async run({ client, expect, evidence, topicName, random, untestable }) {
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Fetch', 12);
     const connection = await client.connect();
+    let produceMs = 0;
+    let wasCompleted = false;
     for (let offset = 0n; offset < BigInt(rounds); offset++) {
       const records = await aBatch(client);
-      const fetchId = await sendFetch(client, connection, { topic, offset, maxWaitMs: waitMs });
+      // On a slow broker the append needs a longer wait to come before the timeout.
+      const maxWaitMs = waitMs + Number(offset % 3n) * produceMs;
+      const fetchId = await sendFetch(client, connection, { topic, offset, maxWaitMs });
       await client.sleep(waitMs - 6 + random(12));
+      const before = await client.now();
       const produced = await client.produce(topic, 0, records);
+      produceMs = Math.min(
+        Math.ceil((await client.now()).monotonicMs - before.monotonicMs),
+        longestProduceMs,
+      );
       const frame = expectFrame(expect, 'PURG-001', await connection.receiveFrame(), 'response to the Fetch');
       const { header, body } = decodeResponse('Fetch', version, frame);
       expect('PURG-001', header.correlationId, 'correlation id of the response').equals(fetchId).orStop();
@@ -35,7 +45,9 @@ export default defineCase({
       const found =
         next.kind === 'frame' ? decodeResponse('ApiVersions', 0, next.frame).header.correlationId : next;
       expect('PURG-001', found, 'correlation id of the next response').equals(nextId).orStop();
+      wasCompleted ||= readFetch(body).batches.length > 0;
       evidence('races');
     }
+    if (!wasCompleted) untestable('no append came before the timeout of its Fetch');
   },
 });
