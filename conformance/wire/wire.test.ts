@@ -141,7 +141,7 @@ describe('errors contain the path of the field', () => {
       'topics[0].name at byte 6',
     );
     expect(() => decodeMessage('MetadataRequest', 1, Uint8Array.of(0x7f, 0xff, 0xff, 0xff))).toThrow(
-      '2147483647 elements',
+      'an array has the length 2147483647',
     );
     expect(() => decodeMessage('MetadataRequest', 1, Uint8Array.of(0, 0, 0, 1, 0xff, 0xff))).toThrow(
       'null where null is not allowed',
