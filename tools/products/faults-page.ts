@@ -85,7 +85,7 @@ ${summaryTable(currentFaults)}
 ${summaryTable(olderFaults)}
 
 Each command below downloads and starts the release, which needs JDK 17 and Maven. In a clone, \`ktck\` is \`npm run ktck --\`.
-The run reports the failure as a [known fault](../verdicts.md#known-faults-of-apache-kafka), and so exits with 0.
+The run reports the failure as a [known fault](../verdicts.md#known-bugs-of-apache-kafka), and so exits with 0.
 
 ${faults.map((fault) => faultSection(ledger, fault)).join('\n\n')}
 
