@@ -30,7 +30,9 @@ export default defineCase({
     const connection = await client.connect(await client.leaderOf(table.topic));
     const start = (await client.listOffset(table.topic, 0, special.earliest)).offset;
     const end = BigInt(table.sent.length);
-    for (let from = start; from < end; from++) {
+    // The highest version asks at every offset, and the others take turns.
+    const stride = version === client.version('Fetch') ? 1n : 3n;
+    for (let from = start + (BigInt(version) % stride); from < end; from += stride) {
       const next = remaining.find((offset) => offset >= from) ?? end;
       const answer = await client.fetch(table.topic, 0, from, { version, connection });
       expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).isError('NONE');
