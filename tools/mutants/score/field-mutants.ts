@@ -1,3 +1,5 @@
+/** `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case that notices it. */
+
 import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { whyFree } from '../../../spec/free-fields.ts';

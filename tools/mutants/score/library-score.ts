@@ -1,3 +1,10 @@
+/**
+ * Measures which bugs of the reference the cases for libraries find through `builtin:library`.
+ *
+ * Shape   a bug is found if a case fails or hangs with it at seed 1. The fixed examples run first, so their share is known too.
+ * Units   milliseconds of processor time.
+ */
+
 import { libraryCases } from '../../../conformance/library/library-cases.ts';
 import { libraryModels } from '../../../conformance/properties/library/library-models.ts';
 import { temporaryDirectory } from '../../../reference/hosts/node/launch/temporary-directory.ts';
