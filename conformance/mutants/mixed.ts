@@ -5,7 +5,7 @@ export const mixedMutants: readonly Mutant[] = [
   {
     // A retry is acknowledged while its first copy is not replicated.
     id: 'GUA-016-m',
-    requirement: 'GUA-016',
+    requirement: 'ISR-020',
     file: 'reference/partitions/produce/produce.ts',
     from: 'if (command.acks === -1) {',
     to: 'if (command.acks === -1 && !info.duplicate) {',
