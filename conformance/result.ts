@@ -80,7 +80,7 @@ export interface CheckResult {
   readonly trigger?: Trigger;
   /** The violated sentence of the requirement; see spec/requirements/clauses.ts. */
   readonly clause?: number;
-  /** The name by which a known fault refers to it. */
+  /** The name by which a known bug refers to it. */
   readonly key?: string;
   /** Of a client. Failed checks with the same symptom share an entry of the report. */
   readonly symptom?: string;
@@ -416,7 +416,7 @@ export interface Summary {
   readonly leftOut?: LeftOut;
   /** Disagreements with verdicts of this run; absent if there are none. */
   readonly challenges?: readonly Challenge[];
-  /** How many results with the verdict `fail` are known faults; absent if none is. */
+  /** How many results with the verdict `fail` are known bugs; absent if none is. */
   readonly knownFaults?: number;
   /** The results of the cases `known-clients`, as a table. Absent if none of them has run. */
   readonly clients?: readonly ClientCell[];

@@ -138,9 +138,9 @@ async function examineClient(address: string): Promise<void> {
   );
   row(
     'cases',
-    `a run has ${results} results: ${runs} need nothing that the adapter lacks, and ${results! - runs!} are inapplicable`,
+    `a run has ${results} tests: ${runs} need nothing that the adapter lacks, and ${results! - runs!} are skipped`,
   );
-  row('', 'more are inapplicable where the library refuses a setting, or does not use a feature of Kafka');
+  row('', 'more are skipped where the library refuses a setting, or does not use a feature of Kafka');
   const adapter = subject.newProcess();
   let isSound = applicable.length > 0;
   try {

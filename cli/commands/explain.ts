@@ -116,7 +116,7 @@ async function explainRequirement(id: RequirementId, suite: readonly Explained[]
     ...section('Observed', observed ?? []),
     ...(ambiguity ? [`Ambiguity: ${ambiguity}`, ''] : []),
     ...section(
-      'Known faults of Apache Kafka',
+      'Known bugs of Apache Kafka',
       knownFaults
         .filter((fault) => violatedBy(fault).includes(id))
         .map((fault) => `${faultTitle(fault)} (${fault.reproducedOn.join(', ')})`),

@@ -48,9 +48,7 @@ export async function runWithControl(options: RunOptions): Promise<RunOutcome> {
   });
   const open = outcome.results.filter((each) => needsControl(each) && !direct.has(nameOf(each)));
   if (open.length > 0)
-    listener.note(
-      `Not repeated without the proxy, and counted as its failures: ${someOf(open.map(nameOf))}.`,
-    );
+    listener.note(`Not retried without the proxy, and counted as its failures: ${someOf(open.map(nameOf))}.`);
   return { ...outcome, results };
 }
 
@@ -82,7 +80,7 @@ class Control {
     const { subject, cases, claims, allowCrash, jobs, seed, timeoutScale, signal, listener } = this.#options;
     if (failed.length === 0 || signal?.aborted) return;
     const select = failed.map(nameOf);
-    listener.note(`Failed through the proxy, and repeated without it: ${someOf(select)}.`);
+    listener.note(`Failed through the proxy, and retried without it: ${someOf(select)}.`);
     const { call, diagnostics, stop } = await subject.openUpstream!();
     // With the same capabilities, each case runs in the same form.
     const { openAnother: _, ...facts } = subject;

@@ -30,7 +30,7 @@ const addressForms: Readonly<Record<string, string>> = {
   'apache-kafka@<release>':
     'Apache Kafka; needs JDK 17 and Maven. ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers',
   'librdkafka-mock': "librdkafka's mock cluster; needs its headers and a C compiler",
-  'builtin:mutant/<id>': 'the reference with one fault',
+  'builtin:mutant/<id>': 'the reference with one bug',
   'builtin:limited/<name>':
     'the reference with limitations, by their names or a seed; with ?brokers=3 or ?sockets',
   'builtin:self/<name>': 'a faulty broker that tests ktck (in a clone)',

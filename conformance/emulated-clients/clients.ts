@@ -201,8 +201,6 @@ export const highestCommon = (versions: string, offered: VersionRange | undefine
 export const versionsOfClient = (client: PlayedClient, api: PlayedApi): string =>
   versionTable[api][playedClients.indexOf(client)]!;
 
-export const isPlayed = (api: string): api is PlayedApi => Object.hasOwn(versionTable, api);
-
 /** The version that the client sends to a broker with this range, if it sends the request at all. */
 export function negotiated(client: PlayedClient, api: PlayedApi, offered?: VersionRange): number | undefined {
   const range = offered && client.ignoresMinVersion ? { ...offered, min: 0 } : offered;

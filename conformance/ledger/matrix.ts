@@ -34,7 +34,7 @@ const verdictMarks = ['✗', 'K', '!', '✓'];
 
 export const symbolOf = (state = ''): string => symbol[state] ?? state;
 
-export const legend = `✓ met; ✗ a MUST is violated; K a [known fault](faults.md) of the release; ! a SHOULD is violated;
+export const legend = `✓ met; ✗ a MUST is violated; K a [known bug](faults.md) of the release; ! a SHOULD is violated;
 ○ not testable on this product; \`·\` does not apply, or has no case for brokers; *${NOT_RUN}*: the run left it out, used a weaker form of its case, or is older than the case.`;
 
 /** The matrix once had a section for each chapter. Links to it now lead to the first feature of that chapter. */
@@ -124,14 +124,7 @@ function runTable(ledger: Ledger): string {
     const others = ['✗', 'K', '!', '○', NOT_RUN].map((mark) => count(mark) || '');
     return row([name, runs.join('<br>'), `${count('✓')}&nbsp;of&nbsp;${checked}`, ...others]);
   });
-  const heads = [
-    'met of checked',
-    'MUST violated',
-    'known faults',
-    'SHOULD violated',
-    'not testable',
-    NOT_RUN,
-  ];
+  const heads = ['met of checked', 'MUST violated', 'known bugs', 'SHOULD violated', 'not testable', NOT_RUN];
   return [
     row(['product', 'measured (cases)', ...heads]),
     `|---|---|${'--:|'.repeat(heads.length)}`,
@@ -199,8 +192,8 @@ export function matrixOverview(ledger: Ledger, address: Address): string {
     runTable(ledger),
     apacheCoverage(ledger),
     ...clientTables(ledger),
-    '## Known faults of Apache Kafka',
-    '[Faults found in released software](faults.md) describes the fault behind each K.',
+    '## Known bugs of Apache Kafka',
+    '[Bugs found in released software](faults.md) describes the bug behind each K.',
   ].join('\n\n');
 }
 

@@ -51,7 +51,7 @@ const toRoot = '../../../';
 const heads: Readonly<Record<string, string>> = {
   'covered-pass': 'met',
   'covered-fail': 'MUST violated',
-  'known-fault': 'known faults',
+  'known-fault': 'known bugs',
   'covered-warn': 'SHOULD violated',
   untestable: 'skipped',
 };
@@ -159,7 +159,7 @@ const keyOf = ({ knownFault, action, requirement }: CommittedFailure): string =>
 function knownFaultText(ledger: Ledger, fault: KnownFault): string {
   const links = violatedBy(fault).map((id) => requirementLink(ledger, id, toRoot));
   return [
-    `**Known fault ${flowed(faultTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
+    `**Known bug ${flowed(faultTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
     ...evidenceLines(fault).map((line) => `- ${flowed(line)}`),
   ].join('\n');
 }

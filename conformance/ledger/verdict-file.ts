@@ -33,7 +33,7 @@ export interface CommittedFailure {
   /** The violated rule, or a hint. Verdicts of older runs have neither this nor an example. */
   readonly action?: string;
   readonly example?: FailureExample;
-  /** The id of the known fault of the release that causes it. */
+  /** The id of the known bug of the release that causes it. */
   readonly knownFault?: string;
   /** Each API that is not served is a failure of its own. */
   readonly api?: string | undefined;
@@ -66,7 +66,7 @@ export interface CommittedVerdicts {
   readonly limits?: string | undefined;
   /** The APIs that the broker answers in other versions than it advertises, by name. */
   readonly apis?: Readonly<Record<string, ApiFacts>>;
-  /** The state of each requirement, by id; `known-fault` if only known faults violate it. */
+  /** The state of each requirement, by id; `known-fault` if only known bugs violate it. */
   readonly requirements: Readonly<Record<string, string>>;
   readonly failures: readonly CommittedFailure[];
   /** The table of clients, if the run played them. */

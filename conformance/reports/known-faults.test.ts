@@ -1,5 +1,5 @@
 /**
- * Goal    a known fault excuses its own failure on its own releases of Apache Kafka and nothing else, and every format shows it.
+ * Goal    a known bug excuses its own failure on its own releases of Apache Kafka and nothing else, and every format shows it.
  * Method  each recorded fault, with results that are made from its record as the runner makes them.
  */
 
@@ -27,7 +27,7 @@ const isResult = new Ajv2020({ strict: true, strictRequired: false })
   .addSchema([resultSchema, challengeSchema])
   .getSchema(`${resultSchema.$id}#/$defs/case`);
 
-test('each known fault has an id of its own', () => {
+test('each known bug has an id of its own', () => {
   expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
 });
 
@@ -137,7 +137,7 @@ describe.each(knownFaults)('$id', async (fault) => {
     const { badge, statement: _, ...others } = formats;
     const texts = [renderHtml(report, new Map())];
     for (const text of [...texts, ...Object.values(others).map((format) => format(report))]) {
-      expect(text).toMatch(/known fault/i);
+      expect(text).toMatch(/known bug/i);
       expect(text).toContain(fault.id);
       expect(text).toContain(fault.evidence[0].shows);
     }

@@ -13,7 +13,7 @@ export const faultsIn = (results: readonly CaseResult[]): KnownFault[] => [
   ).values(),
 ];
 
-/** Whether the requirement is violated in these results, and only by known faults. */
+/** Whether the requirement is violated in these results, and only by known bugs. */
 export function isViolatedByKnownFaults(id: string, results: readonly CaseResult[]): boolean {
   const violating = results.filter(({ checks }) =>
     checks.some(({ req, verdict }) => req === id && verdict === 'fail'),

@@ -23,7 +23,7 @@ export interface FeatureResult {
   readonly title: string;
   readonly state: FeatureState;
   readonly met: number;
-  /** Violated MUSTs and crashes, and how many of them the baseline or a known fault has. */
+  /** Violated MUSTs and crashes, and how many of them the baseline or a known bug has. */
   readonly failed: number;
   readonly known: number;
   /** Violated SHOULDs. */
@@ -82,7 +82,11 @@ export function featureResults({ header, cases, summary }: Results): FeatureResu
       isAbsent:
         absence !== undefined && (absence.state !== 'not tested' || first[0]?.ending?.cause === 'capability'),
       isUnmetClaim: first.length > 0 && absence !== undefined && !!claims.features?.includes(feature!.id),
-      reason: isBroken ? `its first test, ${feature.firstTest?.case}, fails` : absence?.reason,
+      reason: isBroken
+        ? `its first test, ${feature.firstTest?.case}, fails`
+        : failed > 0
+          ? undefined
+          : absence?.reason,
     };
   });
   const isOfBrokers = ({ feature }: FeatureResult): boolean => advertised.length > 0 && !!feature?.firstTest;
@@ -112,9 +116,9 @@ function lackingApis({ apis = {}, needs }: Feature, advertised: readonly string[
   return own.length > 0 ? own : needed.flatMap((feature) => lackingApis(feature, advertised));
 }
 
-/** For example `failing: 2 failed (1 known)` or `not offered: the broker lacks EndTxn`. */
+/** For example `2 failed (1 known)` or `not offered: the broker lacks EndTxn`. */
 export function resultText({ state, failed, known, reason, isUnmetClaim }: FeatureResult): string {
-  const count = `${failed} ${failed === 1 ? 'failure' : 'failures'}${known > 0 ? ` (${known} known)` : ''}`;
+  const count = `${failed} failed${known > 0 ? ` (${known} known)` : ''}`;
   const head = state === 'failing' ? count : `${isUnmetClaim ? 'claimed, but ' : ''}${state}`;
   return reason === undefined ? head : `${head}: ${reason}`;
 }

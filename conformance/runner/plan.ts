@@ -60,7 +60,7 @@ export function parsePattern(text: string): Pattern {
   for (const part of (match[2] ?? '').split(/,(?=[^,=]+=)/).filter((piece) => piece !== '')) {
     const [, name, value] = /^([^=]*)=(.*)$/.exec(part) ?? [];
     if (name === undefined || value === undefined)
-      throw new BadSelection(`The pattern "${text}" has an axis without a value.`);
+      throw new BadSelection(`The pattern "${text}" has a parameter without a value.`);
     axes.set(name.trim(), value.trim());
   }
   return { id: new RegExp(`^${escaped}(?:/.*)?$`), axes, feature: featureNamed(text.trim()) };
@@ -160,9 +160,9 @@ function unknownAxis(pattern: Pattern, facts: CaseFacts): string | undefined {
   for (const [name, value] of pattern.axes) {
     const axis = all.get(name);
     if (axis === undefined)
-      return `${facts.id} has no axis "${name}"; it has ${[...all.keys()].join(', ') || 'none'}.`;
+      return `${facts.id} has no parameter "${name}"; it has ${[...all.keys()].join(', ') || 'none'}.`;
     if (Array.isArray(axis) && !axis.map(String).includes(value))
-      return `The axis ${name} of ${facts.id} has no value "${value}"; it has ${axis.join(', ')}.`;
+      return `The parameter ${name} of ${facts.id} has no value "${value}"; it has ${axis.join(', ')}.`;
   }
   return undefined;
 }

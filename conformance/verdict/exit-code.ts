@@ -1,7 +1,7 @@
 /** The exit code of a run; see docs/verdicts.md. */
 import type { CaseResult, Verdict } from '../result.ts';
 
-/** Whether the baseline of the run or a known fault of the release has exactly this failure, so that it does not count. */
+/** Whether the baseline of the run or a known bug of the release has exactly this failure, so that it does not count. */
 export const isKnownFailure = ({ expectation, baselineRow, knownFault }: CaseResult): boolean =>
   knownFault !== undefined || (expectation === 'expected' && baselineRow !== undefined);
 

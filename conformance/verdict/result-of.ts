@@ -112,7 +112,7 @@ function decide(attempts: readonly CaseResult[], mayDiffer: (attempt: CaseResult
   );
   const open =
     telling.find(({ whyUnread }) => whyUnread) ?? (hasPassed ? telling.find(isOpenForGood) : undefined);
-  // A known fault must not stand for anything else.
+  // A known bug must not stand for anything else.
   const shown = worstOf(counted.filter(({ knownFault }) => !knownFault)) ?? open ?? counted.at(-1) ?? last;
   const result = counted.includes(shown) ? withFailuresOf(shown, counted) : withoutFailure(shown);
   if (attempts.length === 1) return result;

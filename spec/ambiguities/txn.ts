@@ -21,7 +21,7 @@ export const transactionAmbiguities = [
     rationale:
       'The coordinator treats the partition as deleted. The transaction stays open there, and the next marker of the producer ends it: committed records are lost ' +
       'if the next transaction is aborted. It also happens when a broker is killed right after EndTxn and leads partitions of the transaction ' +
-      'itself. This is the known fault FAULT-14.',
+      'itself. This is the known bug FAULT-14.',
     requirements: ['TXN-020'] satisfies readonly RequirementId[],
   },
   {

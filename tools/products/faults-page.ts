@@ -1,5 +1,5 @@
 /**
- * The page docs/generated/faults.md: the known faults of Apache Kafka, and links to the violations of other
+ * The page docs/generated/faults.md: the known bugs of Apache Kafka, and links to the violations of other
  * released software.
  *
  * Source  spec/known-faults.json and the committed verdicts.
@@ -34,7 +34,7 @@ function summaryRow(fault: DescribedFault): string {
 
 const summaryTable = (some: readonly DescribedFault[]): string =>
   [
-    '| fault | what an application sees | needs | reproduced on | Apache ticket |',
+    '| bug | what an application sees | needs | reproduced on | Apache ticket |',
     '|---|---|---|---|---|',
     ...some.map(summaryRow),
   ].join('\n');
@@ -68,10 +68,10 @@ export function faultsPage(ledger: Ledger): string {
   const clients = ledger.clients.flatMap((client) =>
     violationRow(client, 'client library', `clients.md#${anchorOf(productName(client.verdicts))}`),
   );
-  return `# Faults found in released software
+  return `# Bugs found in released software
 
-The cases show ${currentFaults.length} faults in current releases of Apache Kafka, ${olderFaults.length} more only in older releases, and violations in [other brokers and client libraries](#other-brokers-and-client-libraries).
-A fault is a violation of a MUST of this project's specification. **The Apache Kafka project has not confirmed ${unconfirmedIn(currentFaults)} of the current faults and ${unconfirmedIn(olderFaults)} of the older ones.**
+The cases show ${currentFaults.length} bugs in current releases of Apache Kafka, ${olderFaults.length} more only in older releases, and violations in [other brokers and client libraries](#other-brokers-and-client-libraries).
+Each bug is a violation of a MUST of this project's specification. **The Apache Kafka project has not confirmed ${unconfirmedIn(currentFaults)} of the current bugs and ${unconfirmedIn(olderFaults)} of the older ones.**
 
 ## Apache Kafka
 
@@ -85,7 +85,7 @@ ${summaryTable(currentFaults)}
 ${summaryTable(olderFaults)}
 
 Each command below downloads and starts the release, which needs JDK 17 and Maven. In a clone, \`ktck\` is \`npm run ktck --\`.
-The run reports the failure as a [known fault](../verdicts.md#known-bugs-of-apache-kafka), and so exits with 0.
+The run reports the failure as a [known bug](../verdicts.md#known-bugs-of-apache-kafka), and so exits with 0.
 
 ${faults.map((fault) => faultSection(ledger, fault)).join('\n\n')}
 

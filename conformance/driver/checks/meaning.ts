@@ -86,7 +86,7 @@ export interface Meaning {
   readonly trigger?: Trigger;
   /** The situation of the requirement has not occurred. The check can fail, but proves nothing if it holds. */
   readonly isVacuous?: boolean;
-  /** A stable name of the check, by which a known fault refers to it. */
+  /** A stable name of the check, by which a known bug refers to it. */
   readonly key?: string;
   /** What went wrong, as a clause, where the compared values would not say it. */
   readonly message?: string;

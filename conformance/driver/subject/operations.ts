@@ -324,7 +324,7 @@ export interface Subject {
   readonly capabilities: ReadonlySet<Capability>;
   /** `virtual`: simulated, waiting takes no real time. */
   readonly clock: 'virtual' | 'real';
-  /** The address whose known faults it has, if a subject file says that it is a release of Apache Kafka. */
+  /** The address whose known bugs it has, if a subject file says that it is a release of Apache Kafka. */
   readonly knownAs?: string;
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;

@@ -1,7 +1,7 @@
 /**
  * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and consumers read it anywhere.
  *
- * Shape   it keeps clear of the known faults of Apache Kafka: it adds no replica, never turns tiering off, damages no object, and
+ * Shape   it keeps clear of the known bugs of Apache Kafka: it adds no replica, never turns tiering off, damages no object, and
  *         looks up no time that a deleted record has reached.
  * Units   a place is thousandths of the records from the log start offset on.
  */

@@ -2,7 +2,7 @@
  * The model of a tiered partition on three brokers, whose leader changes.
  *
  * Shape   nothing is written while a broker is lost. So no follower has to begin at the leader's local log start offset, where Apache Kafka
- *         has a known fault.
+ *         has a known bug.
  */
 import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { between } from '../scenarios/fields.ts';

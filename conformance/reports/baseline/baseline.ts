@@ -94,7 +94,7 @@ export type Comparison =
       readonly failures: readonly FoundFailure[];
     };
 
-/** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known fault. */
+/** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known bug. */
 export function compare(baseline: Baseline, result: CaseResult): Comparison | undefined {
   if (result.knownFault) return undefined;
   const name = caseName(result.caseId, result.axes);
@@ -427,7 +427,7 @@ function hasOtherChecks(baseline: Baseline, row: BaselineRow, result: CaseResult
 const isRowOf = (row: Failure, failure: FoundFailure): boolean =>
   row.requirement === failure.requirement && hasDiagnosis(row, failure);
 
-/** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known fault needs no row. */
+/** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known bug needs no row. */
 const isDecided = (result: CaseResult): boolean =>
   result.verdict === 'pass' ||
   result.verdict === 'warn' ||

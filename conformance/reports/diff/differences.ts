@@ -215,7 +215,7 @@ function pairsOf(before: CaseResult | undefined, now: CaseResult | undefined): P
 
 const byChance = (...results: readonly CaseResult[]): Change => {
   const frequency = results.map(frequencyText).find((text) => text !== undefined);
-  const otherwise = results.some(isRandomScenario) ? 'a random history' : 'no repetition confirmed it';
+  const otherwise = results.some(isRandomScenario) ? 'a random history' : 'no retry confirmed it';
   return { kind: 'intermittent', note: frequency ? `failed in ${frequency}` : otherwise };
 };
 
@@ -287,7 +287,7 @@ function changeOf(requirement: string, before: Side, now: Side, ofRun: OfRun): C
   if (ending !== undefined) return isAlike ? undefined : { kind: 'undecided', note: ending };
   if (String(before.result.leftOut) !== String(now.result.leftOut) && !isGone(now.result)) {
     const isSame = isAlike && String(Object.keys(was).sort()) === String(Object.keys(is).sort());
-    return isSame ? undefined : { kind: 'undecided', note: 'the runs left out different parts of the case' };
+    return isSame ? undefined : { kind: 'undecided', note: 'the runs skipped different parts of the case' };
   }
   const progress = progressOf(was, now.result);
   const fixed = progress.hold.length > 0 && { progress };

@@ -24,7 +24,7 @@ export function renderBadge({ header, summary, footer, cases }: Report): string 
     !footer.complete ||
     summary.notRun !== undefined ||
     header.invocation.argv.some((word) => selecting.test(word));
-  const ending = `${known > 0 ? `, ${known} with known faults` : ''}${isPartial ? ', incomplete' : ''}`;
+  const ending = `${known > 0 ? `, ${known} with known bugs` : ''}${isPartial ? ', incomplete' : ''}`;
   return canonicalPretty({
     schemaVersion: 1,
     label: `Kafka ${release} ${profiles.join(', ')}`,

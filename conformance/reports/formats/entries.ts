@@ -27,7 +27,7 @@ export interface Entry {
   readonly mechanism: string;
   readonly outcome: Outcome;
   readonly verdict: Verdict;
-  /** A known failure of the baseline or a known fault of the release: it is reported, but does not count. */
+  /** A known failure of the baseline or a known bug of the release: it is reported, but does not count. */
   readonly isKnown: boolean;
   readonly durationMs: number;
   readonly requirements: readonly string[];
@@ -137,9 +137,9 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
   };
 }
 
-/** Names a known fault, or what the comparison with the baseline says. */
+/** Names a known bug, or what the comparison with the baseline says. */
 function prefixOf({ expectation, baselineRow, knownFault }: CaseResult): string {
-  if (knownFault) return `known fault (${faultTitle(knownFault)}): `;
+  if (knownFault) return `known bug (${faultTitle(knownFault)}): `;
   if (expectation === 'new') return 'new failure: ';
   if (baselineRow === undefined) return '';
   if (expectation === 'expected') return `known failure (${baselineRow}): `;

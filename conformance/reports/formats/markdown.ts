@@ -56,7 +56,7 @@ function verdictOf({ summary, cases }: Report): string {
   const count = cases.filter((result) => isKnownFailure(result) && !result.knownFault).length;
   if (count > 0)
     return `${count} ${count === 1 ? 'case fails or is' : 'cases fail or are'} undecided as the baseline expects, and no failure is new`;
-  return `no checked MUST is violated${summary.knownFaults ? ', apart from known faults' : ''}`;
+  return `no checked MUST is violated${summary.knownFaults ? ', apart from known bugs' : ''}`;
 }
 
 function clientsOf({ summary }: Report): string[] {
@@ -88,7 +88,7 @@ function knownFaultsOf({ cases }: Report): string[] {
     `- ${code(faultTitle(fault))} violates ${code(violatedBy(fault).join(', '))} in ${code(fault.case)}`,
     ...evidenceLines(fault).map((line) => `  - ${code(line)}`),
   ]);
-  return items.length === 0 ? [] : ['### Known faults of this release', '', ...items, ''];
+  return items.length === 0 ? [] : ['### Known bugs of this release', '', ...items, ''];
 }
 
 /** What is wrong, grouped by cause; the most harmful comes first. */

@@ -27,7 +27,7 @@ export function caseList(cases: readonly CaseView[]): VNode {
     const took = each.runs.reduce((total, run) => total + run.durationMs, 0);
     const cells = [
       caseLink(each.id),
-      [badge(each.worst), ...(faultsIn(each.runs).length > 0 ? [' known fault'] : [])],
+      [badge(each.worst), ...(faultsIn(each.runs).length > 0 ? [' known bug'] : [])],
       String(each.runs.length),
       ...linked(reqs),
       `${took} ms`,

@@ -1,4 +1,4 @@
-/** A known fault of the tested release, with its evidence. */
+/** A known bug of the tested release, with its evidence. */
 import type { VNode } from 'preact';
 import type { KnownFault } from '../../result.ts';
 import { evidenceLines, faultTitle, violatedBy } from '../known-faults.ts';
@@ -7,7 +7,7 @@ import { caseLink, requirementLink } from './parts.ts';
 
 export const knownFaultView = (fault: KnownFault): VNode =>
   h('div', { class: 'notice' }, [
-    h('p', {}, [h('b', {}, 'Known fault '), `${faultTitle(fault)}.`]),
+    h('p', {}, [h('b', {}, 'Known bug '), `${faultTitle(fault)}.`]),
     h('p', {}, [
       caseLink(fault.case),
       ' shows that it violates',

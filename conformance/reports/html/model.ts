@@ -73,7 +73,7 @@ export function headline(report: Report): {
   if (known > 0)
     return {
       tone: 'unsure',
-      text: `${passed} requirements hold; known faults of this release violate ${known}.`,
+      text: `${passed} requirements hold; known bugs of this release violate ${known}.`,
     };
   if (warned > 0)
     return {

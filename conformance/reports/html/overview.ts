@@ -120,7 +120,7 @@ function repeated({ cases }: Report): VNode[] {
 
 function knownFaults({ cases }: Report): VNode[] {
   const views = faultsIn(cases).map(knownFaultView);
-  return views.length === 0 ? [] : [h('h3', {}, 'Known faults of this release'), ...views];
+  return views.length === 0 ? [] : [h('h3', {}, 'Known bugs of this release'), ...views];
 }
 
 function tiles(report: Report): VNode {
