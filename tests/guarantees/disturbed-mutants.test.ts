@@ -52,6 +52,7 @@ const regressions = [
   'GOF-009-a',
   'GOF-024-a',
   'GRP-012-b',
+  'GRP-023-a',
   'ISR-001-a',
   'PURG-001-a',
   'RET-002-b',

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { CaseEnded } from '../../driver/endings.ts';
-import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { findGroup, watchCoordinator } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
@@ -26,7 +25,7 @@ export default defineCase({
       .equals(4n)
       .orStop();
 
-    const coordinator = await client.coordinatorOf('group', id);
+    const requireSameCoordinator = await watchCoordinator(client, id);
     await client.deleteTopic(deleted);
     await client.createTopic(deleted);
     const offset = await client.eventually(
@@ -37,11 +36,6 @@ export default defineCase({
     expect('GOF-009.1', offset, 'offset of the topic that was created again').equals(-1n);
     expect('GOF-009.2', await offsetOf(kept), 'offset of another topic').equals(4n);
     // A new coordinator may drop the offset while it loads, which says nothing about a running one.
-    if ((await client.coordinatorOf('group', id)) !== coordinator)
-      throw new CaseEnded({
-        kind: 'inconclusive',
-        cause: 'leader-moved',
-        reason: 'the coordinator has moved',
-      });
+    await requireSameCoordinator();
   },
 });

@@ -34,6 +34,8 @@ export default defineCase({
       return await errorOfElection(client, topic, 'preferred');
     };
 
+    // After a stall another replica may lead.
+    if ((await partitionState(client, topic)).leader !== first) await elect();
     expect('ELE-020', await elect(), 'error code while the preferred replica leads').isError(
       'ELECTION_NOT_NEEDED',
     );

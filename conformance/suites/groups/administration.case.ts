@@ -5,6 +5,7 @@ import {
   type Member,
   subscription,
   text,
+  watchCoordinator,
 } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -21,6 +22,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const group = await findGroup(context);
+    const requireSameCoordinator = await watchCoordinator(client, group.id);
     const metadata = subscription(topic);
     const [a] = await group.stable({ protocols: [{ name: 'range', metadata }] });
     const canList = context.canCheck({ ListGroups: 0 }, 'GRP-023');
@@ -35,6 +37,8 @@ export default defineCase({
       if (!canDelete) return undefined;
       const version = client.version('DeleteGroups');
       const { results } = await client.call('DeleteGroups', version, { groupsNames });
+      // A new coordinator may load members that have left.
+      await requireSameCoordinator();
       return Object.fromEntries(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
     };
     const state = async (wanted: string, ...members: readonly Member[]): Promise<Tree> => {

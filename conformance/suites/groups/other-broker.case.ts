@@ -6,7 +6,13 @@ import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { findGroup, groupApis, type Member, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  subscription,
+  watchCoordinator,
+} from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -112,6 +118,7 @@ export default defineCase({
     const [member] = (await group.stable({ sessionTimeoutMs: 60_000 })) as [Member];
     await member.storeOffset(topic, 5n);
     const coordinator = await client.coordinatorOf('group', group.id);
+    const requireSameCoordinator = await watchCoordinator(client, group.id);
     const other = await client.connect(cluster.nodes.find((node) => node !== coordinator)!);
     const find = await other.call('FindCoordinator', client.version('FindCoordinator', 3), { key: group.id });
     if (find.nodeId !== coordinator) untestable('the brokers name different coordinators');
@@ -122,5 +129,6 @@ export default defineCase({
     await member.leave();
     for (const row of withoutMember(client, group.id, topic))
       await expectRedirectedOrForwarded(context, other, row);
+    await requireSameCoordinator();
   },
 });

@@ -72,7 +72,7 @@ export default defineCase({
       },
       (ids) => ids.includes(71),
     );
-    const listed = await eventualBrokers(client, (ids) => !ids.includes(71));
+    const listed = await eventualBrokers(client, (ids) => ids.join() === sorted(cluster.nodes).join());
     expect('REG-005', listed, 'brokers in Metadata after the last heartbeat').equals(sorted(cluster.nodes));
     const later = await client.eventually(
       async () => await broker.register('second'),

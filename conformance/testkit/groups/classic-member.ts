@@ -329,6 +329,15 @@ export async function findGroup(
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 
+/** For checks that assume one coordinator. The returned step ends the case as inconclusive if the group has moved. */
+export async function watchCoordinator(client: Client, groupId: string): Promise<() => Promise<void>> {
+  const first = await client.coordinatorOf('group', groupId);
+  return async () => {
+    if ((await client.coordinatorOf('group', groupId)) === first) return;
+    throw new CaseEnded({ kind: 'inconclusive', cause: 'leader-moved', reason: 'the coordinator has moved' });
+  };
+}
+
 async function isReady(client: Client, groupId: string, node: number): Promise<boolean> {
   const connection = await client.connect(node);
   const version = client.version('OffsetFetch', 7);
