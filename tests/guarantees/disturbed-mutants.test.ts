@@ -47,11 +47,14 @@ const disturbances = {
 
 /** A cell of each has failed with seed 1 or 2. */
 const regressions = [
+  'CGP-013-b',
+  'CGP-036-a',
   'CMP-006-e',
   'GOF-003-a',
   'GOF-009-a',
   'GOF-024-a',
   'GRP-012-b',
+  'GRP-021-c',
   'GRP-023-a',
   'ISR-001-a',
   'PURG-001-a',

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { untilCommitted } from '../../testkit/groups/classic-member.ts';
 import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import {
@@ -36,13 +37,17 @@ export default defineCase({
       },
     ]);
 
-    await member.leave();
+    mustSucceed('ConsumerGroupHeartbeat', await member.leave());
     const { groupState, members } = await describeConsumers(client, groupId);
     expect('CGP-013.1', [groupState, members], 'state and members after the last one has left').equals([
       'Empty',
       [],
     ]);
-    expect('CGP-039.2', await deleteGroup(client, groupId), 'error code of DeleteGroups afterwards')
+    expect(
+      'CGP-039.2',
+      await deleteGroup(member.connection, groupId),
+      'error code of DeleteGroups afterwards',
+    )
       .isError('NONE')
       .orStop();
     expect(

@@ -33,10 +33,13 @@ export default defineCase({
       const { groups } = await client.call('ListGroups', listVersion, body);
       return groups.find(({ groupId }) => groupId === group.id);
     };
+    const coordinator = await client.connect(await client.coordinatorOf('group', group.id));
     const remove = async (...groupsNames: readonly string[]): Promise<unknown> => {
       if (!canDelete) return undefined;
       const version = client.version('DeleteGroups');
-      const { results } = await client.call('DeleteGroups', version, { groupsNames });
+      // The client would retry after a timeout, and then find no group if the first request has deleted it.
+      const requester = groupsNames.length === 1 ? coordinator : client;
+      const { results } = await requester.call('DeleteGroups', version, { groupsNames });
       // A new coordinator may load members that have left.
       await requireSameCoordinator();
       return Object.fromEntries(results.map(({ groupId, errorCode }) => [groupId, errorCode]));

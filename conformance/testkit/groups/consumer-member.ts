@@ -9,10 +9,13 @@
  * Units   milliseconds.
  * Errors  a broker without this protocol ends the case as inapplicable.
  */
+
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client/client.ts';
+import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
+import { mustSucceed } from '../cluster/retries.ts';
 import { findGroup } from './classic-member.ts';
 
 /** Assignments name topics by id, which Metadata has from v10 on. */
@@ -168,15 +171,12 @@ export async function settle(
   { client }: Pick<CaseContext, 'client'>,
   members: readonly Consumer[],
   partitions: number,
-  watch: () => void = () => undefined,
+  watch: (answer: Heartbeat) => void = () => undefined,
 ): Promise<boolean> {
   let calm = 0;
   for (let beat = 0; beat < maxBeats && calm < calmBeats; beat++) {
     const before = members.map((member) => `${member.epoch} ${member.has()}`).join();
-    for (const member of members) {
-      await member.beat();
-      watch();
-    }
+    for (const member of members) watch(await member.beat());
     const isComplete = members.flatMap((member) => member.has()).length === partitions;
     const epochs = new Set(members.map(({ epoch }) => epoch));
     const isSame = before === members.map((member) => `${member.epoch} ${member.has()}`).join();
@@ -192,8 +192,11 @@ export async function untilAssigned(
   members: readonly Consumer[],
   partitions: number,
 ): Promise<void> {
-  if (!(await settle(context, members, partitions)))
-    context.untestable('the members do not get all partitions (CGP-001, CGP-003)');
+  const codes: number[] = [];
+  if (await settle(context, members, partitions, ({ errorCode }) => codes.push(errorCode))) return;
+  // If the coordinator was unavailable, a retry of the case may succeed.
+  mustSucceed('ConsumerGroupHeartbeat', codes.find((code) => coordinatorErrors.has(code)) ?? NONE);
+  context.untestable('the members do not get all partitions (CGP-001, CGP-003)');
 }
 
 /** One member sends heartbeats until it has these partitions. Returns those that it has in the end. */
