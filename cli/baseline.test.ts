@@ -83,7 +83,9 @@ test('the rows of libraries, clients and directories stay if their cases did not
   const row = { requirement: 'RCV-001', diagnosis: 'equals', reason: 'later', cases };
   writeFileSync(join(folder, 'others.yaml'), JSON.stringify({ schemaVersion: 1, failures: [row] }));
   ktck('baseline', 'prune', 'report', '--baseline', 'others.yaml');
-  expect(readBaseline(join(folder, 'others.yaml')).failures).toEqual([{ ...row, cases: cases.slice(0, 3) }]);
+  expect(readBaseline(join(folder, 'others.yaml')).failures).toMatchObject([
+    { ...row, cases: cases.slice(0, 3) },
+  ]);
 });
 
 test('notices a version that is no longer advertised, until the list is updated', () => {

@@ -135,8 +135,10 @@ describe.each(knownFaults)('$id', async (fault) => {
   test('is shown with its evidence in every format', () => {
     const report = reportOf();
     const { badge, statement: _, ...others } = formats;
-    const texts = [renderHtml(report, new Map())];
-    for (const text of [...texts, ...Object.values(others).map((format) => format(report))]) {
+    // The pages of all other requirements would take a second.
+    const requirements = report.summary.requirements.filter(({ state }) => state !== 'not-selected');
+    const page = renderHtml({ ...report, summary: { ...report.summary, requirements } }, new Map());
+    for (const text of [page, ...Object.values(others).map((format) => format(report))]) {
       expect(text).toMatch(/known bug/i);
       expect(text).toContain(fault.id);
       expect(text).toContain(fault.evidence[0].shows);

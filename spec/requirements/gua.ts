@@ -634,7 +634,7 @@ export const gua = area('GUA', {
     source: ['KIP-516'],
   }),
   'GUA-093': must({
-    title: 'Every reassignment and log directory move completes, and every replica catches up',
+    title: 'After all faults end, every replica move completes and every replica catches up',
     text: `Once all faults have ended, each accepted reassignment and move to another log directory MUST eventually end, each partition MUST
       acknowledge records, and all of its replicas MUST get in sync, whichever requests and leader epochs came before.`,
     why: 'A replica that never catches up stops writes with acks=−1, or leaves the partition with fewer copies than it seems to have.',

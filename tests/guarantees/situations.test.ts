@@ -120,7 +120,7 @@ test('a cell runs alone', limits, async () => {
 
 test.each([
   ['situations/kill[state=compact]', /no value "compact".*compacted/],
-  ['situations/kill[version=12]', /no axis "version".*situation, form, state, question/],
+  ['situations/kill[version=12]', /no parameter "version".*situation, form, state, question/],
 ])('%s, which would run nothing, is refused', (pattern, message) =>
   expect(() => selectCases(cases, { select: [pattern], skip: [], reqs: [], levels: [] })).toThrow(message),
 );
