@@ -17,7 +17,7 @@ const mutant = 'builtin:mutant/GOF-004-a';
 function ktck(line) {
   const words = [join(import.meta.dirname, 'ktck.ts'), ...line.split(' ')];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: folder });
-  return { status, output: `${stdout}${stderr}` };
+  return { status, output: `${stderr}${stdout}` };
 }
 const stepsIn = (path) => JSON.parse(readFileSync(join(folder, path), 'utf8')).steps;
 
@@ -35,7 +35,7 @@ test(
     expect(stepsIn(path).length).toBeLessThan(3);
     const replayed = ktck(`run ${mutant} --cases ${path} --select own/*`);
     expect(replayed.status, replayed.output).toBe(1);
-    expect(replayed.output).toMatch(/fail own\/committed-offsets-\w+\n +GOF-004/);
+    expect(replayed.output).toMatch(/1\) GOF-004.*Test +own\/committed-offsets-/s);
   },
 );
 
@@ -46,7 +46,7 @@ test('fuzz shrinks a walk through majorities on new clusters, and run replays it
   const paths = [...found.output.matchAll(/Saved (\S+\.json)/g)].map(([, path]) => path);
   expect(stepsIn(paths.at(-1)).length, found.output).toBeLessThan(stepsIn(paths[0]).length);
   const { output } = ktck(`run ${needsEveryBroker} --cases ${paths.at(-1)} --select own/*`);
-  expect(output).toMatch(/fail own\/majorities-\w+\n +GUA-061/);
+  expect(output).toMatch(/1\) GUA-061.*Test +own\/majorities-/s);
 });
 
 test('compare names the field that differs, unless it is accepted', limits, () => {

@@ -88,9 +88,9 @@ test.each([
 ])('a second run does not write to %s', (folder, flags, exitCode, words) => {
   sh(`mkdir -p ${folder}; echo first >${folder}/events.ndjson`);
   const lock = takeLock(join(cwd, folder, '.ktck-lock'))!;
-  const { status, stderr } = sh(`${run} ${flags}`);
+  const { status, stdout } = sh(`${run} ${flags} 2>&1`);
   lock.release();
-  expect([status, stderr]).toEqual([exitCode, expect.stringContaining(words)]);
+  expect([status, stdout]).toEqual([exitCode, expect.stringContaining(words)]);
   expect(read(`${folder}/events.ndjson`)).toBe('first\n');
   fs.rmSync(join(cwd, folder), { recursive: true });
 });
@@ -175,11 +175,11 @@ test.each([
   [`${run} --profile isr --strict`, 2],
   [`for i in 2 1; do ${run} --profile isr --strict --shard $i/2 --out part-$i || exit; done`, 0],
   ['ktck merge part-1 part-2', 2],
-])('the last line says that no case applies: %s gives %i', (line, exitCode) => {
-  const { status, stderr } = sh(line);
-  expect([status, stderr]).toEqual([
+])('the output says that no case applies: %s gives %i', (line, exitCode) => {
+  const { status, stdout } = sh(line);
+  expect([status, stdout]).toEqual([
     exitCode,
-    expect.stringMatching(/\nNo selected case applies.*; exit .*\n$/),
+    expect.stringMatching(/Nothing was tested.*\n +Tests +\d+ skipped/s),
   ]);
 });
 

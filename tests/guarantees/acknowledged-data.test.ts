@@ -266,7 +266,7 @@ test.each([
       raised('Fetch', 'responses.partitions', 'highWatermark', stops),
     ];
     expect((await run([writing('a/one', facts)], { afterStop, limitations })).text).toMatch(
-      new RegExp(`LOST: ACK-002.* ${lost} missing, 0 could`),
+      new RegExp(`LOST: ACK-002.* ${lost} missing[.]$`),
     );
   },
 );
@@ -285,7 +285,7 @@ test('a topic is unavailable, and not lost, if the broker knows no new one eithe
 });
 
 test.each([
-  [45_000, 'pass', /survived.* 0 could not/],
+  [45_000, 'pass', /survived.* read back\.$/],
   [Infinity, 'fail', /incorrectly: ACK-001\. After kill: \d+ records? read back\.$/],
 ])(
   'two of three nodes that deny their topics for %s ms after a restart give %s',
@@ -411,6 +411,6 @@ test.each([
   );
   expect(results.slice(1).map(({ verdict }) => verdict)).toEqual(verdicts);
   expect(summarise(results, [], false, undefined, leftOut).exitCode).toBe(exitCode);
-  expect(leftOutText({ leftOut })).toContain('Began and did not end: a/two.');
+  expect(leftOutText({ leftOut })).toContain('Started but not finished: a/two.');
   expect(leftOutText({ leftOut }).includes('No failover was decided')).toBe(exitCode === 2);
 });
