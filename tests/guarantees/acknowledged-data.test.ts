@@ -412,5 +412,5 @@ test.each([
   expect(results.slice(1).map(({ verdict }) => verdict)).toEqual(verdicts);
   expect(summarise(results, [], false, undefined, leftOut).exitCode).toBe(exitCode);
   expect(leftOutText({ leftOut })).toContain('Started but not finished: a/two.');
-  expect(leftOutText({ leftOut }).includes('No failover was decided')).toBe(exitCode === 2);
+  expect(leftOutText({ leftOut }).includes('No test of a failover finished')).toBe(exitCode === 2);
 });
