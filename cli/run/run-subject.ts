@@ -246,6 +246,7 @@ function listenerOf(
       if (machine.wasFull) stop.end(diskIsFull);
     },
     note: (line) => progress.note(line),
+    detail: (line) => progress.detail(line),
     keepEvidence: (judged) => {
       const { scenarios = [] } = judged.executed;
       // A case fails if the run is ended under it.

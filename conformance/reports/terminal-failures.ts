@@ -10,7 +10,7 @@ import { verdictWords } from './verdict-words.ts';
 const [detailed, listed] = [5, 10];
 
 /** The lines that the detailed failures share, so that a whole run fits in 120. */
-const sharedLines = 66;
+const sharedLines = 60;
 
 /** How many lines a text may take, and how many events a timeline. The first size that fits is used. */
 const sizes = [
@@ -37,9 +37,16 @@ export function findingsText(findings: readonly Finding[], screen: Screen, detai
   return [...blocks, lines.join('')].map((block) => block && `${block}\n`).join('');
 }
 
-function headOf({ verdict, requirement, title }: Finding, at: number, screen: Screen, lines: number): string {
+function headOf(
+  { verdict, requirement, title, cases: [first] }: Finding,
+  at: number,
+  screen: Screen,
+  lines: number,
+): string {
   const kind = verdict === 'fail' ? '' : `${verdictWords[verdict]}: `;
-  const text = harmless(`${kind}${requirement ? `${requirement} ` : ''}${title}`);
+  // Different crashes can print the same panic.
+  const place = verdict === 'crash' && first && first.id !== title ? `${first.id}: ` : '';
+  const text = harmless(`${kind}${place}${requirement ? `${requirement} ` : ''}${title}`);
   return paint(screen, colourOf(verdict), paragraph(text, screen, `${String(at + 1).padStart(2)}) `, lines));
 }
 

@@ -31,6 +31,8 @@ export interface RunListener {
   ended?(definition: CaseDefinition, axis: AxisValues): void;
   /** The attempt has failed, and gets its result only after a repetition, or the restart of its cluster. */
   failing?(attempt: CaseResult): void;
+  /** A note for `--verbose`. */
+  detail?(line: string): void;
   judged(result: CaseResult): void;
   note(line: string): void;
   /** Stores the evidence of a failure and returns where it is. */

@@ -54,7 +54,7 @@ export class KeptAttempts {
     }
     const present = [...this.#waiting.keys()];
     if (present.length > 0 && host.subject.clock === 'real')
-      options.listener.note(
+      options.listener.detail?.(
         `Restarting the cluster with the data of ${present.length} ${present.length === 1 ? 'case' : 'cases'}.`,
       );
     // The run may end before the other reads do.
