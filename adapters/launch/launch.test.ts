@@ -68,6 +68,16 @@ async function crash(subject: Subject): Promise<void> {
   expect(await perform(subject, 'wire.receive', { connection, timeoutMs: 10_000 })).toEqual({ closed: true });
 }
 
+test('simultaneous starts of one command start it once', async () => {
+  const subject = await open(behindShell);
+  onTestFinished(() => subject.stop());
+  await perform(subject, 'cluster.start', { config: {} });
+  await perform(subject, 'node.stop', { node: 7, how: 'kill' });
+  const before = pids().length;
+  await Promise.all([1, 2, 3].map(() => perform(subject, 'node.start', { node: 7 })));
+  expect(pids()).toHaveLength(before + 1);
+});
+
 test('restarts the broker after a crash, and stops the shell with its children', async () => {
   const subject = await open(behindShell);
   const { nodes } = await perform(subject, 'cluster.start', { config: {} });

@@ -44,7 +44,8 @@ export class LaunchedCluster {
   /** How long the nodes took until they were ready. */
   #startMs = 0;
   /** The nodes whose `startNode` has not returned. Only that call reports their failure. */
-  readonly #awaited = new Set<ClusterMember>();
+  readonly #awaited = new Map<ClusterMember, Promise<void>>();
+  readonly #stopping = new Map<ClusterMember, Promise<{ bySignal: boolean }>>();
   /** Whether a case has changed what no healing restores: the configuration of a node, its unsynced data, or the metadata as a played node. */
   isSpent = false;
 
@@ -93,7 +94,11 @@ export class LaunchedCluster {
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
-    return await this.member(id).stop(how);
+    const member = this.member(id);
+    // Brokers that one command runs share its stop. A second stop would find that the command has ended.
+    const stop = this.#stopping.get(member) ?? member.stop(how).finally(() => this.#stopping.delete(member));
+    if (this.isOneCommand) this.#stopping.set(member, stop);
+    return await stop;
   }
 
   async cutPower(id: number, how: PowerLoss): Promise<Operations['node.stop']['ok']> {
@@ -107,8 +112,12 @@ export class LaunchedCluster {
    */
   async startNode(id: number, config: Config = {}): Promise<NodeAddress> {
     const member = this.member(id);
-    this.#awaited.add(member);
-    await this.#startMember(member, config).finally(() => this.#awaited.delete(member));
+    // Brokers that one command runs share its start. A second start would kill the first.
+    const start =
+      this.#awaited.get(member) ??
+      this.#startMember(member, config).finally(() => this.#awaited.delete(member));
+    this.#awaited.set(member, start);
+    await start;
     if (member.state === 'running') await member.syncFormat();
     return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
