@@ -43,6 +43,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'shard',
     'durations',
     'evidence',
+    'verbose',
   ],
   'Debugging:': ['seed', 'keep-data', 'hold'],
 };

@@ -91,7 +91,7 @@ export function durabilityOf({ cases, summary }: Findable): Durability | undefin
 }
 
 const namesOf = (failures: readonly Failure[]): string =>
-  someOf([...new Set(failures.map(({ requirement, key }) => requirement ?? key))]);
+  someOf([...new Set(failures.map(({ requirement, title, key }) => requirement ?? title ?? key))]);
 
 /** It says why the exit code is 0 in spite of a loss. */
 function lossText(losses: readonly Failure[]): string {
