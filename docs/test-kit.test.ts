@@ -34,5 +34,6 @@ test('a failover that never happens fails GUA-013, also in cases about other req
   const { status, output } = run('builtin:mutant/GUA-013-a', '--select', 'guarantees/leader-epochs');
   expect(status, output).toBe(1);
   expect(output).toContain('timed out waiting for a new leader');
-  expect(output).toMatch(/GUA-013.*a leader that acknowledges a record after the loss of broker/s);
+  expect(output).toMatch(/ 1\) GUA-013 .* and 1 more test\n/s);
+  expect(output).toMatch(/Tests +2 failed/);
 });

@@ -37,7 +37,7 @@ test('a promised state that does not come fails its requirement, also an undecla
     message: 'timed out waiting for a new leader after 1 s',
   });
   const [finding] = findingsOf({ cases: [result] });
-  expect(finding).toMatchObject({ requirement: 'GUA-013', action: expect.stringContaining('as leader') });
+  expect(finding).toMatchObject({ requirement: 'GUA-013', rule: expect.stringContaining('as leader') });
 });
 
 test('a promise of a profile that the subject does not claim leaves the case untestable', async () => {
