@@ -1,7 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import type { Client, Connection } from '../../driver/client/client.ts';
+import type { Client } from '../../driver/client/client.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -76,31 +76,37 @@ function resultIn(response: Tree): unknown {
   return group.groupState ?? onlyRow(group.topics)?.committedOffset ?? null;
 }
 
+/** The other broker is chosen for each request, because the group may move. A move during the request may explain a difference. */
 async function expectRedirectedOrForwarded(
-  { client, expect, recentExchanges }: CaseContext,
-  other: Connection,
+  { client, cluster, expect, recentExchanges }: CaseContext,
+  groupId: string,
   [api, atMost, body, hasEffect]: Row,
 ): Promise<void> {
   if ((client.versions(api)?.min ?? atMost + 1) > atMost) return;
   const version = client.version(api, atMost);
   const what = `${api} v${version} at another broker`;
   const hadEffect = await hasEffect?.();
+  const requireSameCoordinator = await watchCoordinator(client, groupId);
+  const coordinator = await client.coordinatorOf('group', groupId);
+  const other = await client.connect(cluster.nodes.find((node) => node !== coordinator)!);
   const response = await other.request(api, version, body);
+  await other.close();
   const errorCode = firstErrorIn(response);
   if (hasEffect && !hadEffect) {
     const label = `whether the coordinator has carried out the ${errorCode === NONE ? 'accepted' : 'refused'} ${what}`;
     // A coordinator that has just taken over may not have loaded the change yet.
     const isDone = await client.within(errorCode === NONE ? thresholds.settleMs : 0, hasEffect, Boolean);
+    if (isDone !== (errorCode === NONE)) await requireSameCoordinator();
     expect('GRP-002', isDone, label, { api }).equals(errorCode === NONE);
   }
   if (coordinatorErrors.has(errorCode) || (hasEffect && errorCode === NONE)) return;
   const after = recentExchanges();
   const atCoordinator = await client.request(api, version, body);
   const label = `error code and result of ${what}, which does not redirect it`;
-  expect('GRP-002', [errorCode, resultIn(response)], label, { compares: ['error', 'other'], after }).equals([
-    firstErrorIn(atCoordinator),
-    resultIn(atCoordinator),
-  ]);
+  const found = [errorCode, resultIn(response)];
+  const expected = [firstErrorIn(atCoordinator), resultIn(atCoordinator)];
+  if (found.some((value, index) => value !== expected[index])) await requireSameCoordinator();
+  expect('GRP-002', found, label, { compares: ['error', 'other'], after }).equals(expected);
 }
 
 export default defineCase({
@@ -118,17 +124,15 @@ export default defineCase({
     const [member] = (await group.stable({ sessionTimeoutMs: 60_000 })) as [Member];
     await member.storeOffset(topic, 5n);
     const coordinator = await client.coordinatorOf('group', group.id);
-    const requireSameCoordinator = await watchCoordinator(client, group.id);
     const other = await client.connect(cluster.nodes.find((node) => node !== coordinator)!);
     const find = await other.call('FindCoordinator', client.version('FindCoordinator', 3), { key: group.id });
     if (find.nodeId !== coordinator) untestable('the brokers name different coordinators');
 
     for (const row of withMember(client, member, topic))
-      await expectRedirectedOrForwarded(context, other, row);
+      await expectRedirectedOrForwarded(context, group.id, row);
     if (!client.versions('LeaveGroup')) return;
     await member.leave();
     for (const row of withoutMember(client, group.id, topic))
-      await expectRedirectedOrForwarded(context, other, row);
-    await requireSameCoordinator();
+      await expectRedirectedOrForwarded(context, group.id, row);
   },
 });
