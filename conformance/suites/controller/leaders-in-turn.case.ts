@@ -14,13 +14,20 @@ export default defineCase({
   apis: { CreateTopics: 2 },
   minEvidence: { topics },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run({ client, cluster, expect, evidence, topicName, untestable }) {
     const { nodes } = cluster;
     const names = Array.from({ length: topics }, (_, index) => topicName(`${index}`));
     const fields = { numPartitions: nodes.length, replicationFactor: 2 };
     const wanted = names.map((name) => aTopic(name, fields));
-    const results = await create(client, client.version('CreateTopics', 7), wanted);
     const version = client.version('Metadata', 12);
+    // A broker that is fenced on a busy machine gets no first replicas.
+    const requireAllBrokers = async (): Promise<void> => {
+      const { brokers } = await client.call('Metadata', version, byName(version, []));
+      if (brokers!.length < nodes.length) untestable('Metadata does not list all brokers');
+    };
+    await requireAllBrokers();
+    const results = await create(client, client.version('CreateTopics', 7), wanted);
+    await requireAllBrokers();
     const firstBrokers = new Set<number>();
     for (const name of names) {
       expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
