@@ -45,6 +45,8 @@ export interface PlayedClient {
   readonly commitsAsMember?: boolean;
   /** The consumer of its transactional application joins no group. */
   readonly transactsAlone?: boolean;
+  /** Its transactional application asks for the committed offset before its group exists. */
+  readonly readsOffsetFirst?: boolean;
   readonly readsCommitted?: boolean;
   readonly readsOnlyInGroups?: boolean;
   readonly opensFetchSessions?: boolean;
@@ -160,6 +162,7 @@ export const playedClients: readonly PlayedClient[] = [
     codecs,
     joinsPartitions: true,
     commitsAsMember: true,
+    readsOffsetFirst: true,
     opensFetchSessions: true,
   },
   {
@@ -179,6 +182,7 @@ export const playedClients: readonly PlayedClient[] = [
     codecs: ['gzip', 'snappy'],
     joinsPartitions: true,
     readsCommitted: true,
+    readsOffsetFirst: true,
     readsOnlyInGroups: true,
     asksControllerForId: true,
   },

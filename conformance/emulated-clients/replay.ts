@@ -10,8 +10,9 @@ import { zeroTopicId } from '../driver/topics/topics.ts';
 import { contents } from '../testkit/records/batches.ts';
 import { buildBatch, type ParsedBatch, parseBatches } from '../wire/batch.ts';
 import { sameValue, type Tree, type Value } from '../wire/tree.ts';
+import { refusalsOf } from './administration.ts';
 import { Member } from './member.ts';
-import { type Asking, Broken, type Player } from './player.ts';
+import { type Asking, Broken, errorsIn, type Player } from './player.ts';
 import { createTopic } from './preparation.ts';
 import { type Identity, initProducer } from './producer.ts';
 import type { RecordedRequest } from './recorded.ts';
@@ -357,8 +358,9 @@ const scenes: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
     await scene.send(scene.body(fieldsOfProducer(producer)));
   },
   async CreateTopics(scene) {
-    await scene.send(scene.body({}, { ...scene.topic, name: scene.id }));
-    await findTopic(scene.player, 'list', scene.id);
+    const body = scene.body({}, { ...scene.topic, name: scene.id });
+    const response = await scene.send(body, { handles: refusalsOf(rowsWith('value', body)) });
+    if (errorsIn(response).length === 0) await findTopic(scene.player, 'list', scene.id);
   },
   CreatePartitions: async (scene) => await scene.send(scene.body({}, await scene.secondTopic())),
   DeleteTopics: async (scene) => await scene.send(scene.body({}, await scene.secondTopic())),

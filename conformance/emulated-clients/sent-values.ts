@@ -34,6 +34,8 @@ export interface SentValues {
   readonly includeSynonyms?: boolean;
   /** It asks for the authorized operations of a group. */
   readonly asksOperations?: boolean;
+  /** The settings of the topic that its application creates. */
+  readonly topicConfigs?: readonly { readonly name: string; readonly value: string }[];
   readonly createTimeoutMs: number;
   readonly deleteTimeoutMs: number;
 }
@@ -127,6 +129,7 @@ export const sentValues: Readonly<Record<ClientKey, SentValues>> = {
     listOffsets: { timeoutMs: 0 },
     asksOperations: true,
     requireStable: false,
+    topicConfigs: [{ name: 'cleanup.policy', value: 'delete' }],
   },
   aiokafka: {
     ...usual,

@@ -38,7 +38,7 @@ export const failingOn = {
   'a member in TxnOffsetCommit below v3': ['java'],
   // As Kafka Streams does with exactly-once processing.
   'stable offsets without OffsetFetch v7': ['java'],
-  'an unknown config source': ['kafka-python'],
+  'an unknown config source': ['java', 'kafka-python'],
   'another protocol type or name': ['java', 'kafka-python'],
 } as const satisfies Record<string, readonly ClientKey[]>;
 

@@ -145,6 +145,7 @@ export async function transact(player: Player, name: string, apiVersions: Tree):
   }
   await producer.init();
   if (player.failsOn('stable offsets without OffsetFetch v7')) player.requireVersion('OffsetFetch', 7);
+  if (facts.readsOffsetFirst) await new Member(player, topic).committed();
   const member = facts.transactsAlone ? new Member(player, topic) : await joinGroup(player, topic);
   const consumer = new Consumer(player, topic, true);
   await consumer.seekToBeginning();

@@ -56,6 +56,7 @@ async function transact() {
   await (await begin(first, 'x')).abort();
   await begin(first, 'y');
   const second = await connected(kafka.producer({ transactionalId: topic }));
+  await (await connected(kafka.admin())).fetchOffsets({ groupId: topic, topics: [topic] });
   await read(async (value) => {
     if (value !== 'a') return true;
     const transaction = await begin(second, 'b');

@@ -107,6 +107,7 @@ def confluent_kafka():
 def kafka_python():
     from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, OffsetAndMetadata, TopicPartition
     from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
+    from kafka.errors import InvalidConfigurationError, PolicyViolationError
 
     def read():
         record = next(consumer)
@@ -144,7 +145,9 @@ def kafka_python():
         begin(first, b"y")
         second = KafkaProducer(bootstrap_servers=server, transactional_id=topic)
         second.init_transactions()
-        consumer = KafkaConsumer(topic, bootstrap_servers=server, **consuming)
+        consumer = KafkaConsumer(bootstrap_servers=server, **consuming)
+        consumer.committed(TopicPartition(topic, 0))
+        consumer.subscribe([topic])
         read()
         begin(second, b"b")
         second.send_offsets_to_transaction({TopicPartition(topic, 0): OffsetAndMetadata(1, "", -1)}, consumer.group_metadata())
@@ -153,7 +156,10 @@ def kafka_python():
         consumer.close()
     if feature == "admin":
         admin = KafkaAdminClient(bootstrap_servers=server)
-        admin.create_topics([NewTopic(created, 1, 1)])
+        try:
+            admin.create_topics([NewTopic(created, 1, 1, topic_configs={"cleanup.policy": "delete"})])
+        except (InvalidConfigurationError, PolicyViolationError):
+            admin.create_topics([NewTopic(created, 1, 1)])
         while created not in admin.list_topics():
             pass
         admin.describe_topics([topic])

@@ -146,5 +146,10 @@ export const oddities = (otherPort: number): Record<string, readonly [ClientFeat
   'no LeaveGroup': ['groups', hides('LeaveGroup')],
   'no controller': ['admin', answers('Metadata', 'controllerId', -1)],
   'CreateTopics names no topic': ['admin', answers('CreateTopics', 'name', '')],
+  'CreateTopics gives settings no source': ['admin', answers('CreateTopics', 'configSource', -1)],
+  'every setting is refused': [
+    'admin',
+    { api: 'CreateTopics', request: (row) => 'value' in row && { name: 'no.such.setting' } },
+  ],
   'DeleteTopics names no topic': ['admin', answers('DeleteTopics', 'name', '')],
 });
