@@ -1,4 +1,7 @@
-/** For each API with a list: entries that are in different states, and the request for some of them. */
+/**
+ * For each API with a list: entries that are in different states, and the request for some of them.
+ * For quotas, credentials and markers, QTA-026, AUN-018, AUN-020 and MARK-014 state the result of each entry, and their cases mix them.
+ */
 import type { CaseContext } from '../../case.ts';
 import type { Requester } from '../../driver/client/client.ts';
 import { promised } from '../../driver/waits.ts';
@@ -409,6 +412,13 @@ export const entryLists: Readonly<Record<string, EntryList>> = {
         name,
         partitions: [{ partitionIndex: 0, replicas: at === 0 ? null : [unknownBroker] }],
       }),
+      (topics) => ({ topics, timeoutMs }),
+    ),
+  },
+  ListPartitionReassignments: {
+    versions: [0, 0],
+    prepare: ofTopics(
+      (name) => ({ name, partitionIndexes: [0, 1] }),
       (topics) => ({ topics, timeoutMs }),
     ),
   },
