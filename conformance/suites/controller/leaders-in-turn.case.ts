@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -14,20 +15,16 @@ export default defineCase({
   apis: { CreateTopics: 2 },
   minEvidence: { topics },
 
-  async run({ client, cluster, expect, evidence, topicName, untestable }) {
+  async run(context) {
+    const { client, cluster, expect, evidence, topicName } = context;
     const { nodes } = cluster;
     const names = Array.from({ length: topics }, (_, index) => topicName(`${index}`));
     const fields = { numPartitions: nodes.length, replicationFactor: 2 };
     const wanted = names.map((name) => aTopic(name, fields));
     const version = client.version('Metadata', 12);
-    // A broker that is fenced on a busy machine gets no first replicas.
-    const requireAllBrokers = async (): Promise<void> => {
-      const { brokers } = await client.call('Metadata', version, byName(version, []));
-      if (brokers!.length < nodes.length) untestable('Metadata does not list all brokers');
-    };
-    await requireAllBrokers();
-    const results = await create(client, client.version('CreateTopics', 7), wanted);
-    await requireAllBrokers();
+    const results = await withAllBrokers(context, () =>
+      create(client, client.version('CreateTopics', 7), wanted),
+    );
     const firstBrokers = new Set<number>();
     for (const name of names) {
       expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();

@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic, type PartitionView, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { withAllBrokers } from '../../testkit/cluster/fenced-brokers.ts';
 
 /** So many that a placement by chance gives each broker half of them, except once in a thousand runs. */
 const perBroker = 32;
@@ -29,7 +30,7 @@ export default defineCase({
       });
     };
 
-    const single = await placed(perBroker * cluster.nodes.length, 1);
+    const single = await withAllBrokers(context, () => placed(perBroker * cluster.nodes.length, 1));
     for (const node of cluster.nodes) {
       const held = single.filter(({ replicas }) => replicas.includes(node)).length;
       expect('GUA-006', held, `number of the ${single.length} partitions on broker ${node}`).atLeast(

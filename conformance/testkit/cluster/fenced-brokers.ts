@@ -1,5 +1,7 @@
-/** Brokers that are registered but do not serve, as DescribeCluster v2 shows them. */
+/** Brokers that are registered but do not serve. */
+import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client/client.ts';
+import { brokersOf, byName } from './metadata.ts';
 
 /** The state of one broker in a DescribeCluster response. */
 export async function describedState(
@@ -11,4 +13,20 @@ export async function describedState(
   const found = brokers.find(({ brokerId }) => brokerId === node);
   if (found === undefined) return 'not listed';
   return found.isFenced ? 'fenced' : 'serving';
+}
+
+/** For a case about placement. A broker that is fenced on a busy machine gets no new replicas, so the case is then untestable. */
+export async function withAllBrokers<Result>(
+  { client, cluster, untestable }: CaseContext,
+  createTopics: () => Promise<Result>,
+): Promise<Result> {
+  const version = client.version('Metadata', 12);
+  const requireAll = async (): Promise<void> => {
+    const listed = brokersOf(await client.call('Metadata', version, byName(version, [])));
+    if (listed.length < cluster.nodes.length) untestable('Metadata does not list all brokers');
+  };
+  await requireAll();
+  const result = await createTopics();
+  await requireAll();
+  return result;
 }
