@@ -6,9 +6,9 @@
 
 import { type Feature, featureOf, featureOfCase, features } from '../../spec/features/index.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
-import { showsWrongData } from '../checks/checks.ts';
+import { harmOf, showsWrongData } from '../checks/checks.ts';
 import type { Claims } from '../claims.ts';
-import type { CaseResult, Summary } from '../result.ts';
+import type { CaseResult, CheckResult, Summary } from '../result.ts';
 
 export const isFirstTest = (caseId: string): boolean =>
   features.some(({ firstTest }) => firstTest?.case === caseId);
@@ -25,12 +25,19 @@ export const isSkipped = ({ verdict }: CaseResult): boolean =>
 export const firstResultsOf = ({ firstTest }: Feature, results: readonly CaseResult[]): CaseResult[] =>
   results.filter(({ caseId }) => caseId === firstTest?.case);
 
+/** Such as the metadata of a commit. Under a requirement without harm, every difference is a detail. */
+const isSideIssue = (check: CheckResult): boolean =>
+  check.consequence === 'detail' && harmOf(check) !== 'other';
+
 /** The features whose first test violates its requirement with every value of its axes. One wrong version is an ordinary bug. */
 export const brokenFeatures = (results: readonly CaseResult[]): Feature[] =>
   features.filter((feature) => {
     const decided = firstResultsOf(feature, results).filter((result) => !isSkipped(result));
     const violates = ({ checks }: CaseResult): boolean =>
-      checks.some(({ req, verdict }) => req === feature.firstTest?.requirement && verdict === 'fail');
+      checks.some(
+        (check) =>
+          check.req === feature.firstTest?.requirement && check.verdict === 'fail' && !isSideIssue(check),
+      );
     return decided.length > 0 && decided.every(violates);
   });
 

@@ -12,8 +12,10 @@ import { brokenFeatures } from '../../conformance/runner/first-tests.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
-import { REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';
+import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
+import { faultyBroker } from '../support/faulty-broker.ts';
+import { playColumns } from '../support/play-columns.ts';
 import { limits, simRun } from '../support/sim-run.ts';
 import { statedAbout } from '../support/statement.ts';
 
@@ -143,3 +145,59 @@ test.each([
   );
   expect(cases[0].reason).toMatch(reason);
 });
+
+test('refusing OffsetFetch for an unknown group breaks the applications that ask first', limits, async () => {
+  const joined = new Set();
+  const broker = await faultyBroker([
+    { api: 'JoinGroup', request: ({ groupId }) => void joined.add(groupId) },
+    {
+      api: 'OffsetFetch',
+      response: (row, { groupId, groups }) =>
+        row.topics &&
+        !joined.has(groups?.[0].groupId ?? groupId) &&
+        row.topics[0].partitions[0].committedOffset < 0n && { errorCode: GROUP_ID_NOT_FOUND },
+    },
+  ]);
+  const cells = await playColumns(broker, { claims, features: ['transactions'] });
+  expect(cells.filter(({ state }) => state !== 'works').map(({ client }) => client.split(' ')[0])).toEqual([
+    'kafka-python',
+    'kafkajs',
+  ]);
+});
+
+test('forgetting the metadata of a commit does not make the feature count as missing', limits, async () => {
+  const broker = await faultyBroker([
+    { api: 'OffsetFetch', response: (row) => 'metadata' in row && { metadata: '' } },
+  ]);
+  const { violated, cases } = await runOn(broker, ['committed-offsets/last-commit']);
+  expect([violated, brokenFeatures(cases)]).toEqual([['GOF-004'], []]);
+});
+
+test('a response without its last field is unreadable, and has no wrong header', limits, async () => {
+  const frame = (payload, { version }) => (version === 1 ? payload.subarray(0, -4) : payload);
+  const run = await runWith([{ apis: ['ApiVersions'], frame }], 'protocol/correlation-ids');
+  expect(run.violated).toEqual(['PIPE-011']);
+  expect(findingsOf(run)[0].found).toContain('ApiVersions v1 cannot be read');
+});
+
+test.each(['guarantees/placement', 'controller/leaders-in-turn'])(
+  '%s is skipped if a broker is fenced meanwhile',
+  limits,
+  async (id) => {
+    let isFenced = false;
+    const broker = await faultyBroker([
+      {
+        api: 'CreateTopics',
+        request({ numPartitions }) {
+          isFenced ||= numPartitions >= 3;
+        },
+      },
+      {
+        api: 'Metadata',
+        response: ({ brokers }, { topics }) =>
+          isFenced && topics?.length === 0 && brokers && { brokers: brokers.slice(1) },
+      },
+    ]);
+    expect((await simRun(broker, await loadCases([id]))).results).toMatchObject([{ verdict: 'untestable' }]);
+  },
+);
