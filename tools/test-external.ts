@@ -16,6 +16,7 @@ import { duration } from '../cli/duration.ts';
 import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
+import type { CaseDefinition } from '../conformance/case.ts';
 import { isClaimed } from '../conformance/claims.ts';
 import { SubjectUnavailable } from '../conformance/driver/subject/operations.ts';
 import {
@@ -27,6 +28,7 @@ import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
+import { lotOf } from '../tests/support/sim-run.ts';
 import { flagsOf, refuse } from './flags.ts';
 import { commitVerdicts } from './products/commit-verdicts.ts';
 import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
@@ -39,7 +41,7 @@ const help = `Runs the suite on Apache Kafka, the products of tests/products and
 
   npm run test:external                          everything, every value of every axis (about an hour)
   npm run test:external -- --brief               everything, the first value of each axis
-  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, with few restarts
+  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, on few clusters
   npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
   npm run test:external -- --write               also updates docs/generated/verdicts; then run npm run verdicts -- --pages
   npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
@@ -77,15 +79,16 @@ function milliseconds(text: string): number {
 
 type Ending = { readonly passed: string } | { readonly failed: string } | { readonly skipped: string };
 
-/**
- * The quick run leaves out cases that stop or kill a broker: each of them needs several starts of a JVM. A product is spared cases that cannot
- * fail, because it claims no profile of theirs; some of them wait for minutes.
- */
+/** Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a third of those with broker settings of their own. */
+const isOfQuickRun = (one: CaseDefinition): boolean =>
+  !one.destructive && (one.config === undefined || lotOf(one, 'quick run', 3) === 0);
+
+/** A product is spared cases that cannot fail, because it claims no profile of theirs; some of them wait for minutes. */
 async function skippedCases(profiles: readonly Profile[] | undefined): Promise<string[]> {
   const counts = (id: RequirementId): boolean =>
     !profiles || isClaimed(requirements[id].profile, { profiles });
   return (await loadSuite())
-    .filter((one) => (quick && one.destructive) || !one.checks.some(counts))
+    .filter((one) => (quick && !isOfQuickRun(one)) || !one.checks.some(counts))
     .map((one) => one.id);
 }
 

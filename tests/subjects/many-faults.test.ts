@@ -15,6 +15,7 @@ import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { briefly, claimsOf, runLimited, runnableCases } from '../../tools/mutants/limited/limited-run.ts';
 import { drawOf, outcomeOf, tryDraw } from '../../tools/mutants/limited/many-faults.ts';
 import { seriousMutants } from '../../tools/mutants/limited/serious-mutants.ts';
+import { everyNth } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
 const release = '4.3.1';
@@ -80,10 +81,12 @@ test('a brief run uses the lowest version that is offered', limits, async () => 
   expect(results).toMatchObject([{ verdict: 'pass', axes: { version: 4 } }]);
 });
 
-test.each([
-  [1, 3],
-  [2, 1],
-])('draw %i on %i nodes shows its mutant', limits, async (seed, brokers) => {
+test.each(
+  everyNth(2, [
+    [1, 3],
+    [2, 1],
+  ]),
+)('draw %i on %i nodes shows its mutant', limits, async (seed, brokers) => {
   const mutants = await loadMutants();
   expect(mutants.map(({ id }) => id)).toEqual(expect.arrayContaining([...seriousMutants]));
   const outcome = await tryDraw(drawOf(seed, brokers, await runnableCases(await loadSuite()), mutants));

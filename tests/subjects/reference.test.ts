@@ -1,6 +1,6 @@
 /**
- * Runs every case, with all its versions and the other values of its axes, on the simulated reference in both modes. Each case of
- * `situations/` runs only its first situation, or all with `KTCK_ALL_CASES=1`. The short forms of `npm start` run with the first values.
+ * Runs every case, with all its versions, on the simulated reference in both modes. Without `KTCK_ALL_CASES=1` some cases that have no
+ * versions run only with their first values: situations, random histories, and all in ZooKeeper mode. So do the short forms of `npm start`.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,13 +14,17 @@ import { isThorough, limits, seed } from '../support/sim-run.ts';
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 const silent = { columns: 80, isTTY: false, colour: false, write() {} };
-const withShortForms = (await loadSuite()).filter(({ optionalAxes }) => optionalAxes?.form);
+const suite = await loadSuite();
+const withoutVersions = suite.filter(
+  ({ axes = {} }) => !axes.version && !axes.request && Object.values(axes).every(Array.isArray),
+);
+const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);
 
 describe.each([
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
   ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/],
   ['ZooKeeper', 'builtin:reference?mode=zk', /./],
-])('in %s mode', (_, address, mayBeUntestable) => {
+])('in %s mode', (mode, address, mayBeUntestable) => {
   /** Returns the number of passes. A failure names the command that repeats the case. */
   async function expectPasses(select, options) {
     const { report } = await runSubject({
@@ -46,8 +50,11 @@ describe.each([
   }
 
   test('every case passes with all its versions', limits, async () => {
-    const briefly = (id) => !isThorough && id.startsWith('situations/');
-    expect(await expectPasses([], { briefly })).toBeGreaterThan(2_000);
+    const brief = withoutVersions.filter(
+      ({ id, isDrawn }) => mode === 'ZooKeeper' || isDrawn || id.startsWith('situations/'),
+    );
+    const briefly = (id) => !isThorough && brief.some((each) => each.id === id);
+    expect(await expectPasses([], { briefly })).toBeGreaterThan(mode === 'ZooKeeper' ? 1_800 : 2_000);
   });
 
   // `npm start` runs them in this mode only.

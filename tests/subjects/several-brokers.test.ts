@@ -1,6 +1,6 @@
 /**
  * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is the controller.
- * Method  the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in twenty runs.
+ * Method  half of the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in forty runs.
  *         With `KTCK_ALL_CASES=1` every case runs on every cluster.
  */
 import { expect, test } from 'vitest';
@@ -48,7 +48,7 @@ const sizes = [2, 3, 5];
 
 test.each(sizes)('cases for one broker pass on %i', limits, async (brokers) => {
   const cases = ofOneBroker.filter(
-    (definition) => isThorough || sizes[lotOf(definition, 'size', sizes.length)] === brokers,
+    (definition) => isThorough || sizes[lotOf(definition, 'size', 2 * sizes.length)] === brokers,
   );
   expect(await faultsOf(await open(`?brokers=${brokers}`), cases, needsSoleVoter), command).toEqual([]);
 });
