@@ -40,6 +40,8 @@ export interface Exchange {
   readonly request?: string;
   /** Absent if none came, or if it cannot be read. */
   readonly response?: string;
+  /** The wait for the response timed out, or the connection was closed. */
+  readonly isUnanswered?: true;
   /** The field of the response that a check has found wrong, with its value. */
   readonly field?: string;
   readonly fieldName?: string;

@@ -108,6 +108,7 @@ export function exchangeOf(frames: readonly TranscriptFrame[] = [], field?: Trac
     version,
     ...(request && { request: line(brief(request)) }),
     ...(response && { response: line(brief(response)) }),
+    ...((received?.what === 'timeout' || received?.what === 'closed') && { isUnanswered: true }),
     ...(response &&
       field?.value !== undefined && {
         field: line(`${field.path}: ${brief(field.value, nameOf(field))}`),

@@ -16,6 +16,8 @@ const from = (api, more) => ({ exchange: { api, version: 4, ...more } });
 const value = (...exchange) => checked((check) => check('META-014', 'a').equals('b'), from(...exchange));
 const error = (code, wanted, api = 'Produce') =>
   checked((check) => check('LOG-012', code).isError(wanted), from(api));
+const codes = (actual, more) =>
+  checked((check) => check('TOP-048', actual, 'x', 'error').equals([44]), from('CreateTopics', more));
 const log = (actual) =>
   checked((check) => check('LOG-012', actual, 'x', 'log').equals(['a', 'b']), from('Fetch'));
 const offset = (actual, api) => checked((check) => check('FET-009', actual).equals(2n), from(api));
@@ -41,6 +43,9 @@ describe.each([
   ['a retriable error', error(6, 'NONE'), always],
   ['an expired member', error(25, 'NONE', 'Heartbeat'), always],
   ['the empty value of a failed response', value('SyncGroup', { error: 'REBALANCE_IN_PROGRESS' }), always],
+  ['no error codes for want of a response', codes([], { isUnanswered: true }), always],
+  ['no error codes in a response', codes([]), never],
+  ['other error codes before a missing response', codes([87], { isUnanswered: true }), never],
   ['another leader', value('Metadata', { fieldName: 'leaderId' }), ofCluster],
   ['other members', value('DescribeGroups'), ofCluster],
   ['a follower that has become the leader', error(0, 'NOT_LEADER_OR_FOLLOWER'), ofCluster],

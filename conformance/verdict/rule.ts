@@ -27,6 +27,8 @@ const words = (text: string): ReadonlySet<unknown> => new Set(text.split(/\s+/))
 
 export const silences: readonly string[] = ['no-answer', 'closed', 'timed-out'] satisfies Cause[];
 const unreadable: readonly string[] = ['undecodable', 'undecodable-records', 'bad-frame'] satisfies Cause[];
+/** What a case compares in place of a field if no response has come. */
+const absentValues = words('undefined [] "timeout" "closed"');
 const expiryErrors = words(`UNKNOWN_MEMBER_ID ILLEGAL_GENERATION REBALANCE_IN_PROGRESS FENCED_MEMBER_EPOCH
   STALE_MEMBER_EPOCH PRODUCER_FENCED INVALID_PRODUCER_EPOCH INVALID_TXN_STATE TRANSACTION_ABORTABLE`);
 const unknownTopicErrors = words('UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID');
@@ -69,7 +71,8 @@ export function answerOf(failure: Failure): Answer {
   if (mayMeanLoss(error)) return 'wrong';
   if (isPassingError(error) || (kind === 'duration' && isAbove)) return 'missing';
   if (kind === 'reply' && actual !== 'answer') return 'missing';
-  if (difference === undefined && silences.includes(diag) && !isAboutData(consequence)) return 'missing';
+  const isSilent = difference ? exchange?.isUnanswered && absentValues.has(actual) : silences.includes(diag);
+  if (isSilent && !isAboutData(consequence)) return 'missing';
   if ([error, ...errors].some((name) => roleErrors.has(name))) return 'cluster-state';
   // A fenced broker gets no replica. An invalid assignment that was accepted is wrong in any state.
   if (error === 'INVALID_REPLICA_ASSIGNMENT') return 'cluster-state';

@@ -14,9 +14,10 @@ import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.t
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';
 import { briefly } from '../../tools/mutants/limited/limited-run.ts';
+import { asReal } from '../support/disturbed-subject.ts';
 import { faultyBroker } from '../support/faulty-broker.ts';
 import { playColumns } from '../support/play-columns.ts';
-import { limits, simRun } from '../support/sim-run.ts';
+import { allProfiles, limits, simRun } from '../support/sim-run.ts';
 import { statedAbout } from '../support/statement.ts';
 
 const claims = { profiles: ['protocol'], release: '4.3.1' };
@@ -201,3 +202,16 @@ test.each(['guarantees/placement', 'controller/leaders-in-turn'])(
     expect((await simRun(broker, await loadCases([id]))).results).toMatchObject([{ verdict: 'untestable' }]);
   },
 );
+
+test('a case that compares the empty results of a lost response gets a retry', limits, async () => {
+  const inner = await openSimulated(allProfiles);
+  let isLost = false;
+  const call = async (name, args) => {
+    if (isLost || name !== 'wire.send' || args.bytes.length < 100_000) return await inner.call(name, args);
+    isLost = true;
+    return { ok: {} };
+  };
+  const cases = await loadCases(['controller/bounds-of-requests']);
+  const { results } = await simRun(asReal({ ...inner, call }), cases, {}, { skipsRestarts: true });
+  expect(results).toMatchObject([{ verdict: 'pass', otherAttempts: [{ verdict: 'fail' }] }]);
+});
