@@ -8,9 +8,10 @@ export interface PublicBug {
   readonly affected: string;
   readonly fixed: string;
   readonly symptom: string;
-  /** Matches the message of a failed check that shows the symptom, or the report of a crash. */
+  /** The cases of its area, without `clients/`. */
+  readonly cases: readonly string[];
+  /** Matches the message of a failed check that shows the symptom. A bug without one is missed. */
   readonly sign?: RegExp;
-  /** For a bug that not every run has shown. */
   readonly whyMissed?: string;
 }
 
@@ -22,6 +23,11 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '1.22.3',
     symptom:
       'A consumer with an eager assignor keeps reading revoked partitions if a rebalance begins while it fetches its offsets.',
+    cases: [
+      'each-fault-under-consumer[request=OffsetFetch]',
+      'late-message-under-consumer[held=OffsetFetch-response]',
+      'group-grows-and-shrinks',
+    ],
   },
   {
     report: '1534',
@@ -30,6 +36,12 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '1.22.3',
     symptom:
       'A producer fails with INVALID_TXN_STATE if it aborts while the coordinator still completes the previous transaction.',
+    cases: [
+      'each-fault-under-transactional-producer[request=EndTxn]',
+      'each-fault-under-transactional-producer[request=Produce]',
+      'late-message-under-transactional-producer[held=EndTxn-response]',
+      'aborts-and-commits-in-turn',
+    ],
   },
   {
     report: '4433',
@@ -38,6 +50,11 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.3.0',
     symptom:
       'A consumer repeats OffsetForLeaderEpoch with an old epoch forever if the leader changes during a retry.',
+    cases: [
+      'each-fault-under-consumer[request=OffsetForLeaderEpoch]',
+      'late-message-under-consumer[held=OffsetForLeaderEpoch-response]',
+      'failover-under-consumer[down=leader]',
+    ],
   },
   {
     report: '4447',
@@ -45,6 +62,11 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '2.2.0',
     fixed: '2.3.0',
     symptom: 'A consumer resets its position after a permanent error during the validation of that position.',
+    cases: [
+      'each-fault-under-consumer[request=OffsetForLeaderEpoch]',
+      'late-message-under-consumer[held=OffsetForLeaderEpoch-response]',
+      'failover-under-consumer[down=leader]',
+    ],
   },
   {
     report: '4686',
@@ -53,6 +75,10 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.10.0',
     symptom:
       'A consumer returns to an earlier position after a cooperative change of its subscription, or when it resumes a partition that was not paused.',
+    cases: [
+      'late-message-under-consumer[held=Fetch-response]',
+      'late-message-under-consumer[held=Heartbeat-response]',
+    ],
   },
   {
     report: '4736',
@@ -61,6 +87,7 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.10.0',
     symptom:
       'An idempotent producer fails with "Unable to reconstruct MessageSet" when it retries a large batch.',
+    cases: ['each-fault-under-idempotent-producer[request=Produce]'],
   },
   {
     report: '4796',
@@ -68,6 +95,7 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '2.3.0',
     fixed: '2.10.0',
     symptom: 'A consumer does not move to a new leader for which Metadata has no leader epoch.',
+    cases: ['each-fault-under-consumer[request=Metadata]', 'rolling-upgrade'],
   },
   {
     report: '4059',
@@ -75,6 +103,11 @@ export const publicBugs: readonly PublicBug[] = [
     affected: '2.3.0',
     fixed: '2.10.0',
     symptom: 'A consumer loses its assignment if it commits during a cooperative rebalance.',
+    cases: [
+      'late-message-under-consumer[held=JoinGroup-response]',
+      'late-message-under-consumer[held=OffsetCommit-request]',
+      'commit-refused-in-rebalance',
+    ],
   },
   {
     report: '2629',
@@ -83,6 +116,11 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.3.0',
     symptom:
       'A consumer resets its position, although its group has committed offsets, if OffsetFetch times out.',
+    cases: [
+      'each-fault-under-consumer[request=OffsetFetch]',
+      'late-message-under-consumer[held=OffsetFetch-response]',
+      'offset-fetch-while-loading',
+    ],
   },
   {
     report: '2657',
@@ -91,5 +129,6 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.3.0',
     symptom:
       'A consumer treats OFFSET_NOT_AVAILABLE and LEADER_NOT_AVAILABLE in ListOffsets as unexpected errors.',
+    cases: ['each-fault-under-consumer[request=ListOffsets]'],
   },
 ];

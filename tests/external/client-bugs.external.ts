@@ -3,97 +3,76 @@
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 all are found again, 1 one is not, 69 a
  *         tool is missing. `--write` also tries the missed ones, and renews the page. `--only kafkajs` (repeatable) takes the bugs of
- *         a library, `--only 1351` one. The reports are in .ktck/client-bugs.
+ *         a library, `--only 1351` one. The reports are in .ktck/client-bugs, and `--reuse` reads those that are there.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runSubject } from '../../cli/run/run-subject.ts';
+import { readReport } from '../../cli/io/read-report.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
 import type { CaseResult } from '../../conformance/result.ts';
 import { caseName } from '../../conformance/result.ts';
 import { quoted } from '../../conformance/runner/command-line.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';
 import { type PublicBug, publicBugs } from '../client-libraries/public-bugs.ts';
 import {
+  budget,
   nameOf,
   publicBugsPage,
   type Sighting,
   type Sightings,
-  seeds,
+  seed,
 } from '../client-libraries/public-bugs-page.ts';
 import { conclude } from '../support/external-session.ts';
 
 const results = join(import.meta.dirname, '../../docs/generated/client-bugs');
+const ktck = join(import.meta.dirname, '../../cli/ktck.ts');
+const reports = '.ktck/client-bugs';
 const screen = standardScreen();
 const { values } = parseArgs({
   options: {
     write: { type: 'boolean', default: false },
+    reuse: { type: 'boolean', default: false },
     only: { type: 'string', multiple: true },
   },
 });
 
-/** The results of these cases in all runs. */
-async function resultsOf(
-  { library, report: name }: PublicBug,
-  release: string,
-  select: string[],
-): Promise<CaseResult[]> {
-  const address = `client:${clientLibraries[library]!(release).map(quoted).join(' ')}`;
-  const found: CaseResult[] = [];
-  for (const seed of seeds) {
-    const { report } = await runSubject({
-      address,
-      seed,
-      selection: { select, skip: [], reqs: [], levels: [] },
-      out: join('.ktck/client-bugs', `${library}-${name}`, `${release}-${seed}`),
-      progress: new Progress(screen),
-      argv: ['run', address],
-    });
-    found.push(...report!.cases);
+/** A release runs once for all its bugs. It gets a process of its own, because a budget counts from the start of the process. */
+function resultsOf(library: string, release: string): readonly CaseResult[] {
+  const out = join(reports, `${library}-${release}`);
+  if (!existsSync(join(out, 'report.json'))) {
+    const address = `client:${clientLibraries[library]!(release).map(quoted).join(' ')}`;
+    const cases = publicBugs
+      .filter((bug) => bug.library === library && [bug.affected, bug.fixed].includes(release))
+      .flatMap((bug) => bug.cases);
+    const selection = [...new Set([...cases, 'mixed-faults'])].map((name) => `--select=clients/${name}`);
+    const flags = [...selection, `--seed=${seed}`, `--budget=${budget}`, `--out=${out}`];
+    spawnSync(process.execPath, [ktck, 'run', address, ...flags], { stdio: 'inherit' });
   }
-  return found;
+  return readReport(out).cases;
 }
 
-function sightingsIn(
-  { sign }: PublicBug,
-  { caseId, axes, checks, verdict, reason = '' }: CaseResult,
-): Sighting[] {
-  const failures = checks
+const sightingsIn = ({ sign }: PublicBug, { caseId, axes, checks }: CaseResult): Sighting[] =>
+  checks
     .filter(isViolation)
-    .map(({ req, key, message }) => ({ check: key ? `${req}, ${key}` : req, message }));
-  return [
-    ...failures,
-    ...(verdict === 'harness-fault'
-      ? [{ check: 'a crash', message: reason.replace(/^`.*?`/, 'the adapter') }]
-      : []),
-  ]
-    .filter(({ message }) => sign.test(message))
-    .map((each) => ({ caseId: caseName(caseId, axes), ...each }));
-}
+    .filter(({ message }) => sign?.test(message))
+    .map(({ req, key, message }) => ({
+      caseId: caseName(caseId, axes),
+      check: key ? `${req}, ${key}` : req,
+      message,
+    }));
 
-async function search(bug: PublicBug): Promise<Sightings[string]> {
-  const runsWith = (results: readonly CaseResult[], { caseId, check }: Sighting): number =>
-    results.filter((result) =>
-      sightingsIn(bug, result).some((each) => each.caseId === caseId && each.check === check),
-    ).length;
-  const select = bug.cases.map((name) => `clients/${name}`);
-  const affected = await resultsOf(bug, bug.affected, select);
-  const sightings = affected.flatMap((result) => sightingsIn(bug, result));
-  if (sightings.length === 0) return null;
-  const fixed = await resultsOf(bug, bug.fixed, [...new Set(sightings.map(({ caseId }) => caseId))]);
-  const undecided = fixed.find(({ verdict }) => verdict === 'inconclusive');
-  if (undecided) throw new Error(`${nameOf(bug)}: the fixed release has no verdict: ${undecided.reason}`);
-  const [best = null] = sightings
-    .filter((sighting) => runsWith(fixed, sighting) === 0)
-    .map((sighting) => ({ ...sighting, runs: runsWith(affected, sighting) }))
-    .sort((one, other) => other.runs - one.runs);
-  return best;
+function search(bug: PublicBug): Sighting | null {
+  const sightings = resultsOf(bug.library, bug.affected).flatMap((result) => sightingsIn(bug, result));
+  const withoutSymptom = resultsOf(bug.library, bug.fixed)
+    .filter(({ verdict }) => ['pass', 'warn', 'fail'].includes(verdict))
+    .filter((result) => sightingsIn(bug, result).length === 0)
+    .map(({ caseId, axes }) => caseName(caseId, axes));
+  return sightings.find(({ caseId }) => withoutSymptom.includes(caseId)) ?? null;
 }
-
-const isFound = (sighting?: Sightings[string]): boolean => sighting?.runs === seeds.length;
 
 const committed = (): Sightings => JSON.parse(readFileSync(`${results}.json`, 'utf8'));
 
@@ -105,17 +84,16 @@ function write(sightings: Sightings): void {
 await conclude(async () => {
   const bugs = publicBugs
     .filter((bug) => values.only?.some((word) => word === bug.library || word === bug.report) ?? true)
-    .filter((bug) => values.write || isFound(committed()[nameOf(bug)]));
+    .filter((bug) => values.write || committed()[nameOf(bug)]);
   if (bugs.length === 0)
     throw new Error('--only takes a library or the number of a report; a missed bug runs only with --write');
+  if (!values.reuse) rmSync(reports, { recursive: true, force: true });
   const missed: string[] = [];
   for (const bug of bugs) {
-    const sighting = await search(bug);
-    screen.write(
-      `${nameOf(bug)}: ${sighting ? `${sighting.runs} runs of ${sighting.caseId}: ${sighting.message}` : 'missed'}\n`,
-    );
+    const sighting = search(bug);
+    screen.write(`${nameOf(bug)}: ${sighting ? `${sighting.caseId}: ${sighting.message}` : 'missed'}\n`);
     if (values.write) write({ ...committed(), [nameOf(bug)]: sighting });
-    if (!isFound(sighting)) missed.push(nameOf(bug));
+    if (!sighting) missed.push(nameOf(bug));
   }
   if (missed.length > 0 && !values.write) throw new Error(`no longer found: ${missed.join(', ')}`);
   return `${bugs.length - missed.length} of ${bugs.length} public bugs of client libraries are found`;
