@@ -72,9 +72,9 @@ test('compare names the field that differs, unless it is accepted', limits, () =
 test('compare finishes its step after Ctrl-C, and prints the result so far', limits, async () => {
   const words = [join(import.meta.dirname, 'ktck.ts'), 'compare', 'builtin:reference', '--sequences', '1000'];
   const child = spawn(process.execPath, words, { cwd: folder });
-  child.stderr.on('data', (chunk) => `${chunk}`.includes('Names begin with') && child.kill('SIGINT'));
+  child.stderr.on('data', (chunk) => `${chunk}`.includes('The first sequence') && child.kill('SIGINT'));
   const [chunks, [status]] = await Promise.all([child.stdout.toArray(), once(child, 'close')]);
-  expect(chunks.join('')).toMatch(/Requests compared: \d/);
+  expect(chunks.join('')).toMatch(/Requests compared: [1-9]/);
   expect(status).toBe(130);
 });
 

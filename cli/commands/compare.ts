@@ -215,6 +215,7 @@ async function addSequences(
     );
     await comparison.add(steps);
     if (comparison.isOver || interruption.aborted) return;
+    if (number === 1) progress(`The first sequence compared ${comparison.counts.compared} requests.`);
   }
 }
 
