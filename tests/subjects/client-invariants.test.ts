@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { brokenInvariants } from '../../conformance/client/invariants/invariants.ts';
+import { refusal } from '../../conformance/client/proxy/answers.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 
 const ofPartition = (row, list = 'topics') => ({
@@ -64,6 +65,14 @@ const add = [
   { v3AndBelowProducerId: 7n, v3AndBelowProducerEpoch: 1 },
   ofPartition({ partitionErrorCode: 0 }),
 ];
+
+function addInVersion5(error) {
+  const api = 'AddPartitionsToTxn';
+  const topics = [{ name: 't', partitions: [0] }];
+  const request = { transactions: [{ transactionalId: 'x', producerId: 7n, producerEpoch: 1, topics }] };
+  return [api, request, refusal({ api, version: 5, request }, error)];
+}
+
 const abort = ['EndTxn', { producerId: 7n, committed: false }, { errorCode: 0 }];
 const inTransaction = produce('a', { transactional: true });
 
@@ -99,6 +108,12 @@ test.each([
     'CLT-106',
     [add, abort, add, inTransaction],
     [add, abort, inTransaction],
+  ],
+  [
+    'a partition that is added in version 5',
+    'CLT-106',
+    [addInVersion5('NONE'), inTransaction],
+    [addInVersion5('NOT_COORDINATOR'), inTransaction],
   ],
   ['the end of a transaction', 'CLT-106', [abort], [['EndTxn', { committed: true }]]],
 ])('%s is checked by %s', (_, requirement, right, wrong) => {

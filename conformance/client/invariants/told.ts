@@ -134,7 +134,9 @@ export class Told {
       hint.leaderEpoch,
       row.committedLeaderEpoch,
     );
-    if (api === 'AddPartitionsToTxn' && row.partitionErrorCode === 0)
-      known.addedMs.set(`${request.v3AndBelowProducerId} ${request.v3AndBelowProducerEpoch}`, answeredMs!);
+    if (api !== 'AddPartitionsToTxn' || row.partitionErrorCode !== 0) return;
+    const { producerId = request.v3AndBelowProducerId, producerEpoch = request.v3AndBelowProducerEpoch } =
+      rowsOf(request.transactions)[0] ?? {};
+    known.addedMs.set(`${producerId} ${producerEpoch}`, answeredMs!);
   }
 }

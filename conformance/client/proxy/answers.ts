@@ -10,12 +10,13 @@ export const rowsOf = (value: Value | undefined): readonly Tree[] => (value ?? [
 
 /** The entries for partitions in a request or response of any API. One that is only a number has an empty `row`. */
 export const partitionsIn = (message: Tree): { topic: Tree; index: number; row: Tree }[] =>
-  [message, ...rowsOf(message.groups)]
+  [message, ...rowsOf(message.groups ?? message.transactions ?? message.resultsByTransaction)]
     .flatMap((each) =>
       rowsOf(
         each.topics ??
           each.responses ??
           each.topicData ??
+          each.topicResults ??
           each.v3AndBelowTopics ??
           each.resultsByTopicV3AndBelow,
       ),
@@ -39,6 +40,15 @@ const picked = (row: Tree, ...names: readonly string[]): Tree =>
 
 const noRecords = new Uint8Array(0);
 const nowhere = { nodeId: -1, host: '', port: -1 };
+
+const notAdded = (topics: Value | undefined, partitionErrorCode: number): Tree[] =>
+  rowsOf(topics).map(({ name, partitions }) => ({
+    name: name!,
+    resultsByPartition: (partitions as number[]).map((partitionIndex) => ({
+      partitionIndex,
+      partitionErrorCode,
+    })),
+  }));
 
 /** The answer of a broker that has done nothing. The error stands where Apache Kafka puts it. */
 export function refusal(
@@ -87,13 +97,11 @@ export function refusal(
         })),
       };
     case 'AddPartitionsToTxn':
+      if (version < 4) return { resultsByTopicV3AndBelow: notAdded(request.v3AndBelowTopics, errorCode) };
       return {
-        resultsByTopicV3AndBelow: rowsOf(request.v3AndBelowTopics).map((topic) => ({
-          name: topic.name!,
-          resultsByPartition: (topic.partitions as number[]).map((partitionIndex) => ({
-            partitionIndex,
-            partitionErrorCode: errorCode,
-          })),
+        resultsByTransaction: rowsOf(request.transactions).map(({ transactionalId, topics }) => ({
+          transactionalId: transactionalId!,
+          topicResults: notAdded(topics, errorCode),
         })),
       };
     case 'OffsetCommit':
