@@ -6,6 +6,7 @@
 
 import { show } from '../driver/checks/values.ts';
 import type { ClientEvent } from '../driver/subject/client-adapter.ts';
+import type { AccountLine } from '../timeline/account.ts';
 import { lastOffset, type ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
 import { batchesOf } from './invariants/told.ts';
@@ -13,7 +14,7 @@ import { errorsIn, partitionsIn, textOf } from './proxy/answers.ts';
 import type { Exchange } from './proxy/proxy-connection.ts';
 import type { Focus, RunningClient } from './running-client.ts';
 
-export interface TimelineLine {
+export interface TimelineLine extends Pick<AccountLine, 'mark' | 'isFault'> {
   readonly atMs: number;
   readonly who: 'application' | 'client' | 'cluster';
   readonly text: string;
@@ -113,34 +114,19 @@ function exchangeLines(exchange: Exchange, isSilent: boolean, focus: Focus | und
   const isKept = [focus?.exchanges[0], ...(focus?.exchanges.slice(-3) ?? [])].includes(exchange);
   const indexes = partitionsIn(request).map(({ index }) => index);
   const isElsewhere = partition !== undefined && indexes.length > 0 && !indexes.includes(partition);
+  // With a focus, the steps before the deciding request tell more than earlier faults.
+  const isFault = held !== undefined || (focus === undefined && (isChanged || isSilent));
+  const common = { who: 'client', isKept, isRoutine: isElsewhere, ...(isFault && { isFault }) } as const;
+  const last: Omit<TimelineLine, 'atMs' | 'text'> =
+    exchange === focus?.exchanges.at(-1) ? { ...common, mark: 'noticed' } : common;
   if (held)
     return [
-      {
-        atMs: arrivedMs,
-        who: 'client',
-        text: `${sent}: the ${held} is held`,
-        isKept,
-        isRoutine: isElsewhere,
-      },
-      {
-        atMs: answeredMs,
-        who: 'client',
-        text: `gets the late response to ${api}: ${result}`,
-        isKept,
-        isRoutine: isElsewhere,
-      },
+      { ...common, atMs: arrivedMs, text: `${sent}: the ${held} is held` },
+      { ...last, atMs: answeredMs, text: `gets the late response to ${api}: ${result}` },
     ];
   const hasRecords = partition !== undefined && (api === 'Produce' || api === 'Fetch') && answered !== '';
   const isUsual = !isChanged && !isSilent && errors === '' && !hasRecords && !positionApis.includes(api);
-  return [
-    {
-      atMs: arrivedMs,
-      who: 'client',
-      text: `${sent} → ${result}`,
-      isKept,
-      isRoutine: isUsual || isElsewhere,
-    },
-  ];
+  return [{ ...last, atMs: arrivedMs, text: `${sent} → ${result}`, isRoutine: isUsual || isElsewhere }];
 }
 
 const namedIn = (row: Tree): string[] =>

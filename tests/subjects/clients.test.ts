@@ -10,6 +10,7 @@ import { distinctFaults, faultTable, isErrorOrOutage } from '../../conformance/c
 import { clientFeatures } from '../../conformance/driver/subject/client-adapter.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { shortened } from '../../conformance/timeline/account.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { everyNth, isThorough, limits, lotOf } from '../support/sim-run.ts';
@@ -339,9 +340,10 @@ test('the position is checked in a case that is about something else', async () 
 test('a skip is named, and shown with the Fetch of its record', async () => {
   const adapter = exampleWith('(event) => (event.offset === 4 ? [] : event)');
   const { report } = await run(adapter, ['committed-offset']);
-  const [{ title, exchange, account }] = findingsOf(report);
+  const [{ title, exchange, account, timeline }] = findingsOf(report);
   expect([title, exchange.api]).toEqual(['A consumer skips records', 'Fetch']);
   expect(account.join('\n')).toMatch(/partition 0 at 3 .*offsets 3 to 5.*gets offset 5/s);
+  expect(shortened(timeline, 1).lines[0].text).toMatch(/^Fetch .*offsets 3 to 5/);
 });
 
 test('a reused sequence is shown beside its first use', async () => {

@@ -191,8 +191,10 @@ export const groupCases: readonly ClientCase[] = [
       proxy.situation(batchAt(marker));
       await writer.end(true);
       const instead = await subject.until(async () => (await consumer.committed()) > marker);
-      const fault = `the marker is at offset ${marker}, and the committed offset stays ${await consumer.committed()}`;
-      expectNone(expect, 'CLT-101', [instead && fault], { consequence: 'detail' });
+      const message = `the marker is at offset ${marker}, and the committed offset stays ${await consumer.committed()}`;
+      const exchanges = proxy.sent('OffsetCommit').slice(-1);
+      const focus = { client: subject, exchanges, partition: 0 };
+      expectNone(expect, 'CLT-101', [instead !== undefined && { message, consequence: 'detail', focus }]);
     },
   }),
 

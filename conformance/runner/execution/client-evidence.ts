@@ -191,13 +191,19 @@ function shortened(timeline: readonly TimelineLine[], hasFocus: boolean): Accoun
   const groups = grouped(telling, (line) => (line.who === 'client' ? `${line.isAfter} ${line.text}` : line));
   const lines = [...groups.values()]
     .map((same) => {
-      const line = same.at(hasFocus && !same[0]!.isAfter ? -1 : 0)!;
+      const line = same.find(({ mark }) => mark) ?? same.at(hasFocus && !same[0]!.isAfter ? -1 : 0)!;
       return { ...line, text: same.length > 1 ? `${line.text}, ${same.length} times` : line.text };
     })
     .sort((one, other) => one.atMs - other.atMs);
   const changes = lines.filter(({ who }) => who === 'cluster');
   const others = lines.filter(({ who }) => who !== 'cluster');
   return (hasFocus ? around(lines, accountLines) : [...changes, ...cut(others, accountLines)])
-    .map(({ atMs, who, text }) => ({ atMs, who, text }))
+    .map(({ atMs, who, text, mark, isFault }) => ({
+      atMs,
+      who,
+      text,
+      ...(mark && { mark }),
+      ...(isFault && { isFault }),
+    }))
     .sort((one, other) => one.atMs - other.atMs);
 }
