@@ -28,6 +28,8 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=OffsetFetch-response]',
       'group-grows-and-shrinks',
     ],
+    whyMissed:
+      'A rebalance begins during a late OffsetFetch, but no check failed. The release fails that case only for another bug, which undoes a seek.',
   },
   {
     report: '1534',
@@ -42,6 +44,7 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-transactional-producer[held=EndTxn-response]',
       'aborts-and-commits-in-turn',
     ],
+    whyMissed: 'No case delays the markers of one transaction while the producer aborts the next.',
   },
   {
     report: '4433',
@@ -55,6 +58,7 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=OffsetForLeaderEpoch-response]',
       'failover-under-consumer[down=leader]',
     ],
+    sign: /late OffsetForLeaderEpoch response.*sent the same \w+ \d+ times/,
   },
   {
     report: '4447',
@@ -67,6 +71,8 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=OffsetForLeaderEpoch-response]',
       'failover-under-consumer[down=leader]',
     ],
+    whyMissed:
+      'The faults of OffsetForLeaderEpoch are retriable errors, late responses and lost connections. None is a permanent error.',
   },
   {
     report: '4686',
@@ -79,6 +85,7 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=Fetch-response]',
       'late-message-under-consumer[held=Heartbeat-response]',
     ],
+    whyMissed: 'The cases make both calls, but no check failed with the settings and steps of this seed.',
   },
   {
     report: '4736',
@@ -88,6 +95,8 @@ export const publicBugs: readonly PublicBug[] = [
     symptom:
       'An idempotent producer fails with "Unable to reconstruct MessageSet" when it retries a large batch.',
     cases: ['each-fault-under-idempotent-producer[request=Produce]'],
+    whyMissed:
+      'The retried batches of the sweep have only a few records. Both releases fail that case for another reason: they store a record twice.',
   },
   {
     report: '4796',
@@ -96,6 +105,7 @@ export const publicBugs: readonly PublicBug[] = [
     fixed: '2.10.0',
     symptom: 'A consumer does not move to a new leader for which Metadata has no leader epoch.',
     cases: ['each-fault-under-consumer[request=Metadata]', 'rolling-upgrade'],
+    whyMissed: 'No fault removes the leader epoch from Metadata.',
   },
   {
     report: '4059',
@@ -108,6 +118,8 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=OffsetCommit-request]',
       'commit-refused-in-rebalance',
     ],
+    whyMissed:
+      'No check forbids a consumer to give up its assignment, if it joins again and continues at the committed offsets.',
   },
   {
     report: '2629',
@@ -121,6 +133,7 @@ export const publicBugs: readonly PublicBug[] = [
       'late-message-under-consumer[held=OffsetFetch-response]',
       'offset-fetch-while-loading',
     ],
+    sign: /OffsetFetch: late.*is before the position of the consumer/,
   },
   {
     report: '2657',
@@ -130,5 +143,7 @@ export const publicBugs: readonly PublicBug[] = [
     symptom:
       'A consumer treats OFFSET_NOT_AVAILABLE and LEADER_NOT_AVAILABLE in ListOffsets as unexpected errors.',
     cases: ['each-fault-under-consumer[request=ListOffsets]'],
+    whyMissed:
+      'The release sends ListOffsets v4, which never gets OFFSET_NOT_AVAILABLE, and no check failed after LEADER_NOT_AVAILABLE.',
   },
 ];
