@@ -144,6 +144,6 @@ export const publicBugs: readonly PublicBug[] = [
       'A consumer treats OFFSET_NOT_AVAILABLE and LEADER_NOT_AVAILABLE in ListOffsets as unexpected errors.',
     cases: ['each-fault-under-consumer[request=ListOffsets]'],
     whyMissed:
-      'The release sends ListOffsets v4, which never gets OFFSET_NOT_AVAILABLE, and no check failed after LEADER_NOT_AVAILABLE.',
+      'The release sends ListOffsets v4, which never gets OFFSET_NOT_AVAILABLE. No failure shows LEADER_NOT_AVAILABLE, and the other bug of this release disturbs the case.',
   },
 ];
