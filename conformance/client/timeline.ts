@@ -46,13 +46,17 @@ const namedFields: Readonly<Record<string, string>> = {
   committed: 'commit:',
 };
 
+/** Invariants are checked at the end of a sweep, so the deciding request may precede the last trial. */
+const startOf = ({ shownFromMs }: RunningClient, focus?: Focus): number =>
+  (focus?.atMs ?? focus?.exchanges.at(-1)?.arrivedMs ?? shownFromMs) < shownFromMs ? 0 : shownFromMs;
+
 /** Those that a report is about, by their arrival. */
 export const shownExchanges = (client: RunningClient, focus?: Focus): Exchange[] =>
   [...client.proxy.exchanges, ...client.proxy.ignored]
     .filter(
       (each) =>
         focus?.exchanges.includes(each) ||
-        (client.maySend(each) && (each.answeredMs ?? each.arrivedMs) >= client.shownFromMs),
+        (client.maySend(each) && (each.answeredMs ?? each.arrivedMs) >= startOf(client, focus)),
     )
     .sort((one, other) => one.arrivedMs - other.arrivedMs);
 
@@ -66,7 +70,7 @@ export function timelineOf(client: RunningClient, focus?: Focus): TimelineLine[]
     ...eventLines(client, focus),
   ];
   const lines = [
-    ...others.filter(({ atMs, isKept }) => isKept || atMs >= client.shownFromMs),
+    ...others.filter(({ atMs, isKept }) => isKept || atMs >= startOf(client, focus)),
     ...shownExchanges(client, focus).flatMap((each) =>
       exchangeLines(each, isUnanswered(client, each), focus),
     ),

@@ -1031,7 +1031,7 @@ export const clt = area('CLT', {
     title: 'A batch has the id and the sequence of its producer',
     text: `A producer MUST send well-formed batches. An idempotent one MUST use a producer id and an epoch that it was given,
       or without a transactional id a higher epoch. Within an epoch it MUST NOT give the sequence of a record that may have
-      been stored to another record, or that record another sequence.`,
+      been stored to another record, or that record another sequence, except in a transaction that it does not commit.`,
     why: 'A broker acknowledges a known sequence without storing the batch, and stores a new one.',
     harm: 'data',
     trigger: 'fault',

@@ -120,6 +120,14 @@ test.each([
   expect([broken(right), broken(wrong)]).toEqual([[], [requirement]]);
 });
 
+test('a transaction may reuse a sequence only if it is not committed', () => {
+  const reuse = [add, inTransaction, produce('b', { transactional: true })];
+  const committed = ['EndTxn', { producerId: 7n, committed: true }];
+  expect(broken([...reuse, abort, committed])).not.toContain('CLT-105');
+  expect(broken([...reuse, committed])).toContain('CLT-105');
+  expect(broken([add, inTransaction, abort, add, reuse[2], committed])).toContain('CLT-105');
+});
+
 test('a reported loss is right only if a batch that was read is gone', () => {
   const loss = [{ event: 'error', message: 'lost', dataLoss: true }];
   const endOf = (leaderEpoch) => [['OffsetForLeaderEpoch', {}, ofPartition({ leaderEpoch, endOffset: 1n })]];

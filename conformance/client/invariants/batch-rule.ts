@@ -85,7 +85,12 @@ function* faultsOfSequences(attempts: readonly Attempt[], earlier: readonly Atte
   }
 }
 
-export function batchRule(): Rule {
+/** The Java client gives the sequence of an expired batch to the next one, and then allows only an abort. */
+const isCommitted = ({ producerId }: ParsedBatch, later: readonly Exchange[]): boolean =>
+  later.find(({ api, request }) => api === 'EndTxn' && request.producerId === producerId)?.request
+    .committed === true;
+
+export function batchRule(all: readonly Exchange[]): Rule {
   const mayBeStored = new Map<ToldPartition, Attempt[]>();
   let topicIds = 0;
   return function* (seen) {
@@ -110,10 +115,9 @@ export function batchRule(): Rule {
         );
         const what = faultOfForm(batch);
         if (what) yield { requirement: 'CLT-105', what, partition };
-        for (const broken of [
-          ...faultsOfIdentity(seen, batch, known),
-          ...faultsOfSequences(attempts, earlier),
-        ])
+        const isVisible = !batch.transactional || isCommitted(batch, all.slice(all.indexOf(exchange)));
+        const ofSequences = isVisible ? faultsOfSequences(attempts, earlier) : [];
+        for (const broken of [...faultsOfIdentity(seen, batch, known), ...ofSequences])
           yield { ...broken, partition };
         if (afterAppend.includes(result)) mayBeStored.set(known, [...earlier, ...attempts]);
         if (ofOtherSequences.includes(result)) mayBeStored.delete(known);

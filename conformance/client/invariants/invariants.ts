@@ -46,7 +46,7 @@ export function brokenInvariants(clients: readonly RunningClient[]): Finding[] {
     const request = { exchange, atMs: arrivedMs, response: undefined };
     return typeof response === 'object' ? [request, { exchange, atMs: answeredMs!, response }] : [request];
   });
-  const [told, rules] = [new Told(), [...requestRules, batchRule()]];
+  const [told, rules] = [new Told(), [...requestRules, batchRule(clients[0]!.proxy.exchanges)]];
   const found = new Map<RequirementId, Finding>();
   for (const { exchange, atMs, response } of messages.sort((one, other) => one.atMs - other.atMs)) {
     if (response) told.learn(exchange, response);
