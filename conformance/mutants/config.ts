@@ -118,7 +118,7 @@ export const configMutants: readonly Mutant[] = [
     requirement: 'CFG-011',
     file: controller,
     from: 'if (configFault !== undefined) return topicFault(40,',
-    to: 'if (configFault !== undefined) return topicFault(44,',
+    to: 'if (configFault !== undefined) return topicFault(17,',
     killedBy: 'config/refused-values',
   },
   {

@@ -47,6 +47,7 @@ const disturbances = {
 
 /** A cell of each has failed with seed 1 or 2. */
 const regressions = [
+  'ACK-004-b',
   'CGP-013-b',
   'CGP-036-a',
   'CMP-006-e',
@@ -58,6 +59,7 @@ const regressions = [
   'GRP-023-a',
   'ISR-001-a',
   'PURG-001-a',
+  'PURG-002-a',
   'RET-002-b',
   'TXN-018-a',
 ];
@@ -66,6 +68,8 @@ const mutants = (await loadMutants())
   .filter(fits)
   // With many of these no cluster of several nodes starts.
   .filter(({ fundamental }) => !fundamental)
+  // Other replicas keep what it deletes. On three brokers only situations/stop finds it.
+  .filter(({ id }) => id !== 'ACK-004-c')
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
   .filter(({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id));
 

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
-import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { assigned, create } from '../../testkit/admin/topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
@@ -59,11 +59,12 @@ export default defineCase({
       untestable('the cleaner was not busy with the topic');
     if (await isCleaned(table)) untestable('the cleaning ended before the deletion');
 
+    const onSameBroker = assigned(topic, [[0, [await client.leaderOf(topic)]]]);
     await client.deleteTopic(topic);
     // In ZooKeeper mode the name is taken until all replicas are deleted.
     await client.waitFor(
       promised('CMP-034', 'the creation of the new topic'),
-      async () => await create(client, client.version('CreateTopics', 7), [aTopic(topic)]),
+      async () => await create(client, client.version('CreateTopics', 7), [onSameBroker]),
       (results) => results.get(topic)?.errorCode === NONE,
     );
     const bytes = batch(records(1, await wallClock(client), 'new'));

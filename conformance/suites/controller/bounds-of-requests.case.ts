@@ -1,6 +1,5 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { grow } from '../../testkit/admin/create-partitions.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
@@ -42,6 +41,12 @@ export default defineCase({
       'error',
     ).equals([NONE, NONE]);
     const connection = await client.connect();
+    // The client would take POLICY_VIOLATION for a rule of the operator.
+    const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
+      await connection.send(api, version, { topics, ...validation });
+      const reply = await connection.receiveFrame(validation.timeoutMs);
+      return reply.kind === 'frame' ? decodeResponse(api, version, reply.frame).body : {};
+    };
     const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
     const onOneBroker = Array.from(
       { length: mostRecords },
@@ -61,15 +66,14 @@ export default defineCase({
       ],
     };
     for (const [what, topics] of Object.entries(tooLarge)) {
-      // The client would take POLICY_VIOLATION for a rule of the operator.
-      await connection.send('CreateTopics', 5, { topics, ...validation });
-      const reply = await connection.receiveFrame(validation.timeoutMs);
-      const results =
-        reply.kind === 'frame' ? decodeResponse('CreateTopics', 5, reply.frame).body.topics : [];
+      const { topics: results } = await validate('CreateTopics', 5, topics);
       expect('TOP-048', codesOf(results), `error codes for ${what}`, 'error').equals(topics.map(() => 44));
     }
-    const growth = await grow(client, [[name, 1 + mostRecords]], validation);
-    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).isError('NONE');
+    const growth = [{ name, count: 1 + mostRecords, assignments: null }];
+    const { results } = await validate('CreatePartitions', client.version('CreatePartitions'), growth);
+    expect('TOP-057', codesOf(results)[0], `error code for ${mostRecords} further partitions`).isError(
+      'NONE',
+    );
 
     const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
       id: 'TOP-049',

@@ -22,6 +22,7 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     const batch = producer.nextBatch(records(3, await wallClock(client)));
     await client.store(topic, 0, batch);
+    const holders = new Set<number>();
     try {
       const retry = await client.produce(topic, 0, batch);
       if (retry.errorCode !== 0) context.leaveOut('the retry of a batch, which the broker did not accept');
@@ -29,7 +30,10 @@ export default defineCase({
         await grow(client, [[topic, 2]]);
         await grown(client, topic, 2);
       }
-      if (canCheck(offsetApis)) await storeOffsets(client, topicName('group'), [{ topic, offset: 2n }]);
+      if (canCheck(offsetApis)) {
+        await storeOffsets(client, topicName('group'), [{ topic, offset: 2n }]);
+        holders.add(await client.coordinatorOf('group', topicName('group')));
+      }
       if (canCheck(transactionApis)) {
         const transactional = await openProducer(context);
         for (const isCommit of [false, true]) {
@@ -42,6 +46,8 @@ export default defineCase({
       if (!(error instanceof CaseEnded) || error.ending.kind === 'gone') throw error;
       context.leaveOut('a part of its data, which the broker did not accept');
     }
-    await cluster.restart(await client.leaderOf(topic), 'clean');
+    holders.add(await client.leaderOf(topic));
+    for (const node of cluster.nodes.filter((each) => holders.has(each)))
+      await cluster.restart(node, 'clean');
   },
 });

@@ -8,7 +8,8 @@ export default defineCase({
   id: 'purgatory/not-early',
   why: 'A response before max_wait_ms makes clients send more requests.',
   checks: ['PURG-002'],
-  axes: { waitMs: [1, 19, 20, 21, 150, 399, 400, 401, 900] },
+  // The longest wait comes first: on a slow broker a short one passes however early its timer is.
+  axes: { waitMs: [900, 401, 400, 399, 150, 21, 20, 19, 1] },
   minEvidence: { timeouts: 3 },
 
   async run({ client, expect, evidence, axis, topicName }) {

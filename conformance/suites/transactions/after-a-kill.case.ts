@@ -33,8 +33,11 @@ export default defineCase({
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
     await client.createTopic(topic, { partitions: partitions.length, replicas: [leader] });
-    const crash = async (): Promise<void> => {
-      await cluster.restart(await client.coordinatorOf('transaction', producer.transactionalId), 'kill');
+    // No request lies between the last step and the kill, so the markers may still be unwritten.
+    const crash = async (lastStep?: () => Promise<unknown>): Promise<void> => {
+      const node = await client.coordinatorOf('transaction', producer.transactionalId);
+      await lastStep?.();
+      await cluster.restart(node, 'kill');
       await untilServed(client, topic);
       evidence('restarts');
     };
@@ -57,8 +60,7 @@ export default defineCase({
       await moveCoordinatorOffLeader();
       await producer.add(topic, ...partitions);
       await writeAll(value);
-      await producer.end(committed);
-      await crash();
+      await crash(() => producer.end(committed));
       expect('TXN-011.2', await endedWith(client, producer, committed), 'error code of the repeated EndTxn')
         .isError('NONE')
         .orStop();
