@@ -64,12 +64,17 @@ const regressions = [
   'TXN-018-a',
 ];
 
+/** In some cells these behave correctly. */
+const withoutEffect = [
+  'ACK-004-c', // Other replicas keep what it deletes; situations/stop finds it by stopping all.
+  'GUA-062-a', // Its bug ends with the first election.
+];
+
 const mutants = (await loadMutants())
   .filter(fits)
   // With many of these no cluster of several nodes starts.
   .filter(({ fundamental }) => !fundamental)
-  // Other replicas keep what it deletes. On three brokers only situations/stop finds it.
-  .filter(({ id }) => id !== 'ACK-004-c')
+  .filter(({ id }) => !withoutEffect.includes(id))
   .sort((a, b) => lotOf(a, 'cell', 2 ** 30) - lotOf(b, 'cell', 2 ** 30))
   .filter(({ id }, at) => at < cells / Object.keys(disturbances).length || regressions.includes(id));
 
