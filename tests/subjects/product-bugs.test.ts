@@ -215,3 +215,15 @@ test('a case that compares the empty results of a lost response gets a retry', l
   const { results } = await simRun(asReal({ ...inner, call }), cases, {}, { skipsRestarts: true });
   expect(results).toMatchObject([{ verdict: 'pass', otherAttempts: [{ verdict: 'fail' }] }]);
 });
+
+test(
+  'a SyncGroup that always fails is a failure, but not of the cases that need a stable group',
+  limits,
+  async () => {
+    const bug = { apis: ['SyncGroup'], answer: () => ({ errorCode: REBALANCE_IN_PROGRESS }) };
+    expect((await runWith([bug], 'groups/generations')).cases).toMatchObject([{ verdict: 'fail' }]);
+    expect((await runWith([bug], 'groups/administration')).cases).toMatchObject([
+      { verdict: 'inconclusive' },
+    ]);
+  },
+);

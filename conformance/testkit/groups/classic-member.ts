@@ -16,6 +16,7 @@ import {
   COORDINATOR_NOT_AVAILABLE,
   MEMBER_ID_REQUIRED,
   NONE,
+  REBALANCE_IN_PROGRESS,
   UNKNOWN_MEMBER_ID,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
@@ -248,7 +249,15 @@ export class Group {
     const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});
-    for (const member of members) await withValidRequests(member.receiveSync());
+    for (const member of members) {
+      const { errorCode } = await withValidRequests(member.receiveSync());
+      // A coordinator that has stalled or moved could not store the assignment.
+      const isUnstored = coordinatorErrors.has(errorCode) || errorCode === REBALANCE_IN_PROGRESS;
+      if (isUnstored && member.joined.leader === member.id) {
+        const reason = `the group did not become stable: SyncGroup returned ${errorName(errorCode)}`;
+        throw new CaseEnded({ kind: 'inconclusive', cause: 'refused', reason });
+      }
+    }
     return members;
   }
 
