@@ -2,14 +2,17 @@
  * Goal    bugs that were seen in products fail the right requirement, and meet no requirement whose situation they prevent.
  * Method  the simulated reference behind a layer that has the bug.
  */
+
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { defineCase } from '../../conformance/case.ts';
 import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
 import { findingsOf } from '../../conformance/reports/findings.ts';
 import { brokenFeatures } from '../../conformance/runner/first-tests.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
+import { sendFetch } from '../../conformance/testkit/records/waiting-fetch.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import { decodeRequest } from '../../conformance/wire/request.ts';
 import { GROUP_ID_NOT_FOUND, REBALANCE_IN_PROGRESS } from '../../spec/protocol/generated/error-codes.ts';
@@ -203,16 +206,21 @@ test.each(['guarantees/placement', 'controller/leaders-in-turn'])(
   },
 );
 
-test('a case that compares the empty results of a lost response gets a retry', limits, async () => {
-  const inner = await openSimulated(allProfiles);
-  let isLost = false;
-  const call = async (name, args) => {
-    if (isLost || name !== 'wire.send' || args.bytes.length < 100_000) return await inner.call(name, args);
-    isLost = true;
-    return { ok: {} };
-  };
-  const cases = await loadCases(['controller/bounds-of-requests']);
-  const { results } = await simRun(asReal({ ...inner, call }), cases, {}, { skipsRestarts: true });
+test('a case that compares the empty value of a missing response gets a retry', limits, async () => {
+  let attempts = 0;
+  const definition = defineCase({
+    id: 'own/missing-response',
+    why: 'The first attempt does not wait long enough.',
+    checks: ['PURG-002'],
+    async run({ client, expect, topicName }) {
+      await client.createTopic(topicName());
+      const connection = await client.connect();
+      await sendFetch(client, connection, { topic: topicName(), maxWaitMs: attempts++ === 0 ? 5_000 : 1 });
+      const reply = await connection.receive(1_000);
+      expect('PURG-002', reply.body?.responses.length, 'number of topics').equals(1);
+    },
+  });
+  const { results } = await simRun(asReal(await openSimulated(allProfiles)), [definition]);
   expect(results).toMatchObject([{ verdict: 'pass', otherAttempts: [{ verdict: 'fail' }] }]);
 });
 

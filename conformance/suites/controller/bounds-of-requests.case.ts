@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { unexpected } from '../../driver/endings.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
@@ -8,6 +9,8 @@ import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const mostRecords = 10_000;
+/** Enough to decide the total, and few enough for a quick response. */
+const assignedPartitions = 10;
 
 export default defineCase({
   id: 'controller/bounds-of-requests',
@@ -45,11 +48,15 @@ export default defineCase({
     const validate = async (api: string, version: number, topics: readonly Tree[]): Promise<Tree> => {
       await connection.send(api, version, { topics, ...validation });
       const reply = await connection.receiveFrame(validation.timeoutMs);
-      return reply.kind === 'frame' ? decodeResponse(api, version, reply.frame).body : {};
+      if (reply.kind === 'frame') return decodeResponse(api, version, reply.frame).body;
+      return unexpected(
+        reply.kind === 'closed' ? 'closed' : 'no-answer',
+        `${api} v${version} got no response`,
+      );
     };
     const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
     const onOneBroker = Array.from(
-      { length: mostRecords },
+      { length: assignedPartitions },
       (_, at) => [at, [context.cluster.nodes[0]!]] as const,
     );
     const invalid = aTopic(topicName('invalid'), { numPartitions: -5 });
@@ -60,7 +67,8 @@ export default defineCase({
       'one partition too many': topicsOf(mostRecords),
       'too many partitions beside an invalid topic': [...topicsOf(mostRecords), invalid],
       'too many assigned partitions beside an invalid topic': [
-        assigned(topicName('large'), onOneBroker),
+        topicsOf(mostRecords - assignedPartitions)[0]!,
+        assigned(topicName('assigned'), onOneBroker),
         configured,
         invalid,
       ],
