@@ -32,7 +32,8 @@ export default defineCase({
       }
       if (canCheck(offsetApis)) {
         await storeOffsets(client, topicName('group'), [{ topic, offset: 2n }]);
-        holders.add(await client.coordinatorOf('group', topicName('group')));
+        const coordinator = await client.coordinatorOf('group', topicName('group'));
+        if (cluster.nodes.includes(coordinator)) holders.add(coordinator);
       }
       if (canCheck(transactionApis)) {
         const transactional = await openProducer(context);
@@ -47,7 +48,6 @@ export default defineCase({
       context.leaveOut('a part of its data, which the broker did not accept');
     }
     holders.add(await client.leaderOf(topic));
-    for (const node of cluster.nodes.filter((each) => holders.has(each)))
-      await cluster.restart(node, 'clean');
+    for (const node of holders) await cluster.restart(node, 'clean');
   },
 });
