@@ -1,4 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client/client.ts';
+import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
 import { protocolRetriableErrors } from '../../driver/client/retriable-errors.ts';
 import {
   endedWith,
@@ -13,6 +16,19 @@ import { committedValues } from '../../testkit/records/read-committed.ts';
 const partitions = [0, 1, 2, 3] as const;
 /** Longer than any restart. */
 const timeoutMs = 600_000;
+
+/** Whether the leader shows an open transaction. It need not answer while the other broker is down. */
+async function lacksMarker(client: Client, leader: number, topic: string): Promise<boolean> {
+  const version = client.version('Fetch', 12);
+  const asked = { topic, id: '', partition: partitions.at(-1)!, offset: 0n, maxWaitMs: 0, isolationLevel: 1 };
+  const connection = await client.connect(leader);
+  const reply = await connection.tryRequest('Fetch', version, fetchBody(version, asked), {
+    timeoutMs: 2_000,
+  });
+  if (reply.kind !== 'answer') return false;
+  const { errorCode, lastStableOffset, highWatermark } = readFetch(reply.body);
+  return errorCode === NONE && lastStableOffset >= 0n && lastStableOffset < highWatermark;
+}
 
 export default defineCase({
   id: 'transactions/after-a-kill',
@@ -33,11 +49,14 @@ export default defineCase({
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
     await client.createTopic(topic, { partitions: partitions.length, replicas: [leader] });
-    // No request lies between the last step and the kill, so the markers may still be unwritten.
-    const crash = async (lastStep?: () => Promise<unknown>): Promise<void> => {
+    // The checks can always fail, but they meet the requirement only after a kill between EndTxn and its markers.
+    let isVacuous = true;
+    const crash = async (end?: () => Promise<unknown>): Promise<void> => {
       const node = await client.coordinatorOf('transaction', producer.transactionalId);
-      await lastStep?.();
-      await cluster.restart(node, 'kill');
+      await end?.();
+      await cluster.restart(node, 'kill', async () => {
+        if (end && node !== leader && (await lacksMarker(client, leader, topic))) isVacuous = false;
+      });
       await untilServed(client, topic);
       evidence('restarts');
     };
@@ -61,7 +80,9 @@ export default defineCase({
       await producer.add(topic, ...partitions);
       await writeAll(value);
       await crash(() => producer.end(committed));
-      expect('TXN-011.2', await endedWith(client, producer, committed), 'error code of the repeated EndTxn')
+      expect('TXN-011.2', await endedWith(client, producer, committed), 'error code of the repeated EndTxn', {
+        isVacuous,
+      })
         .isError('NONE')
         .orStop();
     }
@@ -73,21 +94,20 @@ export default defineCase({
         async () => await producer.tryWrite(topic, 'd', { partition }),
         (result) => !protocolRetriableErrors.has(result.errorCode),
       );
-      expect('TXN-011.1', errorCode, 'error code of Produce in the transaction that was open')
+      expect('TXN-011.1', errorCode, 'error code of Produce in the transaction that was open', { isVacuous })
         .isError('NONE')
         .orStop();
     }
-    expect('TXN-011.1', await endedWith(client, producer, true), 'error code of its commit')
+    expect('TXN-011.1', await endedWith(client, producer, true), 'error code of its commit', { isVacuous })
       .isError('NONE')
       .orStop();
 
     for (const partition of partitions) {
       const values = await committedValues(client, topic, 3, partition);
-      expect('TXN-011', values, `committed records of partition ${partition}`, 'log').equals([
-        'a0',
-        'c0',
-        'd0',
-      ]);
+      expect('TXN-011', values, `committed records of partition ${partition}`, {
+        compares: 'log',
+        isVacuous,
+      }).equals(['a0', 'c0', 'd0']);
     }
   },
 });
