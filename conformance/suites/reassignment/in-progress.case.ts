@@ -46,6 +46,8 @@ export default defineCase({
       { name: topicName('missing'), partitionIndexes: [0] },
     ];
     expect('RAS-014.2', await list(others), 'rows for another partition and a missing topic').equals([]);
+    const mixed = [others[1]!, { name: topic, partitionIndexes: [1, 0] }];
+    expect('RAS-014.1', await list(mixed), 'rows for all three in one request').equals(await own());
 
     // One added replica gets in sync, and is then the only one that is.
     const newIsrWithEpochs = [old, added].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));
