@@ -1036,6 +1036,9 @@ export const clt = area('CLT', {
     harm: 'data',
     trigger: 'fault',
     source: [sender, txn],
+    observed: [
+      '4.3.1: after a batch of a transaction has timed out, the Java client gives its sequence to the next batch, and refuses to commit',
+    ],
   }),
   'CLT-106': must({
     ...ofClients,
