@@ -32,6 +32,7 @@ export * as clientKit from './conformance/client/kit.ts';
 export type { Client, Connection } from './conformance/driver/client/client.ts';
 /** Sets of the error codes after which a case sends a request again. */
 export * as retriableErrors from './conformance/driver/client/retriable-errors.ts';
+export { invalidRequest } from './conformance/driver/endings.ts';
 export type {
   LibraryAnswer,
   LibraryArgs,

@@ -17,7 +17,7 @@ import type { Refusal, WrongResponse } from '../driver/responses/wrong-response.
 import type { Awaited } from '../driver/waits.ts';
 import type { CheckResult } from '../result.ts';
 import { checkName, statementOfQuestion } from './check-names.ts';
-import { exchangeOfEnding, sourceOf } from './exchanges.ts';
+import { exchangeOf, framesOfEnding, sourceOf } from './exchanges.ts';
 import { type Causes, causesIn, errorsBefore } from './first-cause.ts';
 
 export interface Observations {
@@ -193,23 +193,26 @@ export const withoutResponse: readonly string[] = [
 ] satisfies Cause[];
 
 /**
- * Unless the ending names its requirement, it is about the next one that the case was going to check. But a valid request without
- * a response leaves that one undecided.
+ * A request without a response fails PIPE-011, unless the case has declared it invalid or has damaged its bytes. Any other ending
+ * is about the next requirement that the case was going to check.
  */
 function requirementOf({ definition, observations, enforces }: Checked, ending: Unexpected): RequirementId {
-  if (ending.requirement) return ending.requirement;
+  const { requirement: named, invalid, diagnosis, after } = ending;
+  if (named) return named;
+  const frames = framesOfEnding(diagnosis, after);
+  const api = frames?.[0]?.api;
+  if (invalid && invalid.api === api) return invalid.requirement;
   const open = definition.checks.filter((id) => !observations.some(({ requirement }) => requirement === id));
   const candidates = open.length > 0 ? open : definition.checks;
   const next = candidates.find(enforces) ?? candidates[0]!;
-  const isOfBroker = ending.after !== undefined && ending.after.length > 0;
-  const isValid = ending.isAtValidRequest || triggerIn(definition, next) !== 'invalid';
-  return isOfBroker && isValid && withoutResponse.includes(ending.diagnosis) ? readableResponse : next;
+  const isDamaged = api === undefined && triggerIn(definition, next) === 'invalid';
+  return frames && !isDamaged && withoutResponse.includes(diagnosis) ? readableResponse : next;
 }
 
 function unexpectedCheck(checked: Checked, ending: Unexpected): CheckResult {
   const { definition, isAfterFault } = checked;
   const id = requirementOf(checked, ending);
-  const exchange = exchangeOfEnding(ending.diagnosis, ending.after);
+  const exchange = exchangeOf(framesOfEnding(ending.diagnosis, ending.after));
   // Consumers fetch again if a response lacks their partition.
   const isTolerated = ending.diagnosis === 'missing-partition' && exchange?.api === 'Fetch';
   return {

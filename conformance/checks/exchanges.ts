@@ -141,7 +141,10 @@ function ruleOfOffsets(sent: TranscriptFrame | undefined): RequirementId | undef
 }
 
 /** The exchange at which a case ended. Requests on other connections may have been answered after it. */
-export function exchangeOfEnding(cause: Cause, after: RecentExchanges = []): Exchange | undefined {
+export function framesOfEnding(
+  cause: Cause,
+  after: RecentExchanges = [],
+): readonly TranscriptFrame[] | undefined {
   const event = cause === 'no-answer' ? 'timeout' : cause;
-  return exchangeOf(after.find((frames) => frames.at(-1)?.what === event) ?? after[0]);
+  return after.find((frames) => frames.at(-1)?.what === event) ?? after[0];
 }

@@ -90,8 +90,8 @@ export type Ending =
       readonly message: string;
       /** The requirement that this violates; by default the first one that the case has not checked yet. */
       readonly requirement?: RequirementId;
-      /** See `withValidRequests`. */
-      readonly isAtValidRequest?: boolean;
+      /** See `invalidRequest`. */
+      readonly invalid?: { readonly requirement: RequirementId; readonly api: string };
       readonly excusedBy?: Excuse;
       /** The promised state that did not come. */
       readonly awaited?: string;
@@ -166,13 +166,20 @@ export function unexpected(
   throw new CaseEnded({ kind: 'unexpected', diagnosis, message, ...(consequence && { consequence }) });
 }
 
-/** For steps that send only valid requests. A missing response to one says nothing about an invalid request that the case sends later. */
-export async function withValidRequests<Result>(steps: Promise<Result>): Promise<Result> {
+/**
+ * Awaits the response to a request that no correct client sends. If it is missing or unreadable, this requirement fails instead of
+ * PIPE-011. Requests of other APIs, such as the search for a leader, still count as valid.
+ */
+export async function invalidRequest<Result>(
+  requirement: RequirementId,
+  api: string,
+  response: Promise<Result>,
+): Promise<Result> {
   try {
-    return await steps;
+    return await response;
   } catch (error) {
     if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
-    throw new CaseEnded({ ...error.ending, isAtValidRequest: true });
+    throw new CaseEnded({ ...error.ending, invalid: { requirement, api } });
   }
 }
 

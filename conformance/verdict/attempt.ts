@@ -11,7 +11,7 @@ import { triggers } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseFacts } from '../case.ts';
 import { checksOf, heldNames, type Observations, showsWrongData, triggerIn } from '../checks/checks.ts';
-import { exchangeOfEnding } from '../checks/exchanges.ts';
+import { exchangeOf, framesOfEnding } from '../checks/exchanges.ts';
 import { type Claims, isEnforced } from '../claims.ts';
 import type { RecentExchanges } from '../driver/client/transcript.ts';
 import type { Ending, UntestableCause } from '../driver/endings.ts';
@@ -143,7 +143,7 @@ function endedEarly(
       };
     case 'inconclusive': {
       const { cause, reason } = ending;
-      const exchange = exchangeOfEnding(cause, after);
+      const exchange = exchangeOf(framesOfEnding(cause, after));
       return {
         verdict: 'inconclusive',
         attribution: 'environment',

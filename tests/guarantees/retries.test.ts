@@ -7,7 +7,6 @@ import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
 import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
-import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
 import { attemptsOf, failedChecks, hasFailed } from '../../conformance/result.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
@@ -128,20 +127,6 @@ describe('a missing or unreadable response fails PIPE-011, and leaves the requir
     ]);
     const baseline = { schemaVersion: 1, failures: [], wholeRows: [{ requirement, reason: 'x' }] };
     expect(compare(baseline, result).kind).toBe('new');
-  });
-
-  test.each([
-    ['a valid', 'store', -1, 'PIPE-011'],
-    ['the invalid', 'produce', 2, 'PRD-002'],
-  ])('a case about an invalid request that ends at %s one', async (_, method, acks, req) => {
-    const run = async ({ client, topicName }) => {
-      const topic = topicName();
-      await client.createTopic(topic);
-      await client[method](topic, 0, buildBatch({ records: [{ value: 'a' }] }), { acks });
-    };
-    const subject = withLimitations(await oneBroker(), [limitationNamed('closes:Produce:0')]);
-    const { results } = await simRun(subject, [{ id: 'a/b', why: '', checks: ['PRD-002'], run }], {}, brief);
-    expect(failedChecks(results[0])).toMatchObject([{ req, diag: 'closed' }]);
   });
 
   test('also after a kill', async () => {

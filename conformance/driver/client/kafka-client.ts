@@ -10,7 +10,7 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { CaseEnded, untestable, withValidRequests } from '../endings.ts';
+import { CaseEnded, untestable } from '../endings.ts';
 import { responsesOf } from '../responses/response-checks.ts';
 import type { Sent } from '../security/refusals.ts';
 import type { Restrictions } from '../security/restrictions.ts';
@@ -141,7 +141,7 @@ export class KafkaClient implements Client {
   }
 
   async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
-    const node = await withValidRequests(this.#router.coordinators.find(keyType, id));
+    const node = await this.#router.coordinators.find(keyType, id);
     if (node !== undefined) return node;
     return await (keyType === 'group'
       ? this.#withoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
@@ -195,7 +195,7 @@ export class KafkaClient implements Client {
   }
 
   async deleteTopic(name: string): Promise<void> {
-    await withValidRequests(this.#topics.delete(name));
+    await this.#topics.delete(name);
   }
 
   recentExchanges(): RecentExchanges {
@@ -210,8 +210,7 @@ export class KafkaClient implements Client {
   async topicId(name: string): Promise<string> {
     const { topicIds } = this.#router;
     const known =
-      topicIds.get(name) ??
-      (await withValidRequests(topicIdOf(this.#session, await this.#connections.shared(), name)));
+      topicIds.get(name) ?? (await topicIdOf(this.#session, await this.#connections.shared(), name));
     topicIds.set(name, known);
     return known;
   }
@@ -238,14 +237,12 @@ export class KafkaClient implements Client {
     records: Uint8Array,
     options: ProduceOptions = {},
   ): Promise<ProduceResult> {
-    return await withValidRequests(
-      whenLed(
-        this,
-        'refused',
-        `the records that the case needs were not stored in ${topic}-${partition}`,
-        async () => await this.produce(topic, partition, records, options),
-        leaderErrors,
-      ),
+    return await whenLed(
+      this,
+      'refused',
+      `the records that the case needs were not stored in ${topic}-${partition}`,
+      async () => await this.produce(topic, partition, records, options),
+      leaderErrors,
     );
   }
 
@@ -267,7 +264,7 @@ export class KafkaClient implements Client {
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
-    return await withValidRequests(readToEnd(this, topic, partition, offset));
+    return await readToEnd(this, topic, partition, offset);
   }
 
   async endOffset(topic: string, partition: number): Promise<bigint> {
@@ -290,7 +287,7 @@ export class KafkaClient implements Client {
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
     const { errorCode, producerId, producerEpoch } = await this.within(
       10_000,
-      async () => await withValidRequests(this.call('InitProducerId', version, body)),
+      async () => await this.call('InitProducerId', version, body),
       (response) => !startingCoordinatorErrors.has(response.errorCode),
     );
     if (errorCode === NONE) return { producerId, producerEpoch };
@@ -314,7 +311,7 @@ export class KafkaClient implements Client {
     if (!range) return;
     const connection = await WireConnection.open(this.#session, this.#transcript, node);
     try {
-      await withValidRequests(connection.call('Metadata', versionUpTo(range, 9), { topics: [] }));
+      await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
     } finally {
       await connection.close();
     }
@@ -347,7 +344,7 @@ export class KafkaClient implements Client {
   }
 
   async #crossChecking<Result>(work: () => Promise<Result>): Promise<Result> {
-    return await withValidRequests(responsesOf(this.#transcript)?.crossChecking(work) ?? work());
+    return await (responsesOf(this.#transcript)?.crossChecking(work) ?? work());
   }
 
   /** No client sends the zero id. The case starts again, with the versions that name topics. */

@@ -7,7 +7,7 @@
  */
 import { NOT_CONTROLLER, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untestable, withValidRequests } from '../endings.ts';
+import { untestable } from '../endings.ts';
 import { versionUpTo } from '../subject/ranges.ts';
 import { runningNodes, type Session } from '../subject/session.ts';
 import { runningLeadersOf } from '../topics/leaders.ts';
@@ -80,9 +80,7 @@ export class Router {
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
     const named = this.#byName(partitions);
-    const found = await withValidRequests(
-      runningLeadersOf(this.#session, await this.#connections.shared(), named),
-    );
+    const found = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
     const [first, ...others] = new Set(found.filter((leader) => leader !== undefined));
     if (others.length === 0 || named.some(({ topic }) => this.placedByCase.has(topic))) return first;
     return untestable('declined', spread);
@@ -97,9 +95,7 @@ export class Router {
   /** Remembers where the subject has put a topic whose replicas the case did not choose. */
   async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
-    const leaders = await withValidRequests(
-      runningLeadersOf(this.#session, await this.#connections.shared(), named),
-    );
+    const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
     this.#firstLeaders.set(topic, leaders);
     if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
       untestable(

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import {
@@ -65,7 +66,7 @@ export default defineCase({
     ];
     expect(
       'GOF-008',
-      await commitOrJoin(client, group.id, long),
+      await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long)),
       'error codes of a commit that includes too long metadata',
       'error',
     ).equals([12, 0]);
@@ -75,7 +76,7 @@ export default defineCase({
 
     expect(
       'GOF-008',
-      await commitOrJoin(client, group.id, long.slice(0, 1)),
+      await invalidRequest('GOF-008', 'OffsetCommit', commitOrJoin(client, group.id, long.slice(0, 1))),
       'error code of a single offset with too long metadata',
       'error',
     ).equals([12]);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import {
   APPEND,
   type ChangedResource,
@@ -50,7 +51,7 @@ export default defineCase({
     const all = api === 'AlterConfigs' ? faults : { ...faults, ...incrementalOnly };
     for (const [what, resources] of Object.entries(all)) {
       const asked = resources(topic);
-      const results = await change(client, asked, { api });
+      const results = await invalidRequest('CFG-012', api, change(client, asked, { api }));
       expect('CFG-012', results.length, `${what}: number of results`).equals(asked.length);
       for (const row of results) {
         expect('CFG-012', row.errorCode, what).isError('INVALID_REQUEST');

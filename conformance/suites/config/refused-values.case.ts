@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { type Change, changingApis, errorsOf, SET, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
 
 const faults: Readonly<Record<string, readonly Change[]>> = {
@@ -32,7 +33,11 @@ export default defineCase({
     );
     for (const [name, value] of Object.entries(known))
       if (value === undefined) untestable(`DescribeConfigs does not list ${name}`);
-    const [code] = await errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) });
+    const [code] = await invalidRequest(
+      'CFG-011',
+      String(axis.api),
+      errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) }),
+    );
     expect('CFG-011', code, String(axis.fault)).isOneOfErrors(
       ['INVALID_CONFIG', 'INVALID_REQUEST'],
       'AMB-CFG-5',

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { change, changingApis, requireSettings, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -20,15 +21,14 @@ export default defineCase({
     const resources = Object.keys(names).map(
       (name) => [TOPIC, name, [['retention.ms', SET, '7000']]] as const,
     );
-    for (const row of await change(client, resources, { api: String(axis.api) })) {
+    const api = String(axis.api);
+    for (const row of await invalidRequest('CFG-004', api, change(client, resources, { api }))) {
       const name = String(row.resourceName);
       expect('CFG-004', row.errorCode, `topic "${name}"`).isError(names[name] ?? 'NONE');
       evidence('refused');
     }
     await client.createTopic(none);
-    const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], {
-      api: String(axis.api),
-    });
+    const results = await change(client, [[TOPIC, none, [['retention.ms', SET, '9000']]]], { api });
     expect('CFG-004', results[0]?.errorCode, 'once the topic exists').isError('NONE');
   },
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { changingApis, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -11,7 +12,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const changes = [['no.such.config', SET, '1']] as const;
-    const [code] = await errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) });
+    const [code] = await invalidRequest(
+      'CFG-047',
+      String(axis.api),
+      errorsOf(client, [[TOPIC, topic, changes]], { api: String(axis.api) }),
+    );
     expect('CFG-047', code, 'error code').isOneOfErrors(['INVALID_CONFIG', 'INVALID_REQUEST'], 'AMB-CFG-5');
   },
 });

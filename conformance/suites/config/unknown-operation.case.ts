@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { errorsOf, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
@@ -12,7 +13,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '5000' } });
     const change = [[TOPIC, topic, [['retention.ms', Number(axis.operation), '6000'] as const]] as const];
-    const [code] = await errorsOf(client, change, { version: Number(axis.version) });
+    const [code] = await invalidRequest(
+      'CFG-027',
+      'IncrementalAlterConfigs',
+      errorsOf(client, change, { version: Number(axis.version) }),
+    );
     expect('CFG-027', code, 'error code').isOneOfErrors(
       ['UNKNOWN_SERVER_ERROR', 'INVALID_REQUEST'],
       'AMB-CFG-2',

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
@@ -24,10 +25,16 @@ export default defineCase({
       ['a join without subscription', { subscribedTopicNames: null, ...noExpression }],
       ['a join with partitions', { topicPartitions: [{ topicId, partitions: [0] }] }],
     ] as const)
-      expect('CGP-009', (await a!.beat(changes)).errorCode, `heartbeat with ${what}`).isError(
-        'INVALID_REQUEST',
-      );
-    const other = await a!.beat({ serverAssignor: 'ktck' });
+      expect(
+        'CGP-009',
+        (await invalidRequest('CGP-009', 'ConsumerGroupHeartbeat', a!.beat(changes))).errorCode,
+        `heartbeat with ${what}`,
+      ).isError('INVALID_REQUEST');
+    const other = await invalidRequest(
+      'CGP-009',
+      'ConsumerGroupHeartbeat',
+      a!.beat({ serverAssignor: 'ktck' }),
+    );
     expect('CGP-009', other.errorCode, 'heartbeat with an unknown assignor').isError('UNSUPPORTED_ASSIGNOR');
     expect('CGP-009.1', (await a!.beat()).errorCode, 'valid heartbeat').isError('NONE');
     await client.expectAlive();

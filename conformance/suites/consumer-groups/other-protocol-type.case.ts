@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
     const worker = await group.member({ protocolType: 'connect', protocols });
     await group.gather([worker]);
     await worker.sync({ [worker.id]: new Uint8Array(0) });
-    const { errorCode } = await consumer!.beat();
+    const { errorCode } = await invalidRequest('CGP-022', 'ConsumerGroupHeartbeat', consumer!.beat());
     expect('CGP-022', errorCode, 'error code for the consumer', 'error').holds(
       (code) => code !== 0,
       'an error',

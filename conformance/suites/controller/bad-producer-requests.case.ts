@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const bad: Readonly<Record<string, { since: number; fields: Tree }>> = {
@@ -18,10 +19,14 @@ export default defineCase({
     const version = Number(axis.version);
     for (const [what, { since, fields }] of Object.entries(bad)) {
       if (version < since) continue;
-      const answer = await client.call('InitProducerId', version, {
-        transactionTimeoutMs: 60_000,
-        ...fields,
-      });
+      const answer = await invalidRequest(
+        'TOP-025',
+        'InitProducerId',
+        client.call('InitProducerId', version, {
+          transactionTimeoutMs: 60_000,
+          ...fields,
+        }),
+      );
       expect('TOP-025', answer.errorCode, `error code for ${what}`).isError('INVALID_REQUEST');
       expect('TOP-025', answer.producerId, `producer id for ${what}`, 'other').equals(-1n);
       evidence('refused');

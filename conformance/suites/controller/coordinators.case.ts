@@ -4,6 +4,7 @@ import {
   NONE,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { thresholds } from '../../driver/thresholds.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -32,7 +33,8 @@ export default defineCase({
     };
     const isReady = (found: readonly Tree[]): boolean =>
       found.every(({ errorCode }) => errorCode !== COORDINATOR_NOT_AVAILABLE);
-    const rows = [...(await find())];
+    const isValid = version === 0 || keyType === 0 || keyType === 1;
+    const rows = [...(await (isValid ? find() : invalidRequest('TOP-027', 'FindCoordinator', find())))];
     // The first request may only begin to create the coordinators, and names none that could be checked.
     if (keyType === 0 && !isReady(rows))
       rows.push(...(await client.within(thresholds.settleMs, find, isReady)));
@@ -41,7 +43,7 @@ export default defineCase({
       if (errorCode === NONE) expect('TOP-026.1', place, 'coordinator').oneOf(brokers);
       const isNamed = errorCode !== NONE && (nodeId !== -1 || host !== '' || port !== -1);
       expect('WIRE-021', isNamed ? place : null, `coordinator returned with error ${errorCode}`).equals(null);
-      if (version === 0 || keyType === 0 || keyType === 1) {
+      if (isValid) {
         const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
         expect('TOP-026.2', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');
         expect('TOP-027', errorCode, 'error code of a valid key type', 'error').notEquals(INVALID_REQUEST);

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -65,10 +66,14 @@ export default defineCase({
       ...fault,
       name: topicName(`f${i}`),
     }));
-    const results = await create(
-      client,
-      version,
-      rows.map(({ name, fields }) => aTopic(name, fields)),
+    const results = await invalidRequest(
+      'TOP-006',
+      'CreateTopics',
+      create(
+        client,
+        version,
+        rows.map(({ name, fields }) => aTopic(name, fields)),
+      ),
     );
     for (const { what, error, alsoPermitted, name, rule } of rows) {
       const answer = expect(

@@ -1,5 +1,6 @@
 import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { aTopic, createResults, existing } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
@@ -14,7 +15,11 @@ export default defineCase({
     const twice = topicName('twice');
     const once = topicName('once');
     const asked = [aTopic(twice), aTopic(once), aTopic(twice, { numPartitions: 2 })];
-    const results = await createResults(client, Number(axis.version), asked);
+    const results = await invalidRequest(
+      'TOP-017',
+      'CreateTopics',
+      createResults(client, Number(axis.version), asked),
+    );
     const ofTwice = results.filter((result) => result.name === twice);
     const codes = new Set(ofTwice.map((result) => result.errorCode));
     expect('TOP-017', [...codes], 'error codes of the name that was requested twice', 'error').equals([

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { type Growth, grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 import { listsEveryNode } from '../../testkit/cluster/listed-replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -31,11 +32,15 @@ export default defineCase({
       'a broker that does not exist': [topic, 3, [[unknown]]],
     };
     for (const [what, growth] of Object.entries(refused)) {
-      const codes = await grow(client, [growth], { version });
+      const codes = await invalidRequest('TOP-031', 'CreatePartitions', grow(client, [growth], { version }));
       expect('TOP-031', codes.get(topic), what).isError('INVALID_REPLICA_ASSIGNMENT');
       evidence('refused');
     }
-    const both = await grow(client, [[topic, 2, [[unknown], []]]], { version });
+    const both = await invalidRequest(
+      'TOP-032',
+      'CreatePartitions',
+      grow(client, [[topic, 2, [[unknown], []]]], { version }),
+    );
     expect('TOP-032', both.get(topic), 'no increase, and bad assignments').isError('INVALID_PARTITIONS');
     evidence('refused');
     expect('TOP-031.1', await partitionsOf(client, topic), 'partitions after the rejected requests').equals(

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { grow, grown, growResults, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 
 export default defineCase({
@@ -30,14 +31,18 @@ export default defineCase({
     const partitions = (await grown(client, fine, 2))?.partitions as readonly unknown[] | undefined;
     expect('TOP-036', partitions?.length, 'partitions of the other topic').equals(2);
 
-    const results = await growResults(
-      client,
-      [
-        [topic, 4],
-        [fine, 3],
-        [topic, 5],
-      ],
-      { version },
+    const results = await invalidRequest(
+      'TOP-034',
+      'CreatePartitions',
+      growResults(
+        client,
+        [
+          [topic, 4],
+          [fine, 3],
+          [topic, 5],
+        ],
+        { version },
+      ),
     );
     const twice = results.filter((row) => row.name === topic).map((row) => row.errorCode);
     expect('TOP-034', twice.length, 'results for a topic that is named twice').equals(1);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -45,7 +46,11 @@ export default defineCase({
       [a, c],
     ];
     for (const wrong of [[a], [a, b, c]]) {
-      const codes = await grow(client, [[name, 5, [[c, b], wrong]]]);
+      const codes = await invalidRequest(
+        'TOP-031',
+        'CreatePartitions',
+        grow(client, [[name, 5, [[c, b], wrong]]]),
+      );
       expect('TOP-031', codes.get(name), `error code for a partition with ${wrong.length} replicas`).isError(
         'INVALID_REPLICA_ASSIGNMENT',
       );

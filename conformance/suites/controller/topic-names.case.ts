@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { aTopic, create, deleteByName } from '../../testkit/admin/topics.ts';
 
 const refused = ['', '.', '..', 'a b', 'a/b', 'a\\b', 'a:b', 'a\u0000b', 'ü', 'x'.repeat(250)];
@@ -14,10 +15,14 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);
-    const results = await create(
-      client,
-      version,
-      refused.map((name) => aTopic(name)),
+    const results = await invalidRequest(
+      'TOP-001',
+      'CreateTopics',
+      create(
+        client,
+        version,
+        refused.map((name) => aTopic(name)),
+      ),
     );
     for (const name of refused) {
       const about = `error code of ${JSON.stringify(name).slice(0, 20)}`;

@@ -1,5 +1,6 @@
 import { LOG_DIR_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
@@ -51,7 +52,11 @@ export default defineCase({
         }))
         .filter(({ partitions }) => partitions.length > 0),
     }));
-    const body = await client.call('AlterReplicaLogDirs', { dirs });
+    const body = await invalidRequest(
+      'DIR-015',
+      'AlterReplicaLogDirs',
+      client.call('AlterReplicaLogDirs', { dirs }),
+    );
     const codesOf = ({ topic, partition }: Planned): unknown[] =>
       body.results
         .filter(({ topicName: name }) => name === topic)

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
@@ -15,7 +16,11 @@ export default defineCase({
     const version = Number(axis.from);
     const session = await openSession(client, untestable, { version, read });
     const other = version === 12 ? 13 : 12;
-    const refused = await fetchWith(client, { id: session.id, epoch: 1 }, { version: other, read });
+    const refused = await invalidRequest(
+      'FSN-012',
+      'Fetch',
+      fetchWith(client, { id: session.id, epoch: 1 }, { version: other, read }),
+    );
     expect('FSN-012', refused.errorCode, `error code for version ${other}`).isError(
       'FETCH_SESSION_TOPIC_ID_ERROR',
     );

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
@@ -16,7 +17,11 @@ export default defineCase({
     const session = await openSession(client, untestable, { version, read: [{ topic, offset: 0n }] });
     await session.fetch();
     for (const epoch of [1, 3, 99]) {
-      const refused = await fetchWith(client, { id: session.id, epoch }, { version });
+      const refused = await invalidRequest(
+        'FSN-002',
+        'Fetch',
+        fetchWith(client, { id: session.id, epoch }, { version }),
+      );
       expect('FSN-002', refused.errorCode, `error code for epoch ${epoch} instead of 2`).isError(
         'INVALID_FETCH_SESSION_EPOCH',
       );

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -20,7 +21,11 @@ export default defineCase({
     });
     const connection = await client.connect();
     const { monotonicMs } = await client.now();
-    const answer = await connection.call('Fetch', version, { ...one, topics: [] });
+    const answer = await invalidRequest(
+      'FET-023',
+      'Fetch',
+      connection.call('Fetch', version, { ...one, topics: [] }),
+    );
     expect(
       'FET-023',
       (await client.now()).monotonicMs - monotonicMs,

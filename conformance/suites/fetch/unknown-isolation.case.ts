@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
@@ -16,7 +17,11 @@ export default defineCase({
     const version = Number(axis.version);
     const asked = { topic, id: '', partition: 0, offset: 0n, isolationLevel: Number(axis.level) };
     const connection = await client.connect();
-    const reply = await connection.tryRequest('Fetch', version, fetchBody(version, asked));
+    const reply = await invalidRequest(
+      'FET-020',
+      'Fetch',
+      connection.tryRequest('Fetch', version, fetchBody(version, asked)),
+    );
     if (reply.kind === 'answer') {
       expect('FET-020', readFetch(reply.body).errorCode, 'error code', 'error').notEquals(NONE);
     } else {

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
@@ -21,7 +22,11 @@ export default defineCase({
       const times = version >= 1 ? { rebalanceTimeoutMs: 10_000 } : {};
       return (await member.connection.call('JoinGroup', version, { ...body, ...times })).errorCode;
     };
-    expect('GRP-020', await ask('', 10_000), 'error code for an empty group id').isError('INVALID_GROUP_ID');
+    expect(
+      'GRP-020',
+      await invalidRequest('GRP-020', 'JoinGroup', ask('', 10_000)),
+      'error code for an empty group id',
+    ).isError('INVALID_GROUP_ID');
     evidence('refused');
     const beyondLimits = [
       Number(await brokerSetting(context, 'group.min.session.timeout.ms')) - 1,
@@ -29,7 +34,9 @@ export default defineCase({
     ].filter((timeout) => timeout > 1 && timeout < 2_147_483_647);
     for (const timeout of [0, -1, 2_147_483_647, ...beyondLimits]) {
       const what = `error code for a session timeout of ${timeout}`;
-      expect('GRP-020', await ask(group.id, timeout), what).isError('INVALID_SESSION_TIMEOUT');
+      expect('GRP-020', await invalidRequest('GRP-020', 'JoinGroup', ask(group.id, timeout)), what).isError(
+        'INVALID_SESSION_TIMEOUT',
+      );
       evidence('refused');
     }
     await client.expectAlive();

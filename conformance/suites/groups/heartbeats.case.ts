@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { unexpected } from '../../driver/endings.ts';
+import { invalidRequest, unexpected } from '../../driver/endings.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -23,18 +23,18 @@ export default defineCase({
       expect('GRP-006', await a!.heartbeat({ generationId }), `Heartbeat ${what}`).isError(
         'ILLEGAL_GENERATION',
       );
-      const refused = await a!.sync({}, { generationId });
+      const refused = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, { generationId }));
       expect('GRP-014', refused.errorCode, `SyncGroup ${what}`).isError('ILLEGAL_GENERATION');
     }
     const memberId = 'ktck-nobody';
     expect('GRP-006', await a!.heartbeat({ memberId }), 'Heartbeat of an unknown member').isError(
       'UNKNOWN_MEMBER_ID',
     );
-    const nobody = await a!.sync({}, { memberId });
+    const nobody = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, { memberId }));
     expect('GRP-014', nobody.errorCode, 'SyncGroup of an unknown member').isError('UNKNOWN_MEMBER_ID');
     if (client.version('SyncGroup') >= 5) {
       for (const other of [{ protocolName: 'other' }, { protocolType: 'other' }]) {
-        const refused = await a!.sync({}, other);
+        const refused = await invalidRequest('GRP-014', 'SyncGroup', a!.sync({}, other));
         expect('GRP-014', refused.errorCode, 'SyncGroup for another protocol').isError(
           'INCONSISTENT_GROUP_PROTOCOL',
         );

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { admittedAtOnce, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -17,7 +18,7 @@ export default defineCase({
     member.options = { instanceId: 'one' };
     expect(
       'GRP-026',
-      (await member.join()).errorCode,
+      (await invalidRequest('GRP-026', 'JoinGroup', member.join())).errorCode,
       'JoinGroup with instance id and the id of a dynamic member',
       'error',
     ).notEquals(0);

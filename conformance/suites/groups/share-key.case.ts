@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 const share = 2;
@@ -14,7 +15,11 @@ export default defineCase({
     // A group, a topic id and a partition.
     const key = `${topicName('group')}:AAAAAAAAAAAAAAAAAAAAAg:0`;
     const asked = version >= 4 ? { coordinatorKeys: [key] } : { key };
-    const answer = await client.call('FindCoordinator', version, { ...asked, keyType: share });
+    const answer = await invalidRequest(
+      'TOP-027',
+      'FindCoordinator',
+      client.call('FindCoordinator', version, { ...asked, keyType: share }),
+    );
     expect('TOP-027', firstErrorIn(answer), 'error code of key type 2 before version 6').isError(
       'INVALID_REQUEST',
     );

@@ -1,6 +1,7 @@
 import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import {
   type Roles,
   rolesOf,
@@ -165,7 +166,13 @@ export default defineCase({
         attempts,
         mixed: [await produceToAll(context, [alone, second]), await produceToAll(context, [second, alone])],
         reads: await readsOf(context, topic, newest),
-        above: canDelete ? await deleteAtLeader(client, topic, highWatermark + 1n, timeoutMs) : undefined,
+        above: canDelete
+          ? await invalidRequest(
+              'DRC-004',
+              'DeleteRecords',
+              deleteAtLeader(client, topic, highWatermark + 1n, timeoutMs),
+            )
+          : undefined,
         all: canDelete ? await deleteAtLeader(client, topic, -1n, timeoutMs) : undefined,
         start: (await client.listOffset(topic, 0, special.earliest)).offset,
         afterRefusal: await afterRefusedFetch(context, topic, replicas),

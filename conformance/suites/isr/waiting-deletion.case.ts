@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { preparation } from '../../driver/waits.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { rolesOf, whilePaused, withPausedFollower } from '../../testkit/cluster/held-followers.ts';
@@ -77,7 +78,7 @@ export default defineCase({
 
     // The high watermark stays at 5.
     await storeAtLeader(client, topic, 2);
-    const above = await deleteAtLeader(client, topic, 6n, 100);
+    const above = await invalidRequest('DRC-004', 'DeleteRecords', deleteAtLeader(client, topic, 6n, 100));
     expect('DRC-004', above.errorCode, 'error code for a record that is not committed').isError(
       'OFFSET_OUT_OF_RANGE',
     );

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
@@ -19,7 +20,11 @@ export default defineCase({
     const end = await endOffset(client, topic);
     for (const said of [{}, { epoch: txn.epoch + 1 }]) {
       const sequence = said.epoch === undefined ? 2 : 0;
-      const { errorCode } = await txn.send(sequence, { ...said, transactional: false });
+      const { errorCode } = await invalidRequest(
+        'IDM-013',
+        'Produce',
+        txn.send(sequence, { ...said, transactional: false }),
+      );
       expect('IDM-013', errorCode, 'error code of a plain batch inside').isError('INVALID_TXN_STATE');
     }
     expect('IDM-013', await endOffset(client, topic), 'log end offset after them').equals(end);

@@ -1,5 +1,6 @@
 import { NONE, UNKNOWN_TOPIC_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 
 const unusedId = 'AAAAAAAAAAAAAAAAAAAnEA';
@@ -20,7 +21,7 @@ export default defineCase({
       topicsOf(await client.call('Metadata', version, { topics: [{ topicId: id, name: withName }] }));
     if (version < 12) {
       for (const named of [name, null]) {
-        const [topic] = await ask(topicId, named);
+        const [topic] = await invalidRequest('META-007', 'Metadata', ask(topicId, named));
         expect(
           'META-007',
           topic?.errorCode,

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 
 export default defineCase({
   id: 'metadata/endpoint-type',
@@ -9,10 +10,16 @@ export default defineCase({
   async run({ client, expect, axis }) {
     const errorFor = async (endpointType: number) =>
       (await client.call('DescribeCluster', Number(axis.version), { endpointType })).errorCode;
-    expect('META-021', await errorFor(2), 'error code for the endpoint type of controllers').isError(
-      'MISMATCHED_ENDPOINT_TYPE',
-    );
-    expect('META-021', await errorFor(99), 'error code for type 99').isError('UNSUPPORTED_ENDPOINT_TYPE');
+    expect(
+      'META-021',
+      await invalidRequest('META-021', 'DescribeCluster', errorFor(2)),
+      'error code for the endpoint type of controllers',
+    ).isError('MISMATCHED_ENDPOINT_TYPE');
+    expect(
+      'META-021',
+      await invalidRequest('META-021', 'DescribeCluster', errorFor(99)),
+      'error code for type 99',
+    ).isError('UNSUPPORTED_ENDPOINT_TYPE');
     await client.expectAlive();
   },
 });

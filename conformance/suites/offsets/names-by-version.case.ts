@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { createWithOneLeader } from '../../testkit/cluster/one-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { listMany, timed } from '../../testkit/records/list-offsets.ts';
@@ -32,7 +33,7 @@ export default defineCase({
         { topic, partition: 0, timestamp: -1n },
         { topic, partition: others[0]!, timestamp },
       ];
-      const [good, named] = await listMany(client, version, wanted);
+      const [good, named] = await invalidRequest('LOF-006', 'ListOffsets', listMany(client, version, wanted));
       if (version < first) {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('UNSUPPORTED_VERSION');
         expect('LOF-006', named?.offset, `offset returned with the error for ${timestamp}`, 'detail').equals(

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -23,7 +24,11 @@ export default defineCase({
       );
     }
     const tiny = batch(content, { batchLength: 13 });
-    const result = await client.produce(topic, 0, tiny, { version: Number(axis.version) });
+    const result = await invalidRequest(
+      'PRD-024',
+      'Produce',
+      client.produce(topic, 0, tiny, { version: Number(axis.version) }),
+    );
     expect('PRD-024', result.errorCode, 'error code for batch length 13').isError('CORRUPT_MESSAGE');
     await client.expectAlive();
   },

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 
@@ -24,7 +25,7 @@ export default defineCase({
     await expectAppended(context, 'PRD-021', topic, good, { what: 'the first good batch' });
     for (const [what, bytes] of Object.entries(bad)) {
       // Whether such a batch must be refused is decided by other requirements.
-      const { errorCode } = await client.produce(topic, 0, bytes);
+      const { errorCode } = await invalidRequest('PRD-021', 'Produce', client.produce(topic, 0, bytes));
       if (errorCode === NONE) continue;
       evidence('refused');
       await expectAppended(context, 'PRD-021', topic, good, { what: `the good batch after ${what}` });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -16,7 +17,7 @@ export default defineCase({
     const harmless = { key: Uint8Array.of(0x7f, 0xff), value: null, timestamp: await wallClock(client) };
     const bytes = batch([harmless]);
     const before = await endOffset(client, internal);
-    const result = await client.produce(internal, 0, bytes);
+    const result = await invalidRequest('PRD-015', 'Produce', client.produce(internal, 0, bytes));
     expect('PRD-015', result.errorCode, 'error code').isError('INVALID_TOPIC_EXCEPTION');
     expect('PRD-015', await endOffset(client, internal), 'log end offset').equals(before);
     await client.expectAlive();

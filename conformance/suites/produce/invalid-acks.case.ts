@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -15,7 +16,11 @@ export default defineCase({
     const version = Number(axis.version);
     const bytes = batch(records(1, await wallClock(client)));
     for (const acks of [2, -2, 32_767, -32_768]) {
-      const result = await client.produce(topic, 0, bytes, { acks, version });
+      const result = await invalidRequest(
+        'PRD-002',
+        'Produce',
+        client.produce(topic, 0, bytes, { acks, version }),
+      );
       expect('PRD-002', result.errorCode, `error code for acks=${acks}`).isError('INVALID_REQUIRED_ACKS');
       expect('PRD-029', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
       expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`, 'time').equals(-1n);
@@ -28,7 +33,11 @@ export default defineCase({
       const first = produceBody(version, { ...asked, topic, id: topicId });
       const second = produceBody(version, { ...asked, topic: other, id: otherId });
       const topicData = [...first.topicData!, ...second.topicData!];
-      const { responses } = await client.call('Produce', version, { ...first, topicData });
+      const { responses } = await invalidRequest(
+        'PRD-002',
+        'Produce',
+        client.call('Produce', version, { ...first, topicData }),
+      );
       for (const at of [0, 1]) {
         const code = responses[at]?.partitionResponses[0]?.errorCode;
         expect('PRD-002', code, `error code of topic ${at + 1} of 2`).isError('INVALID_REQUIRED_ACKS');

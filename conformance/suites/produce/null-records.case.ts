@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client/client.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -19,9 +20,13 @@ export default defineCase({
       timeoutMs: 5_000,
       topicData: [{ name: topic, partitionData }],
     };
-    const reply = await connection.tryRequest('Produce', client.version('Produce', 12), body, {
-      timeoutMs: 8_000,
-    });
+    const reply = await invalidRequest(
+      'PRD-027',
+      'Produce',
+      connection.tryRequest('Produce', client.version('Produce', 12), body, {
+        timeoutMs: 8_000,
+      }),
+    );
     expect('PRD-027', reply, 'the reply to null records').holds(
       isRefusal,
       'a response or a closed connection, not a timeout',

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -16,7 +17,11 @@ export default defineCase({
       'an unknown key': set(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
       'an unknown entity type': set({ 'no-such-type': topicName() }, values),
     };
-    const codes = await alterQuotas(client, [...Object.values(invalid), set(valid, values)]);
+    const codes = await invalidRequest(
+      'QTA-026',
+      'AlterClientQuotas',
+      alterQuotas(client, [...Object.values(invalid), set(valid, values)]),
+    );
     for (const [at, name] of Object.keys(invalid).entries())
       expect('QTA-026.1', codes[at], `error codes for ${name}`, 'error').holds(
         (found: unknown[]) => found.length === 1 && found[0] !== 0,

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 
@@ -20,7 +21,11 @@ export default defineCase({
       ['a broker twice', [first, first]],
       ['an unknown broker', [first, 4_711]],
     ] as const) {
-      const errorCode = await errorOfReassignment(client, topic, replicas);
+      const errorCode = await invalidRequest(
+        'RAS-001',
+        'AlterPartitionReassignments',
+        errorOfReassignment(client, topic, replicas),
+      );
       expect('RAS-001', errorCode, `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
       evidence('refused');
     }

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -61,7 +62,11 @@ export default defineCase({
         evidence('unchanged');
       }
       for (const wrong of target === 6n ? [13n, maxInt64, -2n, -maxInt64] : []) {
-        const refused = await deleteRecords(client, topic, wrong, { version });
+        const refused = await invalidRequest(
+          'DRC-004',
+          'DeleteRecords',
+          deleteRecords(client, topic, wrong, { version }),
+        );
         const answer = [refused.errorCode, await earliest(context, topic)];
         expect('DRC-004.1', answer, `error and start after a deletion up to ${wrong}`, {
           compares: ['error'],

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
@@ -67,7 +68,11 @@ export default defineCase({
         timeoutMs: 30_000,
         validateOnly: false,
       };
-      const answer = await client.call('CreatePartitions', body);
+      const answer = await invalidRequest(
+        'TOP-031',
+        'CreatePartitions',
+        client.call('CreatePartitions', body),
+      );
       expect(
         'TOP-031',
         firstErrorIn(answer),

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { newProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
@@ -36,21 +37,23 @@ export default defineCase({
       ['another producer id', producer],
       ['producer id −1', nobody],
     ] as const) {
-      const added = Object.values(await one.tryAdd([[topic, 0]], version));
+      const added = Object.values(
+        await invalidRequest('TXN-008', 'AddPartitionsToTxn', one.tryAdd([[topic, 0]], version)),
+      );
       expect('TXN-008', added[0], `error code of AddPartitionsToTxn with ${what}`).isError(
         'INVALID_PRODUCER_ID_MAPPING',
       );
       const { transactionalId, producerId, producerEpoch } = one;
       const body = { transactionalId, producerId, producerEpoch, groupId: topic };
-      const offsets = await one.connection.call(
+      const offsets = await invalidRequest(
+        'TXN-008',
         'AddOffsetsToTxn',
-        client.version('AddOffsetsToTxn', 3),
-        body,
+        one.connection.call('AddOffsetsToTxn', client.version('AddOffsetsToTxn', 3), body),
       );
       expect('TXN-008', offsets.errorCode, `error code of AddOffsetsToTxn with ${what}`).isError(
         'INVALID_PRODUCER_ID_MAPPING',
       );
-      const ended = await one.tryEnd(true);
+      const ended = await invalidRequest('TXN-008', 'EndTxn', one.tryEnd(true));
       expect('TXN-008', ended.errorCode, `error code of EndTxn with ${what}`).isError(
         'INVALID_PRODUCER_ID_MAPPING',
       );

@@ -1,5 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
@@ -107,7 +108,7 @@ export default defineCase({
     }
     expect(
       'TXN-008',
-      await recovering.tryAddOne(topic),
+      await invalidRequest('TXN-008', 'AddPartitionsToTxn', recovering.tryAddOne(topic)),
       'error code of AddPartitionsToTxn with the former producer id',
     ).isError('INVALID_PRODUCER_ID_MAPPING');
 
@@ -140,7 +141,7 @@ export default defineCase({
     expectNewId(ending, next, 'EndTxn');
     expect('TXN-039', await end(), 'response to the retry').equals(next);
     for (const [what, wrong] of Object.entries(wrongProducersOf(ending))) {
-      const { errorCode } = await wrong.tryEnd(true, 5);
+      const { errorCode } = await invalidRequest('TXN-008', 'EndTxn', wrong.tryEnd(true, 5));
       expect('TXN-008', errorCode, `error code of EndTxn with ${what}`).isError(
         'INVALID_PRODUCER_ID_MAPPING',
       );

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -24,9 +25,11 @@ export default defineCase({
     const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));
     const hasLimit = limitMs > 0 && limitMs < 2 ** 31 - 1;
     for (const timeoutMs of [0, -1, ...(hasLimit ? [limitMs + 1] : [])])
-      expect('TXN-024', await errorWith(timeoutMs), `error code for a timeout of ${timeoutMs} ms`).isError(
-        'INVALID_TRANSACTION_TIMEOUT',
-      );
+      expect(
+        'TXN-024',
+        await invalidRequest('TXN-024', 'InitProducerId', errorWith(timeoutMs)),
+        `error code for a timeout of ${timeoutMs} ms`,
+      ).isError('INVALID_TRANSACTION_TIMEOUT');
 
     expect(
       'TXN-024.2',

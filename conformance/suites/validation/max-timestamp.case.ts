@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, maxTimestamps, records } from '../../testkit/records/batches.ts';
 
@@ -16,7 +17,11 @@ export default defineCase({
     const times = [now - 60_000n, now - 10_000n, now - 30_000n];
     const sent = records(3, now).map((record, i) => ({ ...record, timestamp: times[i]! }));
     const spec = { codec: axis.codec as Codec, maxTimestamp: claims[String(axis.claimed)]! };
-    const { errorCode } = await client.produce(topic, 0, batch(sent, spec));
+    const { errorCode } = await invalidRequest(
+      'VAL-009',
+      'Produce',
+      client.produce(topic, 0, batch(sent, spec)),
+    );
     expect('VAL-009', errorCode, 'error code').isError('NONE').orStop();
 
     const stored = await client.fetchAll(topic, 0);

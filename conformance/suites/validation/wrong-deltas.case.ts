@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, records } from '../../testkit/records/batches.ts';
 
@@ -19,7 +20,7 @@ export default defineCase({
     const bytes = batch(sent, { codec: axis.codec as Codec, lastOffsetDelta: 2 });
     const before = records(2, now, 'before-');
     await client.store(topic, 0, batch(before));
-    const { errorCode } = await client.produce(topic, 0, bytes);
+    const { errorCode } = await invalidRequest('VAL-019', 'Produce', client.produce(topic, 0, bytes));
     await client.store(topic, 0, batch(records(1, now, 'after-')));
 
     const stored = await client.fetchAll(topic, 0);

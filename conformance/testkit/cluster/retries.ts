@@ -2,7 +2,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type RetriableErrors, transactionErrors } from '../../driver/client/retriable-errors.ts';
-import { CaseEnded, withValidRequests } from '../../driver/endings.ts';
+import { CaseEnded } from '../../driver/endings.ts';
 import type { Waiter } from '../../driver/waits.ts';
 
 export function mustSucceed(api: string, errorCode: unknown): void {
@@ -20,7 +20,7 @@ export async function untilDone<Result extends { readonly errorCode: number }>(
   intervalMs = 50,
 ): Promise<Result> {
   const isFinal = ({ errorCode }: Result): boolean => !retriableErrors.has(errorCode);
-  const result = await withValidRequests(client.within(30_000, attempt, isFinal, { intervalMs }));
+  const result = await client.within(30_000, attempt, isFinal, { intervalMs });
   mustSucceed(api, result.errorCode);
   return result;
 }

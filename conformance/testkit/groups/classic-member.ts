@@ -24,7 +24,7 @@ import type { Client, Connection } from '../../driver/client/client.ts';
 import type { Reply } from '../../driver/client/replies.ts';
 import { errorCodeOf } from '../../driver/client/response-errors.ts';
 import { coordinatorErrors } from '../../driver/client/retriable-errors.ts';
-import { CaseEnded, unexpected, untestable, withValidRequests } from '../../driver/endings.ts';
+import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
 import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { untilDone } from '../cluster/retries.ts';
@@ -235,7 +235,7 @@ export class Group {
   async stable(...options: readonly MemberOptions[]): Promise<Member[]> {
     const members: Member[] = [];
     for (const each of options) members.push(await this.member(each));
-    await withValidRequests(this.gather(members)).catch((error: unknown) => {
+    await this.gather(members).catch((error: unknown) => {
       const ending = error instanceof CaseEnded ? error.ending : undefined;
       if (ending?.kind !== 'unexpected' || ending.diagnosis !== 'no-answer') throw error;
       untestable('declined', `several members cannot join one group (GRP-004): ${ending.message}`);
@@ -250,7 +250,7 @@ export class Group {
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});
     for (const member of members) {
-      const { errorCode } = await withValidRequests(member.receiveSync());
+      const { errorCode } = await member.receiveSync();
       // A coordinator that has stalled or moved could not store the assignment.
       const isUnstored = coordinatorErrors.has(errorCode) || errorCode === REBALANCE_IN_PROGRESS;
       if (isUnstored && member.joined.leader === member.id) {
@@ -334,7 +334,7 @@ export async function findGroup(
     const { errorCode, nodeId } = await client.call('FindCoordinator', version, { key: id });
     return errorCode === NONE && (await isReady(client, id, nodeId!)) ? nodeId : undefined;
   };
-  const node = await withValidRequests(client.within(30_000, find, (found) => found !== undefined));
+  const node = await client.within(30_000, find, (found) => found !== undefined);
   return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 

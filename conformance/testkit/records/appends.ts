@@ -1,10 +1,12 @@
 /**
  * Checks whether a Produce request is rejected or appended, by its response and by the log end offset.
  */
+
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
-import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, ProduceResult } from '../../driver/client/client.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 
 /** The log end offset, which is the high watermark with one replica. */
 export async function endOffset(client: Client, topic: string, partition = 0): Promise<bigint> {
@@ -33,7 +35,10 @@ export async function expectRefused(
   { what, partition = 0, ...options }: Attempt,
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
-  const result = await client.produce(topic, partition, bytes, options);
+  const response = client.produce(topic, partition, bytes, options);
+  // A correct client is refused too, for example after it was fenced.
+  const isInvalid = requirements[id].trigger === 'invalid';
+  const result = await (isInvalid ? invalidRequest(id, 'Produce', response) : response);
   expect(id, result.errorCode, `error code for ${what}`, 'error').notEquals(NONE);
   expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`, 'records').equals(
     before,
