@@ -15,6 +15,7 @@ import { checkLimited } from './mutants/limited/check-limited.ts';
 import { writeCorrections } from './mutants/limited/expected-verdicts.ts';
 import { runnableCases } from './mutants/limited/limited-run.ts';
 import { drawOf, tryDraw } from './mutants/limited/many-faults.ts';
+import { say, tryBugs } from './mutants/try-bugs.ts';
 
 const help = `Runs cases on the reference with limitations, and reports false failures, needless silence, lost power
 and stale ids in tools/mutants/limited/expected-verdicts.json.
@@ -67,50 +68,51 @@ if (values['many-faults'] && (values.alone || values.only || values.write || val
 if (values.write && combinations.some(({ length }) => length > 1))
   refuse(help, '--write needs --alone, or --only with one limitation.');
 
-const tell = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n  ')}\n`);
-
 async function checkCombinations(): Promise<boolean> {
   const uses = await usesOf(await loadSuite(), '.ktck/limited-uses.json');
   const allMutants = await loadMutants();
-  let sound = 0;
-  for (const [at, names] of combinations.entries()) {
-    const seed = firstSeed + at;
-    const brokers = brokersOf(seed);
-    const { problems, corrections, cases, leftOut, mutants } = await checkLimited(
-      { names, brokers },
-      uses,
-      allMutants,
-      { seed, ...sizes },
-    );
-    tell(
-      `--seed ${seed} --brokers ${brokers} --only ${names}: ${cases} cases, ${leftOut} left out, ${mutants} mutants`,
-      ...problems,
-    );
-    if (values.write) writeCorrections(names[0]!, corrections);
-    if (problems.length === 0) sound++;
-  }
-  tell(`${sound} of ${combinations.length} limited brokers have no problem in their sample.`);
+  const draws = combinations.map((names, at) => ({
+    names,
+    seed: firstSeed + at,
+    brokers: brokersOf(firstSeed + at),
+  }));
+  const results = await tryBugs(
+    draws,
+    async ({ seed, ...broker }) => {
+      const result = await checkLimited(broker, uses, allMutants, { seed, ...sizes });
+      if (values.write) writeCorrections(broker.names[0]!, result.corrections);
+      return result;
+    },
+    {
+      lines: ({ problems, cases, leftOut, mutants }, { seed, brokers, names }) => [
+        `--seed ${seed} --brokers ${brokers} --only ${names}: ${cases} cases, ${leftOut} left out, ${mutants} mutants`,
+        ...problems,
+      ],
+    },
+  );
+  const sound = results.filter(({ problems }) => problems.length === 0).length;
+  say(`${sound} of ${combinations.length} limited brokers have no problem in their sample.`);
   return sound === combinations.length;
 }
 
 async function checkManyFaults(): Promise<boolean> {
   const [cases, mutants] = [await runnableCases(await loadSuite()), await loadMutants()];
-  let [shown, withLoss] = [0, 0];
-  for (const seed of seeds) {
-    const draw = drawOf(seed, brokersOf(seed), cases, mutants);
-    const { place, entries, miss, falseLosses } = await tryDraw(draw);
-    const problems = [
-      ...(miss ? [`hidden: ${miss}`] : []),
-      ...falseLosses.map((loss) => `false loss: ${loss}`),
-    ];
-    tell(
-      `--many-faults --seed ${seed} --count 1 --brokers ${draw.brokers}: ${draw.mutant.id} is ${place ? `entry ${place}` : 'in none'} of ${entries}`,
-      ...(problems.length > 0 ? [...problems, `with ${draw.names}`] : []),
-    );
-    if (!miss) shown++;
-    if (falseLosses.length > 0) withLoss++;
-  }
-  tell(
+  const draws = seeds.map((seed) => ({ ...drawOf(seed, brokersOf(seed), cases, mutants), seed }));
+  const results = await tryBugs(draws, tryDraw, {
+    lines({ place, entries, miss, falseLosses }, { seed, ...draw }) {
+      const problems = [
+        ...(miss ? [`hidden: ${miss}`] : []),
+        ...falseLosses.map((loss) => `false loss: ${loss}`),
+      ];
+      return [
+        `--many-faults --seed ${seed} --count 1 --brokers ${draw.brokers}: ${draw.mutant.id} is ${place ? `entry ${place}` : 'in none'} of ${entries}`,
+        ...(problems.length > 0 ? [...problems, `with ${draw.names}`] : []),
+      ];
+    },
+  });
+  const shown = results.filter(({ miss }) => !miss).length;
+  const withLoss = results.filter(({ falseLosses }) => falseLosses.length > 0).length;
+  say(
     `${shown} of ${seeds.length} draws show the mutant as new among the first three entries; ${withLoss} report a loss without it.`,
   );
   return shown >= 0.9 * seeds.length && withLoss === 0;

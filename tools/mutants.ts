@@ -17,12 +17,12 @@ import { firstOfEachAxis } from '../conformance/runner/plan.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
-import { inParallel } from './mutants/in-parallel.ts';
 import { tryMutant } from './mutants/kill.ts';
 import { isKilledByVectors } from './mutants/kill-by-vectors.ts';
 import { type Outcome, summary } from './mutants/kill-matrix.ts';
 import type { KillResult } from './mutants/kill-result.ts';
 import { recordKilled, selectChanged } from './mutants/mutant-selection.ts';
+import { tryBugs } from './mutants/try-bugs.ts';
 
 const help = `Runs mutants (the reference with one fault each) against the cases that must fail on them.
 
@@ -115,7 +115,7 @@ function ofShare(mutants: readonly Mutant[], share: string): Mutant[] {
 /** Tries mutants one after another in this process. */
 async function tryHere(mutants: readonly Mutant[], report: (outcome: Outcome) => void): Promise<void> {
   const suite = await loadSuite();
-  for (const mutant of mutants) {
+  await tryBugs(mutants, async (mutant) => {
     const own = suite.filter((one) => one.id === mutant.killedBy);
     const release = mutant.release ?? newestRelease;
     const others = suite
@@ -123,7 +123,7 @@ async function tryHere(mutants: readonly Mutant[], report: (outcome: Outcome) =>
       .map((one) => firstOfEachAxis(one, release));
     const cases = values.own ? own : [...own, ...others];
     report({ mutant, result: await tryMutant(mutant, cases, { untilKilled: values.own }) });
-  }
+  });
 }
 
 /** Tries a share in a process of its own. Returns false when that process failed. */
@@ -186,7 +186,7 @@ async function tryAll(mutants: readonly Mutant[]): Promise<Outcome[] | null> {
   } else {
     const count = Math.ceil(mutants.length / perProcess);
     const shares = Array.from({ length: count }, (_, at) => `${at + 1}/${count}`);
-    const whole = await inParallel(shares, jobs, (share) => tryShare(share, mutants, report));
+    const whole = await tryBugs(shares, (share) => tryShare(share, mutants, report), { jobs });
     if (whole.includes(false)) return null;
   }
   return outcomes.sort((a, b) => mutants.indexOf(a.mutant) - mutants.indexOf(b.mutant));

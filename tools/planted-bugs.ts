@@ -11,8 +11,8 @@ import { once } from 'node:events';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { type PlantedBug, plantedBugs } from '../tests/replication/planted-bugs.ts';
 import { flagsOf, wholeNumber } from './flags.ts';
-import { inParallel } from './mutants/in-parallel.ts';
 import { tryMutant } from './mutants/kill.ts';
+import { tryBugs } from './mutants/try-bugs.ts';
 
 const help = `Looks for planted replication bugs with the simulator, the cases and the model.
 
@@ -93,12 +93,14 @@ async function judged(name: string, bug: PlantedBug): Promise<Outcome | undefine
 }
 
 const chosen = Object.entries(plantedBugs).filter(([name]) => name.includes(values.only));
-const results = await inParallel(chosen, jobs, async ([name, bug]) => {
-  const outcomes = [await simulated(name, bug), await judged(name, bug), await modelled(name, bug)];
-  const known = outcomes.filter((outcome) => outcome !== undefined);
-  process.stdout.write(`${name}\n${known.map(({ text }) => `  ${text}\n`).join('')}`);
-  return known.every(({ isFound }) => isFound);
-});
+const results = await tryBugs(
+  chosen,
+  async ([name, bug]) => {
+    const outcomes = [await simulated(name, bug), await judged(name, bug), await modelled(name, bug)];
+    return outcomes.filter((outcome) => outcome !== undefined);
+  },
+  { jobs, lines: (outcomes, [name]) => [name, ...outcomes.map(({ text }) => text)] },
+);
 const { output, code } = await run(
   ...['cli/ktck.ts', 'sim', '--time', '30s', '--runs', values.runs, '--seed', String(seed)],
   ...['--jobs', String(jobs)],
@@ -106,7 +108,7 @@ const { output, code } = await run(
 process.stdout.write(
   code === 0 ? `no bug\n  nothing in ${values.runs} seeds\n` : `${output}without a bug: exit code ${code}\n`,
 );
-const found = results.filter(Boolean).length;
+const found = results.filter((outcomes) => outcomes.every(({ isFound }) => isFound)).length;
 const seconds = Math.round((performance.now() - beganMs) / 1_000);
 process.stdout.write(`${found} of ${results.length} planted bugs found, in ${seconds} s\n`);
 process.exitCode = found === results.length && code === 0 ? 0 : 1;

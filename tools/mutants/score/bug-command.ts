@@ -5,7 +5,7 @@
  * Errors  the exit code is 1 if a bug with a recorded case is no longer found.
  */
 
-import { inParallel } from '../in-parallel.ts';
+import { say, tryBugs } from '../try-bugs.ts';
 import {
   type Bug,
   type BugList,
@@ -21,8 +21,6 @@ import { openJournal, progress } from './journal.ts';
 import type { ScoreRequest } from './score-request.ts';
 
 type Request = ScoreRequest & { readonly list: BugList };
-
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const reasonOf = ({ invisible, gap }: Bug): string | undefined =>
   invisible ? `invisible to clients. ${invisible}` : gap && `open gap. ${gap}`;
@@ -60,7 +58,7 @@ async function notFoundOn(cluster: Cluster, bugs: readonly Bug[], request: Reque
   const trials = new BugTrials({ cluster, bugs, journal, jobs, found });
   try {
     const recorded = bugs.filter(({ foundBy }) => foundBy?.[cluster]);
-    await inParallel(recorded, jobs, (bug) => trials.tryCase(bug, bug.foundBy![cluster]!));
+    await tryBugs(recorded, (bug) => trials.tryCase(bug, bug.foundBy![cluster]!), { jobs });
     if (request.isOwnOnly || open.size === 0) return [...open];
     await trials.search([...open], cases);
     if (isWritten && request.hasAllCases) for (const bug of open) writeFoundBy(bug, cluster, null);

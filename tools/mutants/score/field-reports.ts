@@ -10,6 +10,7 @@ import { isLoss } from '../../../conformance/reports/failures.ts';
 import { type Finding, findingsOf } from '../../../conformance/reports/findings.ts';
 import type { CaseResult } from '../../../conformance/result.ts';
 import { runLimited } from '../limited/limited-run.ts';
+import { tryBugs } from '../try-bugs.ts';
 import { drawFault, type FaultDraw, seenCases, wordsOf } from './field-faults.ts';
 import { progress } from './journal.ts';
 import type { ScoreRequest } from './score-request.ts';
@@ -73,22 +74,34 @@ export const falseLossIn = (entries: readonly Finding[], fault: string): Finding
 export async function runReports({ only, cases, size, seed: firstSeed }: ScoreRequest): Promise<number> {
   progress('Running the cases without a fault.');
   const seen = await seenCases(cases);
-  let [good, withLoss] = [0, 0];
-  for (let seed = firstSeed; seed < firstSeed + size; seed++) {
+  const draws = Array.from({ length: size }, (_, at) => firstSeed + at).flatMap((seed) => {
     const draw = drawFault(seed, seen, only);
-    if (!draw) {
-      progress('The selected cases meet no such fault. Names look like wrong:Fetch.sessionId:zero.');
-      return 64;
-    }
-    const entries = await entriesOf(draw, playedClients[seed % playedClients.length]!.name);
-    const flaws = flawsOf(entries, draw.name);
-    const loss = falseLossIn(entries, draw.name);
-    if (flaws.length === 0) good++;
-    if (loss) withLoss++;
-    const problems = [...flaws, ...(loss ? [`false loss: ${loss.name} in ${loss.cases[0]?.id}`] : [])];
-    const line = `--seed ${seed} --sample 1: ${draw.name}, ${entries.length} entries`;
-    process.stdout.write(`${[line, ...problems].join('\n  ')}\n`);
+    return draw ? [{ ...draw, seed }] : [];
+  });
+  if (draws.length < size) {
+    progress('The selected cases meet no such fault. Names look like wrong:Fetch.sessionId:zero.');
+    return 64;
   }
+  const results = await tryBugs(
+    draws,
+    async (draw) => {
+      const entries = await entriesOf(draw, playedClients[draw.seed % playedClients.length]!.name);
+      return {
+        count: entries.length,
+        flaws: flawsOf(entries, draw.name),
+        loss: falseLossIn(entries, draw.name),
+      };
+    },
+    {
+      lines: ({ count, flaws, loss }, { seed, name }) => [
+        `--seed ${seed} --sample 1: ${name}, ${count} entries`,
+        ...flaws,
+        ...(loss ? [`false loss: ${loss.name} in ${loss.cases[0]?.id}`] : []),
+      ],
+    },
+  );
+  const good = results.filter(({ flaws }) => flaws.length === 0).length;
+  const withLoss = results.filter(({ loss }) => loss).length;
   process.stdout.write(
     `${good} of ${size} reports begin with the fault and have at most ${mostEntries} entries; ${withLoss} have a false loss.\n`,
   );

@@ -9,7 +9,8 @@ import { libraryCases } from '../../../conformance/library/library-cases.ts';
 import { libraryModels } from '../../../conformance/properties/library/library-models.ts';
 import { temporaryDirectory } from '../../../reference/hosts/node/launch/temporary-directory.ts';
 import { flagsOf, refuse, wholeNumber } from '../../flags.ts';
-import { changesOf, readBugs } from './bug-lists.ts';
+import { say, tryBugs } from '../try-bugs.ts';
+import { type Bug, changesOf, readBugs } from './bug-lists.ts';
 import { drawSample } from './sample.ts';
 import type { LibraryTrial, Setup, TrialResult } from './trial.ts';
 import { TrialProcess } from './trial-process.ts';
@@ -48,7 +49,6 @@ const cases = libraryCases.filter(({ operations }) => operations.every((name) =>
 const trialsAt = (seed: number, isDrawn: boolean): SeededCase[] =>
   cases.filter((each) => (each.isDrawn ?? false) === isDrawn).map(({ id }) => ({ caseId: id, seed }));
 const fixed = trialsAt(1, false);
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const directory = temporaryDirectory('ktck-');
 const processWith = (changes: Partial<Setup>): TrialProcess =>
@@ -109,8 +109,8 @@ async function scoreMutants(size: number, seed: number): Promise<void> {
     const open = mutants.map(({ id }) => id).filter((id) => baseline.reached.includes(id) && isOpen(id));
     // Groups pay only where few mutants change a response.
     const alone = open.filter((id) => fixed.includes(trial) || outcomes.has(id));
-    for (const group of [...alone.map((id) => [id]), open.filter((id) => !alone.includes(id))])
-      await tryGroup(trials, trial, baseline.responses, group, outcomes);
+    const groups = [...alone.map((id) => [id]), open.filter((id) => !alone.includes(id))];
+    await tryBugs(groups, (group) => tryGroup(trials, trial, baseline.responses, group, outcomes));
     say(`After ${trial.caseId}, seed ${trial.seed}: ${summary()}`);
   }
   trials.stop();
@@ -119,22 +119,27 @@ async function scoreMutants(size: number, seed: number): Promise<void> {
   say(summary());
 }
 
+async function findersOf(bug: Bug): Promise<string[]> {
+  const trials = processWith({ replacements: changesOf(bug) });
+  const finders: string[] = [];
+  for (const { id } of libraryCases) {
+    const { failure } = await run(trials, { caseId: id, seed: 1 });
+    if (failure) finders.push(`${id} (${failure})`);
+  }
+  trials.stop();
+  return finders;
+}
+
 async function scoreBugs(list: 'known' | 'held-out', from: number): Promise<void> {
   const bugs = readBugs(list)
     .filter(({ foundBy }) => !foundBy?.equalNodes)
     .slice(from - 1);
-  let found = 0;
-  for (const bug of bugs) {
-    const trials = processWith({ replacements: changesOf(bug) });
-    const finders: string[] = [];
-    for (const trial of libraryCases.map(({ id }) => ({ caseId: id, seed: 1 }))) {
-      const { failure } = await run(trials, trial);
-      if (failure) finders.push(`${trial.caseId} (${failure})`);
-    }
-    trials.stop();
-    found += Number(finders.length > 0);
-    say(`${bug.id}: ${finders.length > 0 ? `found by ${finders.join(', ')}` : 'not found'}`);
-  }
+  const results = await tryBugs(bugs, findersOf, {
+    lines: (finders, { id }) => [
+      `${id}: ${finders.length > 0 ? `found by ${finders.join(', ')}` : 'not found'}`,
+    ],
+  });
+  const found = results.filter((finders) => finders.length > 0).length;
   say(`${found} of ${bugs.length} bugs that clients have not found on three brokers are found.`);
 }
 

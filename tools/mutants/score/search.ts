@@ -7,7 +7,7 @@
  *         A mutant is found only by a run in which no other one is on. Mutants that hide each other in step 3 count as not found.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
-import { inParallel } from '../in-parallel.ts';
+import { tryBugs } from '../try-bugs.ts';
 import type { Target, TrialVerdict } from './trial.ts';
 import { type Baseline, nameOf, type Trials } from './trials.ts';
 
@@ -101,8 +101,8 @@ export class Search {
         baseline,
         ids: candidates.filter((candidate) => this.#isOpen(candidate, baseline)).map(({ id }) => id),
       }));
-      await inParallel(round, this.#trials.jobs, ({ baseline, ids }) => this.#tryTogether(baseline, ids));
-      this.#progress('cases on the remaining mutants', done + round.length, total);
+      const step = 'cases on the remaining mutants';
+      await this.#forEach(step, round, ({ baseline, ids }) => this.#tryTogether(baseline, ids), done, total);
     }
   }
 
@@ -152,18 +152,20 @@ export class Search {
   async #forEach<Item>(
     step: string,
     items: readonly Item[],
-    work: (item: Item) => Promise<void>,
+    trial: (item: Item) => Promise<unknown>,
+    before = 0,
+    total = items.length,
   ): Promise<void> {
-    let done = 0;
-    await inParallel(items, this.#trials.jobs, async (item) => {
-      await work(item);
-      this.#progress(step, ++done, items.length);
+    await tryBugs(items, trial, {
+      jobs: this.#trials.jobs,
+      lines: (_result, _item, done) => this.#progress(step, before + done, total),
+      print: this.#say,
     });
   }
 
-  #progress(step: string, done: number, total: number): void {
-    if (done % 50 !== 0 && done !== total) return;
+  #progress(step: string, done: number, total: number): string[] {
+    if (done % 50 !== 0 && done !== total) return [];
     const found = [...this.#findings.values()].filter(isFound).length;
-    this.#say(`${step}: ${done}/${total}, ${found} found`);
+    return [`${step}: ${done}/${total}, ${found} found`];
   }
 }
