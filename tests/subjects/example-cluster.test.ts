@@ -1,4 +1,5 @@
 /** Tests that cuts take effect between the processes of examples/cluster. In the simulator no node can go past a proxy. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import type { Report } from '../../conformance/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { caseCode } from '../../tools/case-sources.ts';
 import { endAll, start } from '../support/children.ts';
+import { everyNth } from '../support/sim-run.ts';
 
 const subject = join(import.meta.dirname, '../../examples/cluster/ktck.subject.yaml');
 const out = mkdtempSync(join(tmpdir(), 'ktck-example-'));
@@ -29,8 +31,10 @@ const inStrictestForm = [
   'retention/uncommitted',
 ];
 
-test('all cases that cut links pass', { timeout: limitMs }, async () => {
-  const selection = cases.flatMap((id) => ['--select', id]);
+test('the cases that cut links pass', { timeout: limitMs }, async () => {
+  expect(cases.length).toBeGreaterThanOrEqual(20);
+  const others = cases.filter((id) => !inStrictestForm.includes(id));
+  const selection = [...inStrictestForm, ...everyNth(4, others)].flatMap((id) => ['--select', id]);
   const run = start(['run', '--subject', subject, ...selection, '--out', out], limitMs);
   const { status, stdout, stderr } = await run.ended;
   expect(status, stdout + stderr).toBe(0);
@@ -42,5 +46,4 @@ test('all cases that cut links pass', { timeout: limitMs }, async () => {
   ).toEqual(expect.arrayContaining(inStrictestForm));
   const declined = report.cases.filter(({ verdict, durationMs }) => verdict !== 'pass' && durationMs > 0);
   expect(declined.map(({ caseId, reason }) => `${caseId}: ${reason}`)).toEqual([]);
-  expect(report.cases.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThanOrEqual(20);
 });

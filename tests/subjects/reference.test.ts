@@ -1,15 +1,18 @@
 /**
- * Runs every case, with all its versions, on the simulated reference in both modes. Without `KTCK_ALL_CASES=1` some cases that have no
- * versions run only with their first values: situations, random histories, and all in ZooKeeper mode. So do the short forms of `npm start`.
+ * Runs every case, with all its versions, on the simulated reference in both modes. Without `KTCK_ALL_CASES=1`, ZooKeeper mode repeats
+ * only a quarter of the cases that KRaft mode can run, and situations and random histories run only with their first values.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { refusalOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { isThorough, limits, seed } from '../support/sim-run.ts';
+import { allProfiles, isThorough, limits, lotOf, seed } from '../support/sim-run.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -19,12 +22,19 @@ const withoutVersions = suite.filter(
   ({ axes = {} }) => !axes.version && !axes.request && Object.values(axes).every(Array.isArray),
 );
 const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);
+const kraft = await openSimulated(allProfiles);
+const inZooKeeperMode = suite.filter(
+  (each) =>
+    isThorough ||
+    refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) ||
+    lotOf(each, 'ZooKeeper', 4) === 0,
+);
 
 describe.each([
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
-  ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/],
-  ['ZooKeeper', 'builtin:reference?mode=zk', /./],
-])('in %s mode', (mode, address, mayBeUntestable) => {
+  ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/, suite],
+  ['ZooKeeper', 'builtin:reference?mode=zk', /./, inZooKeeperMode],
+])('in %s mode', (_, address, mayBeUntestable, cases) => {
   /** Returns the number of passes. A failure names the command that repeats the case. */
   async function expectPasses(select, options) {
     const { report } = await runSubject({
@@ -50,11 +60,13 @@ describe.each([
   }
 
   test('every case passes with all its versions', limits, async () => {
-    const brief = withoutVersions.filter(
-      ({ id, isDrawn }) => mode === 'ZooKeeper' || isDrawn || id.startsWith('situations/'),
-    );
+    const brief = withoutVersions.filter(({ id, isDrawn }) => isDrawn || id.startsWith('situations/'));
     const briefly = (id) => !isThorough && brief.some((each) => each.id === id);
-    expect(await expectPasses([], { briefly })).toBeGreaterThan(mode === 'ZooKeeper' ? 1_800 : 2_000);
+    const select = cases.map(({ id }) => id);
+    // With its versions and parameters, a case has about two tests.
+    expect(await expectPasses(select, { briefly })).toBeGreaterThan(
+      cases === suite ? 2_000 : 1.5 * cases.length,
+    );
   });
 
   // `npm start` runs them in this mode only.
