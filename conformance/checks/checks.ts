@@ -201,10 +201,12 @@ function requirementOf({ definition, observations, enforces }: Checked, ending: 
   if (named) return named;
   const frames = framesOfEnding(diagnosis, after);
   const api = frames?.[0]?.api;
-  if (invalid && invalid.api === api) return invalid.requirement;
   const open = definition.checks.filter((id) => !observations.some(({ requirement }) => requirement === id));
   const candidates = open.length > 0 ? open : definition.checks;
   const next = candidates.find(enforces) ?? candidates[0]!;
+  // A frame with an invalid length is not in the transcript, so its API is unknown.
+  if (invalid && (invalid.api === api || diagnosis === 'bad-frame'))
+    return enforces(invalid.requirement) ? invalid.requirement : next;
   const isDamaged = api === undefined && triggerIn(definition, next) === 'invalid';
   return frames && !isDamaged && withoutResponse.includes(diagnosis) ? readableResponse : next;
 }

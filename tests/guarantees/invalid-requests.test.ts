@@ -1,4 +1,5 @@
 /** Tests which requirement fails if a case that sends valid and invalid requests gets an unreadable response. */
+
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { isCutShort, isViolation, triggerIn } from '../../conformance/checks/checks.ts';
@@ -7,11 +8,13 @@ import { unlessInvalid } from '../../conformance/faulty-brokers/limited/limitati
 import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
 import { decodeResponse } from '../../conformance/wire/request.ts';
 import { errorName } from '../../spec/protocol/errors.ts';
+import { requirements } from '../../spec/requirements/index.ts';
 import { allProfiles, briefSuite, isCheap, limits, simRun } from '../support/sim-run.ts';
 
-const cases = (await briefSuite()).filter(
-  (each) => isCheap(each) && !each.isDrawn && each.checks.some((id) => triggerIn(each, id) === 'invalid'),
-);
+/** Under a SHOULD, a missing mark would turn a warning into a failure. */
+const needsMarks = (each) =>
+  each.checks.some((id) => triggerIn(each, id) === 'invalid' || requirements[id].level !== 'MUST');
+const cases = (await briefSuite()).filter((each) => isCheap(each) && !each.isDrawn && needsMarks(each));
 
 /** The checks at which cases have ended, on a broker that cuts some responses short. */
 async function endingsWith(isCut) {

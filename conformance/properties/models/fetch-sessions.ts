@@ -3,7 +3,9 @@
  *
  * Units   a place in a partition is thousandths of its records; each batch has one record.
  */
+
 import type { Connection } from '../../driver/client/client.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -195,7 +197,11 @@ const reopen = stepKind(
   async (state: State, step) => {
     const { stage, session } = state;
     if (step.epochOff !== 0 && session.id !== 0 && session.epoch + step.epochOff > 0) {
-      const { errorCode, sessionId, partitions } = await fetchIn(state, session.epoch + step.epochOff);
+      const { errorCode, sessionId, partitions } = await invalidRequest(
+        'FSN-002',
+        'Fetch',
+        fetchIn(state, session.epoch + step.epochOff),
+      );
       if (errorCode !== evicted)
         stage.check(
           'FSN-002',

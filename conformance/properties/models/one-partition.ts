@@ -6,6 +6,7 @@
 
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/client/data-requests.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.ts';
 import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
@@ -144,14 +145,15 @@ const writeFlawed = stepKind(5, { ...content, producer: between(0, 2), flaw }, a
     ...(identity && { baseSequence: sequence + (step.flaw === 'gap' ? 3 : 0) }),
     ...(step.flaw === 'count' ? { recordsCount: step.size + 1 } : {}),
   });
-  const result = await produce(
+  const response = produce(
     state,
     step.flaw === 'checksum' ? flipBit(bytes, bytes.length - 1, 0) : bytes,
     step.version,
   );
-  if (step.flaw === 'checksum') expectRefused(state, result, 'PRD-010', 2);
-  else if (step.flaw === 'gap') expectRefused(state, result, 'IDM-002', 45);
-  else expectRefused(state, result, 'VAL-004');
+  if (step.flaw === 'checksum')
+    expectRefused(state, await invalidRequest('PRD-010', 'Produce', response), 'PRD-010', 2);
+  else if (step.flaw === 'gap') expectRefused(state, await response, 'IDM-002', 45);
+  else expectRefused(state, await invalidRequest('VAL-004', 'Produce', response), 'VAL-004');
 });
 
 const retry = stepKind(

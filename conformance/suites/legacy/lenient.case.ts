@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { endOffset, expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { message, messageSet, three } from '../../testkit/records/legacy-messages.ts';
@@ -24,17 +25,25 @@ export default defineCase({
       ['no bytes', new Uint8Array(0)],
       ['a cut message', cut],
     ] as const) {
-      const result = await client.produce(topic, 0, bytes, { version });
+      const result = await invalidRequest('OLD-010', 'Produce', client.produce(topic, 0, bytes, { version }));
       expect('OLD-010', [result.errorCode, result.baseOffset], `code and base offset of ${what}`, [
         'error',
       ]).equals([NONE, -1n]);
     }
     expect('OLD-010', await endOffset(client, topic), 'end of the log').equals(0n);
     const torn = joinBytes([messageSet(1, three(now)), cut]);
-    await expectAppended(context, 'OLD-010', topic, torn, { what: 'three messages and a cut one', version });
+    await invalidRequest(
+      'OLD-010',
+      'Produce',
+      expectAppended(context, 'OLD-010', topic, torn, { what: 'three messages and a cut one', version }),
+    );
     expect('OLD-010', await endOffset(client, topic), 'end of the log').equals(3n);
     const modern = batch(records(2, now));
-    await expectAppended(context, 'OLD-011', topic, modern, { what: 'a batch of format 2', version });
+    await invalidRequest(
+      'OLD-011',
+      'Produce',
+      expectAppended(context, 'OLD-011', topic, modern, { what: 'a batch of format 2', version }),
+    );
     const stored = contents(await client.fetchAll(topic, 0)).slice(3);
     expect(
       'OLD-011',

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { invalidRequest } from '../../driver/endings.ts';
 import { markersApi, Txn, verificationOff, writeMarkers } from '../../testkit/producers/markers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 
@@ -82,10 +83,10 @@ export default defineCase({
 
     const before = await endOffset(client, topic);
     for (const wrong of [{ producerId: -1n }, { producerEpoch: -1 }]) {
-      const answered = await writeMarkers(
-        context,
-        [{ ...who(a), ...wrong, partitions: [[topic, 0]] }],
-        version,
+      const answered = await invalidRequest(
+        'MARK-015',
+        'WriteTxnMarkers',
+        writeMarkers(context, [{ ...who(a), ...wrong, partitions: [[topic, 0]] }], version),
       );
       expect(
         'MARK-015',

@@ -33,7 +33,10 @@ export default defineCase({
         { topic, partition: 0, timestamp: -1n },
         { topic, partition: others[0]!, timestamp },
       ];
-      const [good, named] = await invalidRequest('LOF-006', 'ListOffsets', listMany(client, version, wanted));
+      const response = listMany(client, version, wanted);
+      const [good, named] = await (version < first
+        ? invalidRequest('LOF-006', 'ListOffsets', response)
+        : response);
       if (version < first) {
         expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).isError('UNSUPPORTED_VERSION');
         expect('LOF-006', named?.offset, `offset returned with the error for ${timestamp}`, 'detail').equals(

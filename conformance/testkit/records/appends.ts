@@ -36,8 +36,9 @@ export async function expectRefused(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const response = client.produce(topic, partition, bytes, options);
-  // A correct client is refused too, for example after it was fenced.
-  const isInvalid = requirements[id].trigger === 'invalid';
+  // The other refusals are those that a correct client relies on, for example after it was fenced.
+  const { trigger, level } = requirements[id];
+  const isInvalid = trigger === 'invalid' || level !== 'MUST';
   const result = await (isInvalid ? invalidRequest(id, 'Produce', response) : response);
   expect(id, result.errorCode, `error code for ${what}`, 'error').notEquals(NONE);
   expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`, 'records').equals(
