@@ -92,6 +92,7 @@ const withMovedCoordinators = (definition) => ({
     const { client, cluster } = context;
     const [connect, restart] = [client.connect.bind(client), cluster.restart.bind(cluster)];
     cluster.restart = async (...restarted) => {
+      client.connect = connect;
       await restart(...restarted);
       client.connect = async (node) => await connect(cluster.nodes.find((other) => other !== node));
     };
