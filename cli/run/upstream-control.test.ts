@@ -22,11 +22,22 @@ test.each([
   ['follows one of the cluster', [code('SyncGroup', 0)], [code('Heartbeat', 25)], 'fail', ['GRP-014']],
 ])('a failure that %s', async (_, ofProxy, ofCluster, verdict, entries) => {
   const proxy = await faultyBroker([...ofProxy, ...ofCluster]);
+  let hasStopped = false;
+  const hiddenBrokers = () => (hasStopped ? expect.unreachable('no cluster is behind the proxy') : []);
+  const openUpstream = async () => {
+    const upstream = await faultyBroker(ofCluster);
+    // The proxy may be between two clusters while the one without it starts.
+    const call = (name, args) => {
+      hasStopped ||= name === 'cluster.start';
+      return upstream.call(name, args);
+    };
+    return { ...upstream, call };
+  };
   const judged = [];
   const nothing = () => [];
   const { results } = await runWithControl({
     ...{ select: [], jobs: 1, seed: 1, timeoutScale: 1 },
-    subject: { ...proxy, openUpstream: () => faultyBroker(ofCluster) },
+    subject: { ...proxy, hiddenBrokers, openUpstream },
     cases: await loadCases(['groups/heartbeats']),
     claims: { profiles: ['protocol'], release: '4.3.1' },
     listener: {

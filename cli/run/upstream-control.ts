@@ -82,8 +82,8 @@ class Control {
     const select = failed.map(nameOf);
     listener.note(`Failed through the proxy, and retried without it: ${someOf(select)}.`);
     const { call, diagnostics, stop } = await subject.openUpstream!();
-    // With the same capabilities, each case runs in the same form.
-    const { openAnother: _, ...facts } = subject;
+    // With the same capabilities, each case runs in the same form. The proxy's own cluster may have stopped by now.
+    const { openAnother: _, hiddenBrokers: _hidden, describeNodes: _nodes, ...facts } = subject;
     const direct: Subject = { ...facts, stopsAllNodes: false, call, diagnostics, stop, outputs: () => [] };
     try {
       const { results } = await new Run({
