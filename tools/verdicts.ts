@@ -100,7 +100,8 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
     argv: ['run', connection.address],
     signal,
   };
-  const { report } = await (existsSync(join(out, 'report.json'))
+  const hasBegun = ['report.json', 'events.ndjson'].some((file) => existsSync(join(out, file)));
+  const { report } = await (hasBegun
     ? continuedRun(request, out, subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
     : runSubject(request));
   if (!report?.footer.complete || report.summary.notRun) return stale.length;
