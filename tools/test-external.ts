@@ -79,9 +79,9 @@ function milliseconds(text: string): number {
 
 type Ending = { readonly passed: string } | { readonly failed: string } | { readonly skipped: string };
 
-/** Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a third of those with broker settings of their own. */
+/** Most time goes into starting JVMs. So no case stops a broker, and `KTCK_SEED` chooses a sixth of those with broker settings of their own. */
 const isOfQuickRun = (one: CaseDefinition): boolean =>
-  !one.destructive && (one.config === undefined || lotOf(one, 'quick run', 3) === 0);
+  !one.destructive && (one.config === undefined || lotOf(one, 'quick run', 6) === 0);
 
 /** A product is spared cases that cannot fail, because it claims no profile of theirs; some of them wait for minutes. */
 async function skippedCases(profiles: readonly Profile[] | undefined): Promise<string[]> {
