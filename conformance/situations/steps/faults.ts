@@ -3,6 +3,7 @@
  *
  * Units   milliseconds.
  */
+
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { untestable } from '../../driver/endings.ts';
 import type { Scene } from '../scene.ts';
@@ -10,7 +11,7 @@ import { ledBy } from '../workload/requests.ts';
 import { afterLoss, afterRestart } from '../workload/rules.ts';
 import { sendAll } from '../workload/writers.ts';
 import { durableLogs, expectHandOver, getLeaders, hold, mayHold } from './failover.ts';
-import { changeReplicas, moveLeaders, toNext } from './moves.ts';
+import { changeReplicas, electWhereLeaderless, moveLeaders, toNext } from './moves.ts';
 import { loseWithRequests, noteDivergence, strand, writeOnce, writeUnreplicated } from './unreplicated.ts';
 
 /** Longer than voters wait for their leader, and shorter than a session. */
@@ -99,6 +100,7 @@ export async function returnAsLastReplica(scene: Scene): Promise<void> {
   await scene.bringBack(scene.victim);
   await getLeaders(scene, durableLogs(scene));
   await scene.judge.client.sleep(lateMs);
+  await electWhereLeaderless(scene.workload);
   await writeOnce(scene);
   await scene.ask('anyTime');
 }

@@ -65,6 +65,16 @@ export async function requestElections(brokers: Brokers, logs: Logs): Promise<By
   return mapped(rowsByLog<{ errorCode: number }>(logs, topics), ({ errorCode }) => errorCode);
 }
 
+/** A tool that balances leaders asks for these partitions too. No replica outside the ISR may win. */
+export async function electWhereLeaderless({ brokers, intact, movesLeaders }: Workload): Promise<void> {
+  if (!movesLeaders) return;
+  const views = await describe(brokers, intact);
+  await requestElections(
+    brokers,
+    logsWhere(views, ({ leader }) => leader < 0),
+  );
+}
+
 async function elect(
   { brokers }: Workload,
   wanted: ByLog<readonly number[]>,
