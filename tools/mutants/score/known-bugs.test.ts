@@ -1,17 +1,16 @@
-/** Tests that known bugs stay found. The commit chooses the sample. */
+/** Tests that known bugs stay found. `KTCK_SEED` chooses the sample. */
 import { expect, test } from 'vitest';
 import { digest } from '../../../conformance/driver/chance.ts';
-import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
 import { selectCases } from '../../../conformance/runner/plan.ts';
 import { loadSuite } from '../../../conformance/runner/suite.ts';
+import { seed } from '../../../tests/support/sim-run.ts';
 import { type Bug, type Cluster, clusterOf, clusters, faultsOfBugs, readBugs } from './bug-lists.ts';
 import { BugTrials } from './bug-trials.ts';
 import { openJournal } from './journal.ts';
 
 const casesOf = ({ foundBy = {} }: Bug): string[] => Object.values(foundBy).filter((each) => each !== null);
 const recorded = readBugs('known').filter((bug) => casesOf(bug).length > 0);
-const commit = currentCommit();
-const shuffled = recorded.toSorted((a, b) => (digest(commit + a.id) < digest(commit + b.id) ? -1 : 1));
+const shuffled = recorded.toSorted((a, b) => (digest(seed + a.id) < digest(seed + b.id) ? -1 : 1));
 const isLong = (bug: Bug): boolean => casesOf(bug).some((id) => /^(situations|properties)\//.test(id));
 const sample = [
   ...shuffled.filter((bug) => !isLong(bug)).slice(0, 10),
