@@ -1,4 +1,5 @@
 /** Tests the way from `ktck init` over a lost record to its fix, on a broker whose script deletes its segments. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,6 +9,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ownCommand } from '../adapters/common/own-command.ts';
 import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
 import { mutantEnvironment } from '../tests/support/mutant-processes.ts';
+import { isThorough } from '../tests/support/sim-run.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'ktck-loop-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
@@ -103,7 +105,8 @@ test('the files for a cluster start three nodes', limits, () => {
   expect(adviceIn(examined)).toBe(adviceIn(explained));
 });
 
-test('a soak goes on past a minor fault, which a baseline can accept', limits, async () => {
+// It takes over a minute, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)('a soak goes on past a minor fault, which a baseline can accept', limits, async () => {
   const mutant = mutantEnvironment((await loadMutants()).find(({ id }) => id === 'LOF-003-a'));
   const soak = 'soak --subject ktck.subject.yaml --kills 1 --records 300 --seed 1';
   const printed = ktck(soak, 1, mutant);

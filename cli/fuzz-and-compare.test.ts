@@ -2,12 +2,14 @@
  * Goal    `ktck fuzz` and `ktck compare` find a bug, and save steps that `ktck run` replays.
  * Method  real processes with a mutant that forgets the leader epoch of a commit.
  */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { isThorough } from '../tests/support/sim-run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-fuzz-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -39,15 +41,20 @@ test(
   },
 );
 
-test('fuzz shrinks a walk through majorities on new clusters, and run replays it', limits, () => {
-  const needsEveryBroker = 'builtin:mutant/GUA-061-a';
-  const found = ktck(`fuzz ${needsEveryBroker} --select properties/majorities-with-faults --seed 1`);
-  expect(found.status, found.output).toBe(1);
-  const paths = [...found.output.matchAll(/Saved (\S+\.json)/g)].map(([, path]) => path);
-  expect(stepsIn(paths.at(-1)).length, found.output).toBeLessThan(stepsIn(paths[0]).length);
-  const { output } = ktck(`run ${needsEveryBroker} --cases ${paths.at(-1)} --select own/*`);
-  expect(output).toMatch(/1\) GUA-061.*Test +own\/majorities-/s);
-});
+// It takes over a minute, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)(
+  'fuzz shrinks a walk through majorities on new clusters, and run replays it',
+  limits,
+  () => {
+    const needsEveryBroker = 'builtin:mutant/GUA-061-a';
+    const found = ktck(`fuzz ${needsEveryBroker} --select properties/majorities-with-faults --seed 1`);
+    expect(found.status, found.output).toBe(1);
+    const paths = [...found.output.matchAll(/Saved (\S+\.json)/g)].map(([, path]) => path);
+    expect(stepsIn(paths.at(-1)).length, found.output).toBeLessThan(stepsIn(paths[0]).length);
+    const { output } = ktck(`run ${needsEveryBroker} --cases ${paths.at(-1)} --select own/*`);
+    expect(output).toMatch(/1\) GUA-061.*Test +own\/majorities-/s);
+  },
+);
 
 test('compare names the field that differs, unless it is accepted', limits, () => {
   const cause = 'OffsetFetch.groups.topics.partitions.committedLeaderEpoch';

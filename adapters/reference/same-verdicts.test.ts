@@ -19,7 +19,7 @@ const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: '4.
 const isChosen = (definition: CaseDefinition): boolean =>
   isThorough ||
   definition.needs?.includes('tls') ||
-  lotOf(definition, 'sockets', isCheap(definition) ? 2 : 8) === 0;
+  lotOf(definition, 'sockets', isCheap(definition) ? 2 : 24) === 0;
 
 /**
  * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes. Cases that let minutes

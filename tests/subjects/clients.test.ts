@@ -399,17 +399,22 @@ test('--release changes the versions that the brokers advertise', async () => {
   expect(body.apiKeys).toContainEqual({ apiKey: 1, minVersion: 0, maxVersion: 17 });
 });
 
-test('fuzzing shrinks a failure to a scenario that fails again', { timeout: 600_000 }, async () => {
-  const ktck = (...args) =>
-    spawnSync(process.execPath, [join(root, 'cli/ktck.ts'), ...args], { cwd: folder, encoding: 'utf8' });
-  const mutant = 'builtin:mutant/CLT-091/refused-batch-reported-as-sent';
-  const { status, stderr } = ktck('fuzz', mutant, '--seed', '1');
-  expect(status).toBe(1);
-  const [, saved] = /Saved (\S+):/.exec(stderr);
-  expect(JSON.parse(readFileSync(resolve(folder, saved), 'utf8')).steps.length).toBeLessThan(10);
-  const replayed = ktck('run', mutant, '--cases', saved, '--select', 'own/*');
-  expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining('CLT-091')]);
-});
+// It takes over a minute, so it runs only with KTCK_ALL_CASES=1.
+test.runIf(isThorough)(
+  'fuzzing shrinks a failure to a scenario that fails again',
+  { timeout: 600_000 },
+  async () => {
+    const ktck = (...args) =>
+      spawnSync(process.execPath, [join(root, 'cli/ktck.ts'), ...args], { cwd: folder, encoding: 'utf8' });
+    const mutant = 'builtin:mutant/CLT-091/refused-batch-reported-as-sent';
+    const { status, stderr } = ktck('fuzz', mutant, '--seed', '1');
+    expect(status).toBe(1);
+    const [, saved] = /Saved (\S+):/.exec(stderr);
+    expect(JSON.parse(readFileSync(resolve(folder, saved), 'utf8')).steps.length).toBeLessThan(10);
+    const replayed = ktck('run', mutant, '--cases', saved, '--select', 'own/*');
+    expect([replayed.status, replayed.stdout]).toEqual([1, expect.stringContaining('CLT-091')]);
+  },
+);
 
 test('every requirement for clients has a case, and the Java client meets each one', () => {
   const ids = Object.keys(requirements).filter((id) => requirements[id].profile === 'client');

@@ -15,50 +15,52 @@ import { usesOf } from '../../tools/mutants/limited/case-uses.ts';
 import { checkLimited } from '../../tools/mutants/limited/check-limited.ts';
 import { expectedVerdicts, rowNameOf } from '../../tools/mutants/limited/expected-verdicts.ts';
 import { briefly, runLimited } from '../../tools/mutants/limited/limited-run.ts';
-import { allProfiles, seed as firstSeed, lineOf, simRun } from '../support/sim-run.ts';
+import { allProfiles, everyNth, seed as firstSeed, lineOf, simRun } from '../support/sim-run.ts';
 
 const limits = { timeout: 600_000 };
 
-test.each([
-  ['hides:InitProducerId,max:Metadata:1', 'guarantees/killed-leader', 'pass'],
-  ['hides:InitProducerId,ignores-assignments,other-ids', 'election/killed-leader', 'pass'],
-  ['hides:InitProducerId,refuses-assignments', 'isr/not-the-leader', 'pass'],
-  ['hides:InitProducerId,hides:DeleteRecords,refuses-assignments', 'isr/uncommitted-records', 'pass'],
-  ['hides:DeleteTopics,ignores:retention.ms', 'guarantees/every-broker', 'pass'],
-  ['max:Metadata:7,hides:OffsetForLeaderEpoch', 'guarantees/leader-epochs', 'pass'],
-  ['max:Produce:3,max:Fetch:4,hides:InitProducerId,hides:ListOffsets', 'properties/one-partition', 'pass'],
-  ['min:Fetch:18', 'log/restarted', 'pass'],
-  ['max:Metadata:0', 'produce/unknown-names', 'pass'],
-  ['max:OffsetFetch:1', 'properties/committed-offsets', 'pass'],
-  ['hides:CreatePartitions,hides:IncrementalAlterConfigs', 'properties/topics', 'pass'],
-  ['hides:DeleteTopics,hides:DescribeConfigs', 'properties/topics-with-faults', 'pass'],
-  ['max:Metadata:1', 'metadata/agrees-with-itself', 'pass'],
-  ['max:Metadata:7,max:CreateTopics:4', 'protocol/fields-committed-offset', 'pass'],
-  ['min:InitProducerId:5', 'guarantees/transactions', 'pass'],
-  ['max:Metadata:4', 'metadata/across-a-restart', 'pass'],
-  ['refuses:segment.bytes,refuses:flush.messages', 'log/killed', 'pass'],
-  ['refuses:min.cleanable.dirty.ratio', 'compaction/killed', 'pass'],
-  ['refuses:segment.bytes,max:Produce:3', 'log/restarted', 'pass'],
-  ['clamps:segment.bytes:1048576', 'compaction/last-value-stays', 'pass'],
-  ['clamps:segment.bytes:1048576', 'retention/by-size', 'pass'],
-  ['fault:admits-at-once', 'guarantees/killed-coordinator', 'pass'],
-  ['fault:admits-at-once', 'groups/static-members', 'pass'],
-  ['fault:no-log-start', 'offsets/both-ends', 'pass'],
-  ['fault:no-log-start', 'retention/delete-records', 'pass'],
-  ['fault:no-log-start', 'isr/waiting-deletion', 'pass'],
-  ['fault:no-log-start', 'replication/alternating-leaders', 'pass'],
-  ['fault:refused-at-zero', 'isr/not-the-leader', 'PRD-029'],
-  ['fault:admits-at-once', 'committed-offsets/unreplicated', 'pass'],
-  ['refuses-assignments', 'committed-offsets/unreplicated', 'pass'],
-  ['ignores-assignments', 'committed-offsets/unreplicated', 'pass'],
-  ['forces-factor', 'isr/below-minimum', 'pass'],
-  ['refuses-assignments', 'isr/below-minimum', 'pass'],
-  ['forces-factor', 'produce/leader-hint', 'pass'],
-  ['ignores:segment.bytes', 'retention/by-size', 'untestable'],
-  ['fault:no-cleaner', 'compaction/tombstones', 'CMP-019'],
-  ['fault:no-retention', 'retention/by-size', 'RET-001'],
-  ['ignores:min.insync.replicas', 'isr/below-minimum', 'ISR-021,ISR-005'],
-])('with %s, %s gives %s', limits, async (text, id, expected) => {
+test.each(
+  everyNth(2, [
+    ['hides:InitProducerId,max:Metadata:1', 'guarantees/killed-leader', 'pass'],
+    ['hides:InitProducerId,ignores-assignments,other-ids', 'election/killed-leader', 'pass'],
+    ['hides:InitProducerId,refuses-assignments', 'isr/not-the-leader', 'pass'],
+    ['hides:InitProducerId,hides:DeleteRecords,refuses-assignments', 'isr/uncommitted-records', 'pass'],
+    ['hides:DeleteTopics,ignores:retention.ms', 'guarantees/every-broker', 'pass'],
+    ['max:Metadata:7,hides:OffsetForLeaderEpoch', 'guarantees/leader-epochs', 'pass'],
+    ['max:Produce:3,max:Fetch:4,hides:InitProducerId,hides:ListOffsets', 'properties/one-partition', 'pass'],
+    ['min:Fetch:18', 'log/restarted', 'pass'],
+    ['max:Metadata:0', 'produce/unknown-names', 'pass'],
+    ['max:OffsetFetch:1', 'properties/committed-offsets', 'pass'],
+    ['hides:CreatePartitions,hides:IncrementalAlterConfigs', 'properties/topics', 'pass'],
+    ['hides:DeleteTopics,hides:DescribeConfigs', 'properties/topics-with-faults', 'pass'],
+    ['max:Metadata:1', 'metadata/agrees-with-itself', 'pass'],
+    ['max:Metadata:7,max:CreateTopics:4', 'protocol/fields-committed-offset', 'pass'],
+    ['min:InitProducerId:5', 'guarantees/transactions', 'pass'],
+    ['max:Metadata:4', 'metadata/across-a-restart', 'pass'],
+    ['refuses:segment.bytes,refuses:flush.messages', 'log/killed', 'pass'],
+    ['refuses:min.cleanable.dirty.ratio', 'compaction/killed', 'pass'],
+    ['refuses:segment.bytes,max:Produce:3', 'log/restarted', 'pass'],
+    ['clamps:segment.bytes:1048576', 'compaction/last-value-stays', 'pass'],
+    ['clamps:segment.bytes:1048576', 'retention/by-size', 'pass'],
+    ['fault:admits-at-once', 'guarantees/killed-coordinator', 'pass'],
+    ['fault:admits-at-once', 'groups/static-members', 'pass'],
+    ['fault:no-log-start', 'offsets/both-ends', 'pass'],
+    ['fault:no-log-start', 'retention/delete-records', 'pass'],
+    ['fault:no-log-start', 'isr/waiting-deletion', 'pass'],
+    ['fault:no-log-start', 'replication/alternating-leaders', 'pass'],
+    ['fault:refused-at-zero', 'isr/not-the-leader', 'PRD-029'],
+    ['fault:admits-at-once', 'committed-offsets/unreplicated', 'pass'],
+    ['refuses-assignments', 'committed-offsets/unreplicated', 'pass'],
+    ['ignores-assignments', 'committed-offsets/unreplicated', 'pass'],
+    ['forces-factor', 'isr/below-minimum', 'pass'],
+    ['refuses-assignments', 'isr/below-minimum', 'pass'],
+    ['forces-factor', 'produce/leader-hint', 'pass'],
+    ['ignores:segment.bytes', 'retention/by-size', 'untestable'],
+    ['fault:no-cleaner', 'compaction/tombstones', 'CMP-019'],
+    ['fault:no-retention', 'retention/by-size', 'RET-001'],
+    ['ignores:min.insync.replicas', 'isr/below-minimum', 'ISR-021,ISR-005'],
+  ]),
+)('with %s, %s gives %s', limits, async (text, id, expected) => {
   const names = text.split(',');
   const definition = (await loadSuite()).find((each) => each.id === id);
   const [result] = await runLimited({ names, brokers: 1 }, briefly(definition!, names));
@@ -66,19 +68,21 @@ test.each([
   expect([...violated].join() || result!.verdict, lineOf(result!)).toBe(expected);
 });
 
-test.each([
-  ['clamps:segment.bytes:1048576', 'MARK-007-b'],
-  ['clamps:segment.bytes:1048576', 'LOF-003-b'],
-  ['clamps:segment.bytes:1048576', 'RCV-001-a'],
-  ['ignores:min.insync.replicas', 'ISR-001-a'],
-  ['ignores:min.insync.replicas', 'ELE-001-a'],
-  ['fault:admits-at-once', 'GRP-009-a'],
-  ['ignores:min.insync.replicas', 'TXN-042-a'],
-  ['hides-replicas', 'GUA-019-a'],
-  ['forces-factor', 'ISR-008-a'],
-  ['refuses-assignments', 'ISR-008-a'],
-  ['fault:no-retention', 'VAL-001-b'],
-])('with %s, the mutant %s is still found', limits, async (name, mutantId) => {
+test.each(
+  everyNth(2, [
+    ['clamps:segment.bytes:1048576', 'MARK-007-b'],
+    ['clamps:segment.bytes:1048576', 'LOF-003-b'],
+    ['clamps:segment.bytes:1048576', 'RCV-001-a'],
+    ['ignores:min.insync.replicas', 'ISR-001-a'],
+    ['ignores:min.insync.replicas', 'ELE-001-a'],
+    ['fault:admits-at-once', 'GRP-009-a'],
+    ['ignores:min.insync.replicas', 'TXN-042-a'],
+    ['hides-replicas', 'GUA-019-a'],
+    ['forces-factor', 'ISR-008-a'],
+    ['refuses-assignments', 'ISR-008-a'],
+    ['fault:no-retention', 'VAL-001-b'],
+  ]),
+)('with %s, the mutant %s is still found', limits, async (name, mutantId) => {
   const mutant = (await loadMutants()).find(({ id }) => id === mutantId);
   const [definition] = await loadCases([mutant.killedBy]);
   const results = await runLimited({ names: [name], brokers: 1 }, definition, { mutant });

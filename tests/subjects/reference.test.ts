@@ -1,6 +1,6 @@
 /**
  * Runs every case, with all its versions, on the simulated reference in both modes. Without `KTCK_ALL_CASES=1`, ZooKeeper mode repeats
- * only a quarter of the cases that KRaft mode can run, and situations and random histories run only with their first values.
+ * only a quarter of the cases that KRaft mode can run, and a third of the situations and random histories run, with their first values.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,12 +18,11 @@ const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 const silent = { columns: 80, isTTY: false, colour: false, write() {} };
 const suite = await loadSuite();
-const withoutVersions = suite.filter(
-  ({ axes = {} }) => !axes.version && !axes.request && Object.values(axes).every(Array.isArray),
-);
 const withShortForms = suite.filter(({ optionalAxes }) => optionalAxes?.form);
 const kraft = await openSimulated(allProfiles);
-const inZooKeeperMode = suite.filter(
+const isLong = ({ id, isDrawn }) => isDrawn || id.startsWith('situations/');
+const inKraftMode = suite.filter((each) => isThorough || !isLong(each) || lotOf(each, 'long', 3) === 0);
+const inZooKeeperMode = inKraftMode.filter(
   (each) =>
     isThorough ||
     refusalOf(each, kraft, { ...allProfiles, allowCrash: true }) ||
@@ -32,7 +31,7 @@ const inZooKeeperMode = suite.filter(
 
 describe.each([
   // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
-  ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/, suite],
+  ['KRaft', 'builtin:reference', /^the subject lacks the capability tls$/, inKraftMode],
   ['ZooKeeper', 'builtin:reference?mode=zk', /./, inZooKeeperMode],
 ])('in %s mode', (_, address, mayBeUntestable, cases) => {
   /** Returns the number of passes. A failure names the command that repeats the case. */
@@ -60,12 +59,12 @@ describe.each([
   }
 
   test('every case passes with all its versions', limits, async () => {
-    const brief = withoutVersions.filter(({ id, isDrawn }) => isDrawn || id.startsWith('situations/'));
+    const brief = cases.filter(isLong);
     const briefly = (id) => !isThorough && brief.some((each) => each.id === id);
     const select = cases.map(({ id }) => id);
     // With its versions and parameters, a case has about two tests.
     expect(await expectPasses(select, { briefly })).toBeGreaterThan(
-      cases === suite ? 2_000 : 1.5 * cases.length,
+      cases === inKraftMode ? 2_000 : 1.5 * cases.length,
     );
   });
 
