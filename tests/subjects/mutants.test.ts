@@ -2,6 +2,7 @@
  * Tests that each mutant of the reference broker fails its own case on its own requirement.
  * Only 15 run here, however many have changed; `npm run mutants -- --own` runs all.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -9,13 +10,14 @@ import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { caseCode } from '../../tools/case-sources.ts';
 import { digestsOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
+import { seed } from '../support/sim-run.ts';
 
 const command = join(import.meta.dirname, '../../tools/mutants.ts');
 
 test('15 mutants, new and changed ones first, fail their own case', {
   timeout: 540_000,
 }, async () => {
-  const { selected } = selectChanged(await loadMutants());
+  const { selected } = selectChanged(await loadMutants(), undefined, String(seed));
   const ids = selected.slice(0, 15).flatMap(({ id }) => ['--id', id]);
   const child = spawn(process.execPath, [command, '--own', ...ids], {
     stdio: ['ignore', 'pipe', 'ignore'],
