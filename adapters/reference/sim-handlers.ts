@@ -1,12 +1,13 @@
 /**
  * Implements all operations with the simulator: the reference broker in this thread, with virtual time.
  *
- * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation.
+ * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation. Every operation that lets time pass first waits
+ *         for its turn in the event loop. So timers and signals are handled, and concurrent clients alternate in the same order on any machine.
  * Units   virtual milliseconds.
  * Errors  a node that refuses to start is `START_REFUSED`, one that never serves is `HUNG`;
  *         a connection to a node that has ended is `CONNECTION_REFUSED`.
  */
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DiskPath, NodeAddress, Operations } from '../../conformance/driver/subject/operations.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
@@ -28,8 +29,6 @@ import { endedItself, startAgain } from './sim-zookeeper.ts';
 
 /** Every simulated broker has an address of its own, which only other nodes use. */
 const addressOf = (id: number): NodeAddress => ({ id, host: SIM_HOST, port: simPort(id) });
-/** The time after which the simulator lets the thread handle timers and signals. */
-const breathEveryMs = 25;
 /** Of the ZooKeeper of a cluster that migrates. */
 const migrationTickMs = 500;
 
@@ -55,7 +54,6 @@ export function simHandlers(
   /** The configuration of each node; a restart can change that of one. */
   const configs = new Map<number, Record<string, string>>();
   let brokerCount = 0;
-  let lastBreathMs = performance.now();
   const here = (): SimCluster => {
     if (!world) throw new Refused('NO_CLUSTER', 'no cluster was started');
     return world;
@@ -70,16 +68,11 @@ export function simHandlers(
     const { exit } = here().alive(node);
     if (exit !== undefined) throw new Refused('START_REFUSED', exit);
   };
-  const breath = async (): Promise<void> => {
-    if (performance.now() - lastBreathMs < breathEveryMs) return;
-    await breathe();
-    lastBreathMs = performance.now();
-  };
   const receive = async (
     connection: number,
     timeoutMs: number,
   ): Promise<Operations['wire.receive']['ok']> => {
-    await breath();
+    await nextTurn();
     const received = here().receive(connection, timeoutMs);
     return 'frame' in received ? { frame: Buffer.from(received.frame).toString('base64') } : received;
   };
@@ -217,12 +210,12 @@ export function simHandlers(
       return { listener: port, host: SIM_HOST, port };
     },
     'wire.accept': async ({ listener, timeoutMs }) => {
-      await breath();
+      await nextTurn();
       const connection = here().accept(listener, timeoutMs);
       return connection === undefined ? { timedOut: true } : { connection };
     },
     'time.advance': async ({ ms }) => {
-      await breath();
+      await nextTurn();
       here().advance(ms);
       return {};
     },

@@ -1,0 +1,48 @@
+/** Tests that the seed alone decides what concurrent clients of the simulator see. */
+import { expect, test, vi } from 'vitest';
+import { soakCluster } from '../../conformance/campaigns/soak/soak.ts';
+import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
+import { allProfiles, repeating, seed } from '../../tests/support/sim-run.ts';
+import { openSimulated } from './reference-adapter.ts';
+
+/** The operations of a short soak, on a machine whose clock moves by this much whenever it is read. */
+async function operationsOfSoak(tickMs) {
+  let nowMs = performance.now();
+  vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += tickMs));
+  const inner = await openSimulated(allProfiles);
+  const operations = [];
+  const call = (name, args) => {
+    operations.push(`${inner.virtualMs()} ${name} ${JSON.stringify(args)}`);
+    return inner.call(name, args);
+  };
+  const capabilities = new Set(['wire', 'time', 'lifecycle', 'crash']);
+  const cluster = { config: {}, brokers: 1, release: '4.3.1' };
+  const session = await startCluster({ ...inner, capabilities, call }, cluster);
+  const result = await soakCluster(session, {
+    kills: 1,
+    records: 50,
+    seed,
+    hasOnlyRecords: true,
+    progress() {},
+  });
+  vi.restoreAllMocks();
+  expect(result).toMatchObject({ durability: 'kept', counts: { kills: 1 } });
+  return operations;
+}
+
+test.each([0.1, 1, 30])(
+  'a machine with %s ms for each step runs a soak as the fastest one does',
+  async (tickMs) => {
+    const command = repeating('adapters/reference/sim-handlers.test.ts');
+    expect(await operationsOfSoak(tickMs), command).toEqual(await operationsOfSoak(0));
+  },
+);
+
+test('a client that keeps waiting lets timers run', async () => {
+  const subject = await openSimulated(allProfiles);
+  await subject.call('cluster.start', { config: {} });
+  let hasFired = false;
+  setTimeout(() => (hasFired = true));
+  for (let left = 1_000_000; left > 0 && !hasFired; left--) await subject.call('time.advance', { ms: 0 });
+  expect(hasFired).toBe(true);
+});
