@@ -11,11 +11,9 @@ import { endFaults } from '../../acknowledged/end-faults.ts';
 import { ClusterWatch } from '../../acknowledged/state/cluster-watch.ts';
 import { Journal } from '../../acknowledged/state/journal.ts';
 import { chanceOf } from '../../driver/chance.ts';
-import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { makeCluster } from '../../driver/subject/node-control.ts';
-import { prefixOf, type Subject, SubjectUnavailable } from '../../driver/subject/operations.ts';
-import { probe, probeAll, type Session } from '../../driver/subject/session.ts';
-import { untilEnded } from '../../timeline/node-output.ts';
+import type { Subject } from '../../driver/subject/operations.ts';
+import { probe, type Session } from '../../driver/subject/session.ts';
 import { type Timeline, timelineOf } from '../../timeline/timeline.ts';
 import { activate } from './active-controller.ts';
 import { compareLogs } from './compare-logs.ts';
@@ -29,10 +27,12 @@ import { type Finding, findingText, History, isLoss } from './history.ts';
 import { consume, produce, readAgain, type Target } from './load.ts';
 import { performScript } from './scripted-faults.ts';
 import { SoakData } from './soak-data.ts';
+import { SoakErrors } from './soak-errors.ts';
 import { SoakSituations } from './soak-situations.ts';
 import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
 import type { LoadOptions, SoakResult } from './soak-types.ts';
 import { canRestart, type StartOptions, startForSoak } from './start-cluster.ts';
+import { TopicNames } from './topic-names.ts';
 
 export type SoakOptions = LoadOptions & StartOptions;
 
@@ -70,12 +70,9 @@ class Soak {
   findings: Finding[] = [];
   readonly #session: Session;
   readonly #options: LoadOptions;
-  /** The beginning of the names of all topics. */
-  readonly #stem: string;
-  /** The topic of the load. */
-  #topic: string;
-  readonly #formerTopics: string[] = [];
+  readonly #names: TopicNames;
   readonly #history: History;
+  readonly #errors: SoakErrors;
   readonly #data: SoakData;
   readonly #watch: ClusterWatch;
   readonly #created: CreatedTopics;
@@ -85,7 +82,6 @@ class Soak {
   #isIdempotent = false;
   /** Why a part of the soak has not run to its end. */
   #undecided: string | undefined;
-  readonly #blamed = new Set<string>();
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
@@ -101,19 +97,20 @@ class Soak {
     this.#watch = watch;
     this.#session = session;
     this.#options = options;
-    const { topic = 'soak', profiles = ['protocol'] } = options;
-    this.#stem =
-      this.#outlivesSoak || session.limits?.prefix
-        ? `${prefixOf(session.limits)}${topic}-${Date.now().toString(36)}`
-        : topic;
-    this.#topic = this.#stem;
+    const { profiles = ['protocol'] } = options;
+    this.#names = new TopicNames(session, options.topic);
     // As many partitions as brokers, so that each broker leads one.
     this.#history = new History(session.nodes.length, options.record);
-    this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`, session.limits);
+    this.#errors = new SoakErrors(session, this.#history, options);
+    this.#created = new CreatedTopics(this.#newClient(), `${this.#names.current}-created-`, session.limits);
     const isOfLoad = (name: string): boolean =>
-      name === this.#topic || this.#coordinated?.topics.includes(name) || this.#created.has(name);
-    this.#data = new SoakData(session, journal, this.#stem, isOfLoad);
-    const common = { history: this.#history, topic: this.#topic, random: chanceOf(options.seed, 'victims') };
+      name === this.#names.current || this.#coordinated?.topics.includes(name) || this.#created.has(name);
+    this.#data = new SoakData(session, journal, this.#names.stem, isOfLoad);
+    const common = {
+      history: this.#history,
+      topic: this.#names.current,
+      random: chanceOf(options.seed, 'victims'),
+    };
     this.#driver = new SoakSituations({
       ...common,
       session,
@@ -124,7 +121,7 @@ class Soak {
     });
     this.#faults = new Faults({
       ...common,
-      topic: () => this.#topic,
+      topic: () => this.#names.current,
       client: this.#newClient(),
       driver: this.#driver,
       watch,
@@ -139,13 +136,12 @@ class Soak {
       if (this.#history.mayHaveLoss) break;
       beforeNewTopics(this.#history.findings.filter((each) => !this.#isKnown(each)));
       for (const client of this.#clients.splice(lasting)) await client.close();
-      this.#formerTopics.push(this.#topic, ...(this.#coordinated?.topics ?? []));
-      this.#topic = `${this.#stem}-after-${this.#faults.done}`;
+      this.#names.renew(this.#faults.done, this.#coordinated?.topics);
       await this.#runRound();
     }
     if (this.#undecided === undefined) await this.#compareAndDelete().catch(this.#noteUndecided);
-    if (this.#undecided !== undefined && this.#outlivesSoak)
-      this.#tell(`topics that begin with ${this.#stem} may be left behind`);
+    if (this.#undecided !== undefined && this.#names.outliveSoak)
+      this.#tell(`topics that begin with ${this.#names.stem} may be left behind`);
     for (const client of [this.#driver, ...this.#clients]) await client.close().catch(() => undefined);
     return this.result();
   }
@@ -162,7 +158,7 @@ class Soak {
       await this.#createTopics();
       await this.#loadAndDisturb();
     } catch (error) {
-      this.#undecided = await this.#explain(error);
+      this.#undecided = await this.#errors.explain(error);
       this.#tell(`the soak ends early: ${this.#undecided}`);
     }
     if (this.#history.acknowledged.some((count) => count > 0)) await this.#readBack();
@@ -272,11 +268,11 @@ class Soak {
       this.#tell('comparing the logs of all replicas');
       const cluster = makeCluster(this.#session, () => undefined);
       problems.push(
-        ...(await compareLogs(cluster, this.#newClient(), this.#topic, this.#history.acknowledged)),
+        ...(await compareLogs(cluster, this.#newClient(), this.#names.current, this.#history.acknowledged)),
       );
     }
     for (const message of problems) this.#history.note({ message });
-    if (this.#outlivesSoak && !this.#options.isDebugged) await this.#deleteTopics();
+    if (this.#names.outliveSoak && !this.#options.isDebugged) await this.#deleteTopics();
   }
 
   /** The records are still judged. */
@@ -286,7 +282,7 @@ class Soak {
   };
 
   readonly #noteUndecided = async (error: unknown): Promise<void> => {
-    const why = await this.#explain(error);
+    const why = await this.#errors.explain(error);
     this.#undecided ??= why;
   };
 
@@ -303,16 +299,10 @@ class Soak {
     );
   }
 
-  /** Whether the topics stay when the subject stops. */
-  get #outlivesSoak(): boolean {
-    const { keepsTopics, capabilities } = this.#session.subject;
-    return keepsTopics ?? !capabilities.has('lifecycle');
-  }
-
   get #topics(): string[] {
     return [
-      ...this.#formerTopics,
-      this.#topic,
+      ...this.#names.former,
+      this.#names.current,
       ...(this.#coordinated?.topics ?? []),
       ...this.#driver.topics,
       ...this.#data.controlTopics,
@@ -327,7 +317,7 @@ class Soak {
   #newClient(): EnduringClient {
     const client = new EnduringClient(this.#session);
     if (this.#isOver) client.timeoutMs = finalReadMs;
-    client.onWrongResponse = (error) => this.#blameResponse(error);
+    client.onWrongResponse = (error) => this.#errors.blameResponse(error);
     this.#clients.push(client);
     return client;
   }
@@ -337,7 +327,7 @@ class Soak {
     return this.#history.acknowledged.map((_, partition) => ({
       client: this.#newClient(),
       history: this.#history,
-      topic: this.#topic,
+      topic: this.#names.current,
       partition,
       isIdempotent: this.#isIdempotent,
       next: () => this.#next(partition),
@@ -359,7 +349,7 @@ class Soak {
   async #createTopics(): Promise<void> {
     const client = this.#newClient();
     const ids = this.#session.nodes.map(({ id }) => id);
-    await createTopic(client, this.#topic, ids);
+    await createTopic(client, this.#names.current, ids);
     if (this.#options.script === undefined) await this.#driver.open();
     await this.#faults.recovered();
     this.#isIdempotent = this.#session.common('InitProducerId') !== undefined;
@@ -372,7 +362,7 @@ class Soak {
       hasTransactions: transactional.length > 0,
       history: this.#history,
       newClient: () => this.#newClient(),
-      topic: this.#topic,
+      topic: this.#names.current,
       random: chanceOf(this.#options.seed, 'transactions'),
     });
     for (const topic of this.#coordinated.topics) await createTopic(client, topic, ids);
@@ -381,7 +371,7 @@ class Soak {
   async #deleteTopics(): Promise<void> {
     const canDelete = this.#session.common('DeleteTopics') !== undefined;
     if (canDelete && (await deleteTopics(this.#newClient(), this.#topics))) return;
-    this.#tell(`the cluster did not delete the topics that begin with ${this.#stem}`);
+    this.#tell(`the cluster did not delete the topics that begin with ${this.#names.stem}`);
   }
 
   async #injectAll(): Promise<void> {
@@ -442,35 +432,6 @@ class Soak {
     const seconds = Math.round((performance.now() - this.#beganMs) / 1000);
     const records = this.#history.total.toLocaleString('en-US');
     this.#options.progress(`${String(seconds).padStart(4)} s  ${what}; ${records} records acknowledged`);
-  }
-
-  /** A node that ended without an order is a problem; a cluster that is only slow gives no verdict. */
-  async #explain(error: unknown): Promise<string> {
-    const liveness = await probeAll(this.#session).catch(() => undefined);
-    if (liveness && !liveness.alive && liveness.how === 'crash') {
-      this.#blame('crash', liveness.message);
-      await untilEnded(this.#session.subject, liveness.node);
-    }
-    if (error instanceof Stalled) return error.message;
-    if (
-      !(error instanceof CaseEnded || error instanceof OperationFailed || error instanceof SubjectUnavailable)
-    )
-      throw error;
-    if (error instanceof CaseEnded) this.#blameResponse(error);
-    return error.message;
-  }
-
-  #blameResponse({ ending, message }: CaseEnded): void {
-    if (ending.kind === 'unexpected') this.#blame(ending.diagnosis, message);
-  }
-
-  /** Each symptom once. */
-  #blame(symptom: string, problem: string): void {
-    if (this.#blamed.has(symptom)) return;
-    this.#blamed.add(symptom);
-    const excuse = this.#options.excuseFor?.(symptom);
-    if (excuse === undefined) this.#history.note({ message: problem });
-    else this.#options.progress(`${problem}. This does not count, because ${excuse}.`);
   }
 }
 

@@ -1,0 +1,26 @@
+/** The names of the topics of a soak. Each round of faults has its own. */
+import { prefixOf } from '../../driver/subject/operations.ts';
+import type { Session } from '../../driver/subject/session.ts';
+
+export class TopicNames {
+  /** Whether the topics stay when the subject stops. */
+  readonly outliveSoak: boolean;
+  /** The beginning of all names. */
+  readonly stem: string;
+  /** The topic of the load. */
+  current: string;
+  readonly former: string[] = [];
+
+  constructor({ subject, limits }: Session, wanted = 'soak') {
+    this.outliveSoak = subject.keepsTopics ?? !subject.capabilities.has('lifecycle');
+    this.stem =
+      this.outliveSoak || limits?.prefix ? `${prefixOf(limits)}${wanted}-${Date.now().toString(36)}` : wanted;
+    this.current = this.stem;
+  }
+
+  /** Begins a new round. `others` are the further topics of the round that has ended. */
+  renew(faultsDone: number, others: readonly string[] = []): void {
+    this.former.push(this.current, ...others);
+    this.current = `${this.stem}-after-${faultsDone}`;
+  }
+}
