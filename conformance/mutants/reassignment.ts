@@ -121,6 +121,14 @@ export const reassignmentMutants: readonly Mutant[] = [
     killedBy: 'reassignment/in-progress',
   },
   {
+    id: 'RAS-014-b',
+    requirement: 'RAS-014',
+    file: 'reference/cluster/controller/reassignments.ts',
+    from: 'new Set(partitionIndexes)',
+    to: 'new Set(partitionIndexes.slice(0, 1))',
+    killedBy: 'reassignment/in-progress',
+  },
+  {
     id: 'RAS-015-a',
     requirement: 'RAS-015',
     file: 'reference/cluster/controller/reassignments.ts',
