@@ -82,6 +82,7 @@ const runnerFolders = [
   'client/',
   'claims.ts',
   'result.ts',
+  'attempts.ts',
   'checks/',
   'verdict/',
   'runner/',

@@ -9,6 +9,7 @@
  */
 
 import { join } from 'node:path';
+import { attemptOf, hasFailed } from '../../conformance/attempts.ts';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
@@ -16,10 +17,8 @@ import { attemptText } from '../../conformance/reports/attempts-text.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
 import {
-  attemptOf,
   type CaseResult,
   caseName,
-  hasFailed,
   type Report,
   type Summary,
   type Verdict,

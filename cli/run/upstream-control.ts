@@ -4,11 +4,12 @@
  * Shape   the repetitions run beside the other cases, on one cluster at a time. The listener gets the failed results at the end.
  */
 
+import { hasFailed, isGone } from '../../conformance/attempts.ts';
 import { isViolation } from '../../conformance/checks/checks.ts';
 import { type Subject, SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { someOf } from '../../conformance/reports/phrases.ts';
 import type { CaseResult, CheckResult } from '../../conformance/result.ts';
-import { caseName, hasFailed, isGone } from '../../conformance/result.ts';
+import { caseName } from '../../conformance/result.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/execution/run-options.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/scheduling/run.ts';
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';

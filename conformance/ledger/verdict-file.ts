@@ -5,6 +5,7 @@
  * Shape   one failure for each requirement and kind of verdict, with one example: what was expected and found, and the exchange.
  */
 
+import { isGone } from '../attempts.ts';
 import { isViolation, readableResponse } from '../checks/checks.ts';
 import { grouped } from '../driver/grouped.ts';
 import { adviceFor } from '../reports/causes.ts';
@@ -13,7 +14,7 @@ import { foundIn } from '../reports/found-text.ts';
 import { isViolatedByKnownFaults } from '../reports/known-faults.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Report } from '../result.ts';
-import { caseName, isGone } from '../result.ts';
+import { caseName } from '../result.ts';
 import { stateOf } from '../verdict/requirement-state.ts';
 import { type CaseOrigin, caseLine } from './case-line.ts';
 

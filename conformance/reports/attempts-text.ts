@@ -1,7 +1,8 @@
 /** What every format says about a case that has run more than once. */
 
+import { attemptCounts, isIntermittent, isNoteworthy } from '../attempts.ts';
 import type { Attempt, CaseResult } from '../result.ts';
-import { attemptCounts, caseName, isIntermittent, isNoteworthy } from '../result.ts';
+import { caseName } from '../result.ts';
 import { outcomeOf, verdictWords } from './verdict-words.ts';
 
 /** For example `1 of 2 attempts`, if the case has also passed. */

@@ -3,6 +3,8 @@
  *
  * Shape   pure functions. Only clients and columns with a result are in the table.
  */
+
+import { hasFailed } from '../attempts.ts';
 import { playedClients } from '../emulated-clients/clients.ts';
 import {
   type ClientFeature,
@@ -12,7 +14,7 @@ import {
   realLibrary,
 } from '../emulated-clients/columns.ts';
 import { features } from '../emulated-clients/features.ts';
-import { type CaseResult, type ClientCell, hasFailed } from '../result.ts';
+import type { CaseResult, ClientCell } from '../result.ts';
 
 /** The pattern that selects the case of a cell. */
 export const patternOfCell = ({ client, feature }: Pick<ClientCell, 'client' | 'feature'>): string =>

@@ -1,8 +1,8 @@
 /** Whether acknowledged records have survived in a run, in one line. Only a final read shows that. A known failure is still a loss. */
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { totalReadBack } from '../attempts.ts';
 import type { ReadBack } from '../result.ts';
-import { totalReadBack } from '../result.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import { stateOf } from '../verdict/requirement-state.ts';
 import { type Failure, failuresOf, failuresOfCell, isLoss } from './failures.ts';

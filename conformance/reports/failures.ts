@@ -8,13 +8,13 @@
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
 import type { Trigger } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isGone } from '../attempts.ts';
 import { consequenceOfCheck, isCutShort, isViolation, triggerOfCheck } from '../checks/checks.ts';
 import { wrongResponse } from '../checks/first-cause.ts';
 import { isAboutData, isHarmless } from '../driver/checks/consequences.ts';
 import { type Consequence, consequences } from '../driver/checks/meaning.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { CaseResult, CheckResult, ClientCell, Exchange, Verdict } from '../result.ts';
-import { isGone } from '../result.ts';
 import type { Account } from '../timeline/account.ts';
 import { printedCause } from '../timeline/node-output.ts';
 import { accountLines, accountOf } from './account-text.ts';

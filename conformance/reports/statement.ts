@@ -6,12 +6,13 @@
  */
 import { featureOf } from '../../spec/features/index.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isGone } from '../attempts.ts';
 import { isViolation, readableResponse } from '../checks/checks.ts';
 import { isEarlyEnd } from '../checks/named-checks.ts';
 import { isEnforced } from '../claims.ts';
 import { grouped } from '../driver/grouped.ts';
 import type { CaseResult, CheckResult, ClientCell, Explanation, Report } from '../result.ts';
-import { caseName, isGone } from '../result.ts';
+import { caseName } from '../result.ts';
 import { wholeRunCommand } from '../runner/command-line.ts';
 import { type FeatureResult, featureResults, ownTitle } from '../runner/feature-results.ts';
 import { afterFirstTests } from '../runner/first-tests.ts';

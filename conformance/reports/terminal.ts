@@ -4,7 +4,8 @@
  * Shape   on a terminal the progress is one line that is rewritten and cleared; elsewhere a line is printed every 15 seconds.
  */
 
-import { type CaseResult, caseName, failedChecks, type Verdict } from '../result.ts';
+import { failedChecks } from '../attempts.ts';
+import { type CaseResult, caseName, type Verdict } from '../result.ts';
 import { harmlessLines } from '../wire/harmless.ts';
 import { otherAttemptLines, reasonOf } from './attempts-text.ts';
 import { Tally } from './tally.ts';

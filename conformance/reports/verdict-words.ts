@@ -1,5 +1,6 @@
 /** Verdicts and totals in the words of a test runner. A test is a case with one value for each of its parameters. */
-import { type CaseResult, hasFailed, isNoteworthy, type Verdict } from '../result.ts';
+import { hasFailed, isNoteworthy } from '../attempts.ts';
+import type { CaseResult, Verdict } from '../result.ts';
 import { isSkipped } from '../runner/first-tests.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 

@@ -4,8 +4,9 @@
  * Shape   pure functions. The counts are of requirements, and a crash counts as one failure.
  */
 import { type Feature, featureOf, features } from '../../spec/features/index.ts';
+import { isGone } from '../attempts.ts';
 import type { Claims } from '../claims.ts';
-import { type CaseResult, type Header, isGone, type RequirementState, type Summary } from '../result.ts';
+import type { CaseResult, Header, RequirementState, Summary } from '../result.ts';
 import { isKnownFailure } from '../verdict/exit-code.ts';
 import {
   afterFirstTests,

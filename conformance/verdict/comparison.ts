@@ -6,6 +6,7 @@
  */
 
 import { ofAcknowledgedData } from '../../spec/requirements/ack.ts';
+import { attemptCounts, attemptsOf, isGone, isIntermittent } from '../attempts.ts';
 import { requirementIn } from '../checks/check-names.ts';
 import { consequenceOfCheck, isViolation, showsWrongData, triggerOfCheck } from '../checks/checks.ts';
 import { newlySkipped } from '../checks/former-wording.ts';
@@ -17,7 +18,6 @@ import {
   nameOfCheck,
 } from '../checks/named-checks.ts';
 import type { Attempt, CaseResult, CheckResult } from '../result.ts';
-import { attemptCounts, attemptsOf, isGone, isIntermittent } from '../result.ts';
 
 /** What another run has to repeat of a failed case. Baselines store it. */
 export interface Conditions {

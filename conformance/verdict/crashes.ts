@@ -3,8 +3,10 @@
  *
  * Shape   pure functions. A crash counts once, also if no case causes it again.
  */
+
+import { failedChecks } from '../attempts.ts';
 import type { CaseResult } from '../result.ts';
-import { caseName, failedChecks } from '../result.ts';
+import { caseName } from '../result.ts';
 import { undecided } from './undecided.ts';
 
 /** A case during which the subject ended. */

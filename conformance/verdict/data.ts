@@ -4,11 +4,11 @@
  * Shape   pure functions.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
+import { hasFailed, isGone } from '../attempts.ts';
 import type { CaseFacts } from '../case.ts';
 import { isOwnCase } from '../case.ts';
 import { withoutSecrets } from '../driver/security/secrets.ts';
 import type { CaseResult, CheckResult, Evidence, ReadBack } from '../result.ts';
-import { hasFailed, isGone } from '../result.ts';
 import { causes } from './known-faults.ts';
 
 export interface DataFacts {

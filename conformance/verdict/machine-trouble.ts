@@ -3,7 +3,8 @@
  *
  * Shape   pure functions.
  */
-import { type CaseResult, failedChecks, hasFailed } from '../result.ts';
+import { failedChecks, hasFailed } from '../attempts.ts';
+import type { CaseResult } from '../result.ts';
 import { silences } from './rule.ts';
 import { undecided } from './undecided.ts';
 

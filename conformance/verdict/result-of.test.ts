@@ -3,8 +3,8 @@
  * Method  each kind of answer under each observation, followed by a pass; then sequences of attempts.
  */
 import { describe, expect, test } from 'vitest';
+import { attemptsOf } from '../attempts.ts';
 import { checked, ended } from '../faulty-brokers/made-results.ts';
-import { attemptsOf } from '../result.ts';
 import { RunRecord } from '../runner/scheduling/run-record.ts';
 import { needsRetry, resultAcrossRuns, resultOf } from './result-of.ts';
 

@@ -4,18 +4,11 @@
  * Shape   pure functions. A failure counts at once unless rule.ts calls it transient. A transient one is cleared by a pass, counts
  *         when a retry repeats it, and is inconclusive until then. Nothing clears data that could not be read back.
  */
+
+import { attemptOf, attemptsOf, failedChecks, hasFailed, isGone, totalReadBack } from '../attempts.ts';
 import { consequenceOfCheck, showsWrongData } from '../checks/checks.ts';
 import type { Cause } from '../driver/endings.ts';
-import {
-  type Attempt,
-  attemptOf,
-  attemptsOf,
-  type CaseResult,
-  failedChecks,
-  hasFailed,
-  isGone,
-  totalReadBack,
-} from '../result.ts';
+import type { Attempt, CaseResult } from '../result.ts';
 import { afterSharedEnd, type SharedEnd } from './crashes.ts';
 import { asUnread, type DataFacts, withData } from './data.ts';
 import { resultDuring, type Trouble } from './machine-trouble.ts';

@@ -1,6 +1,8 @@
 /** An attempt whose failure does not count, although no retry has cleared it. */
+
+import { failedChecks } from '../attempts.ts';
 import type { Cause } from '../driver/endings.ts';
-import { type CaseResult, type CheckResult, failedChecks } from '../result.ts';
+import type { CaseResult, CheckResult } from '../result.ts';
 
 /** Its failed checks become inconclusive, and keep what they have found. */
 export function undecided(result: CaseResult, cause: Cause<'inconclusive'>, why: string): CaseResult {

@@ -6,6 +6,7 @@
  *         that pass, or with `--all` on each one.
  */
 import { parseArgs } from 'node:util';
+import { hasFailed } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { Permits } from '../../conformance/driver/permits.ts';
 import type { Session } from '../../conformance/driver/subject/session.ts';
@@ -15,7 +16,6 @@ import type { ClientFeature } from '../../conformance/emulated-clients/columns.t
 import { formsOf } from '../../conformance/emulated-clients/forms.ts';
 import { decoded, type RecordedRequest, recordings } from '../../conformance/emulated-clients/recorded.ts';
 import { recordedCase } from '../../conformance/emulated-clients/recorded-case.ts';
-import { hasFailed } from '../../conformance/result.ts';
 import { startCluster } from '../../conformance/runner/execution/cluster-host.ts';
 import { buildBatch, parseBatches, specOf } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';

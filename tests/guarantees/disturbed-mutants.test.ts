@@ -6,8 +6,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
-import { attemptsOf, caseName } from '../../conformance/result.ts';
+import { caseName } from '../../conformance/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';

@@ -5,11 +5,11 @@
 
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { SubjectUnavailable } from '../../conformance/driver/subject/operations.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { durabilityOf } from '../../conformance/reports/durability.ts';
-import { attemptsOf } from '../../conformance/result.ts';
 import { partitionsOf } from '../../conformance/testkit/cluster/internal-topics.ts';
 import { exitCodeOf } from '../../conformance/verdict/exit-code.ts';
 import { asReal, withOneError, withOneFailedOperation } from '../support/disturbed-subject.ts';

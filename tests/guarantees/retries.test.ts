@@ -5,10 +5,10 @@
 import { describe, expect, test } from 'vitest';
 import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { attemptsOf, failedChecks, hasFailed } from '../../conformance/attempts.ts';
 import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
 import { withNumbers, withRows } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { compare } from '../../conformance/reports/baseline/baseline.ts';
-import { attemptsOf, failedChecks, hasFailed } from '../../conformance/result.ts';
 import { loadCases } from '../../conformance/runner/suite.ts';
 import { stateOf } from '../../conformance/verdict/requirement-state.ts';
 import { resultAcrossRuns } from '../../conformance/verdict/result-of.ts';

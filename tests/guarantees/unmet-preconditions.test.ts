@@ -5,12 +5,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { attemptsOf } from '../../conformance/attempts.ts';
 import { chanceOf } from '../../conformance/driver/chance.ts';
 import { promised } from '../../conformance/driver/waits.ts';
 import { limitationNamed } from '../../conformance/faulty-brokers/limited/catalogue.ts';
 import { withNumbers } from '../../conformance/faulty-brokers/limited/limitation.ts';
 import { withLimitations } from '../../conformance/faulty-brokers/limited/limited-subject.ts';
-import { attemptsOf } from '../../conformance/result.ts';
 import { fetchStableOffset, storeOffsets } from '../../conformance/testkit/groups/committed-offsets.ts';
 import { IdempotentProducer } from '../../conformance/testkit/producers/idempotent-producer.ts';
 import { nameOfCall } from '../support/disturbed-subject.ts';

@@ -6,6 +6,7 @@
  */
 
 import { type RequirementId, requirementIds, requirements } from '../../../spec/requirements/index.ts';
+import { hasFailed, isIntermittent } from '../../attempts.ts';
 import { showsWrongData } from '../../checks/checks.ts';
 import {
   type CheckProgress,
@@ -19,7 +20,7 @@ import {
   progressOf,
 } from '../../checks/named-checks.ts';
 import type { CaseResult, Explanation } from '../../result.ts';
-import { caseName, hasFailed, isIntermittent } from '../../result.ts';
+import { caseName } from '../../result.ts';
 import {
   type Conditions,
   conditionsOf,

@@ -4,6 +4,7 @@
  * Shape   pure functions. A case is compared by its name with axis values, and each requirement that it violates on its own.
  */
 
+import { isGone } from '../../attempts.ts';
 import {
   type CheckProgress,
   type FailedChecks,
@@ -18,7 +19,7 @@ import {
   totalProgress,
 } from '../../checks/named-checks.ts';
 import type { CaseResult, Report } from '../../result.ts';
-import { caseName, isGone } from '../../result.ts';
+import { caseName } from '../../result.ts';
 import {
   dependsOnChance,
   failsCheckOf,

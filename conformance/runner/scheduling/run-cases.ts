@@ -8,8 +8,9 @@
  *         Where the subject has several clusters, the cases that have not begun do not wait for any of this.
  */
 
+import { isGone } from '../../attempts.ts';
 import type { CaseResult } from '../../result.ts';
-import { caseName, isGone } from '../../result.ts';
+import { caseName } from '../../result.ts';
 import { mostLikely } from '../../verdict/crashes.ts';
 import type { ClusterHost } from '../execution/cluster-host.ts';
 import { isWorkload } from '../execution/restarts.ts';

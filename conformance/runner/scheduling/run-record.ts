@@ -4,10 +4,11 @@
  * Units   `elapsedMs` is real milliseconds since the run began.
  */
 
+import { hasFailed } from '../../attempts.ts';
 import type { CaseDefinition } from '../../case.ts';
 import { showsWrongData } from '../../checks/checks.ts';
 import type { CaseResult, NotRun } from '../../result.ts';
-import { caseName, hasFailed } from '../../result.ts';
+import { caseName } from '../../result.ts';
 import { judge } from '../../verdict/attempt.ts';
 import { type SharedEnd, type Suspected, sharedEndOf } from '../../verdict/crashes.ts';
 import { type AttemptFacts, isVoid, needsRetry, resultOf } from '../../verdict/result-of.ts';

@@ -1,0 +1,57 @@
+/** Reads the attempts of a result: whether they failed, their order, and their totals. */
+import type { Attempt, CaseResult, CheckResult, ReadBack } from './result.ts';
+
+export const isGone = ({ verdict }: Attempt): boolean => verdict === 'crash' || verdict === 'timeout';
+
+export const hasFailed = (attempt: Attempt): boolean => attempt.verdict === 'fail' || isGone(attempt);
+
+export const failedChecks = ({ checks }: Pick<Attempt, 'checks'>): CheckResult[] =>
+  checks.filter(({ verdict }) => verdict === 'fail');
+
+export function attemptOf(result: Attempt): Attempt {
+  const { attempt, verdict, attribution, startedAt, durationMs, checks, evidence, reason, ending, exchange } =
+    result;
+  return {
+    attempt,
+    verdict,
+    attribution,
+    startedAt,
+    durationMs,
+    checks,
+    evidence,
+    ...(reason !== undefined && { reason }),
+    ...(ending && { ending }),
+    ...(exchange && { exchange }),
+    ...(result.disturbance && { disturbance: result.disturbance }),
+  };
+}
+
+/** All attempts of the result, in the order in which they ran. */
+export const attemptsOf = (result: CaseResult): Attempt[] =>
+  [result, ...(result.otherAttempts ?? [])].sort((a, b) => a.attempt - b.attempt);
+
+/** Whether the case has also passed. */
+export const isIntermittent = ({ verdict, otherAttempts = [] }: CaseResult): boolean =>
+  verdict !== 'pass' && otherAttempts.some((each) => each.verdict === 'pass');
+
+/** An attempt that was ended for the sake of another case is of no interest. */
+export const isNoteworthy = ({ verdict, ending }: Attempt): boolean =>
+  verdict === 'fail' || (ending?.cause !== 'dismissed' && ending?.cause !== 'neighbour');
+
+export function attemptCounts(result: CaseResult): Record<'failures' | 'attempts', number> {
+  const all = attemptsOf(result).filter(isNoteworthy);
+  return { failures: all.filter(({ verdict }) => verdict !== 'pass').length, attempts: all.length };
+}
+
+export function totalReadBack(results: readonly CaseResult[]): ReadBack | undefined {
+  const all = results.flatMap(({ readBack }) => readBack ?? []);
+  if (all.length === 0) return undefined;
+  const sum = (count: 'found' | 'lost' | 'unread'): number =>
+    all.reduce((total, each) => total + each[count], 0);
+  const faults = [...new Set(all.flatMap((each) => each.faults))].sort();
+  const withoutEffect = [...new Set(all.flatMap((each) => each.withoutEffect ?? []))].filter(
+    (kind) => !faults.includes(kind),
+  );
+  const counts = { found: sum('found'), lost: sum('lost'), unread: sum('unread') };
+  return { ...counts, faults, ...(withoutEffect.length > 0 && { withoutEffect }) };
+}
