@@ -1,49 +1,20 @@
 /**
- * Goal    cases share faults, waits overlap, and several clusters run at once, without a change of any verdict.
+ * Goal    waits overlap, and several clusters run at once, without a change of any verdict.
  * Method  a subject that notes its operations, and cases that can only end if they run at the same time.
  */
 
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import type { Subject } from '../../driver/subject/operations.ts';
 import { preparation, promised } from '../../driver/waits.ts';
-import { crashingSubject } from '../../faulty-brokers/crashing.ts';
+import { claims, make, noting, verdictsOf, withSkippedSleeps } from '../../faulty-brokers/scheduled-cases.ts';
 import { judge } from '../../verdict/attempt.ts';
 import { startCluster } from '../execution/cluster-host.ts';
 import { execute } from '../execution/execute.ts';
-import { recheck } from '../execution/recording/recheck.ts';
-import type { RunOptions } from '../execution/run-options.ts';
 import { ClusterPool } from './cluster-pool.ts';
-import { Run } from './run.ts';
 import { timeIsUp } from './run-record.ts';
-
-const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
-
-/** `gate` holds back each sleep. */
-function noting(log: string[], gate?: Promise<void>): Subject {
-  const inner = crashingSubject({ lifecycle: true });
-  const call: Subject['call'] = async (operation, args) => {
-    if (operation === 'time.advance') await gate;
-    if (operation === 'cluster.start') log.push('cluster');
-    if (operation !== 'node.stop' && operation !== 'node.start') return await inner.call(operation, args);
-    log.push(args.how ?? 'start');
-    return { ok: { bySignal: args.how === 'kill' } };
-  };
-  return { ...inner, call };
-}
-
-function withSkippedSleeps() {
-  const inner = noting([]);
-  const clock = { nowMs: 0 };
-  const call = async (operation, args) => {
-    if (operation !== 'time.advance') return await inner.call(operation, args);
-    clock.nowMs += args.ms;
-    return { ok: { monotonicMs: clock.nowMs } };
-  };
-  return { subject: { ...inner, call }, clock };
-}
 
 /** Ends the subject. */
 async function ends({ client }: CaseContext): Promise<void> {
@@ -52,49 +23,6 @@ async function ends({ client }: CaseContext): Promise<void> {
   await connection.receiveFrame();
   await client.expectAlive();
 }
-
-const make = (id: string, body: (context: CaseContext) => Promise<unknown>, more = {}): CaseDefinition =>
-  defineCase({
-    id: `metadata/${id}`,
-    why: 'for this test',
-    checks: ['META-001'],
-    run: async (context) =>
-      void context.expect('META-001', await body(context), 'the result').notEquals('wrong'),
-    ...more,
-  });
-
-async function verdictsOf(subject: Subject, cases: CaseDefinition[], more: Partial<RunOptions> = {}) {
-  const nothing = (): undefined => undefined;
-  const listener = {
-    opened: nothing,
-    started: nothing,
-    judged: nothing,
-    note: nothing,
-    keepEvidence: () => [],
-  };
-  const flags = { select: [], allowCrash: false, jobs: 2, seed: 1, timeoutScale: 1, failFast: false };
-  const options = { subject, cases, claims, ...flags, ...more, listener: { ...listener, ...more.listener } };
-  const { results } = await new Run(options).go();
-  return results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();
-}
-
-const sharing = { destructive: true, sharesFaults: true };
-const restarts = (id: string, hows: string[], outcome = (): string => 'right'): CaseDefinition =>
-  make(
-    id,
-    async ({ cluster }) => {
-      for (const how of hows) await cluster.restart(1, how);
-      return outcome();
-    },
-    sharing,
-  );
-
-test('cases that need the same restart share it', async () => {
-  const log: string[] = [];
-  const cases = [restarts('a', ['clean']), restarts('b', ['clean', 'kill']), restarts('c', ['clean'])];
-  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass', 'c pass']);
-  expect(log).toEqual(['cluster', 'clean', 'start', 'kill', 'start']);
-});
 
 test('a connection that takes too long is no fault of the adapter, and a new cluster follows', async () => {
   const log: string[] = [];
@@ -106,100 +34,6 @@ test('a connection that takes too long is no fault of the adapter, and a new clu
   const cases = [make('a', () => Promise.reject(slow)), make('b', async () => String(log.push('b')))];
   expect(await verdictsOf(noting(log), cases, { jobs: 1 })).toEqual(['a inconclusive', 'b pass']);
   expect(log.slice(0, 3)).toEqual(['cluster', 'cluster', 'b']);
-});
-
-test('with one job each case has its own cluster', async () => {
-  const log: string[] = [];
-  await verdictsOf(noting(log), [restarts('a', ['clean']), restarts('b', ['clean'])], { jobs: 1 });
-  expect(log).toEqual(['cluster', 'clean', 'start', 'cluster', 'clean', 'start']);
-});
-
-test('a case that becomes untestable after a fault does not leave it to its next value', async () => {
-  const log: string[] = [];
-  const body = async ({ cluster, untestable }: CaseContext): Promise<void> => {
-    await cluster.stop(1, 'kill');
-    untestable('it lacks something');
-  };
-  await verdictsOf(noting(log), [make('a', body, { destructive: true, axes: { value: [1, 2] } })]);
-  expect(log).toEqual(['cluster', 'kill', 'cluster', 'kill']);
-});
-
-test('a case that needs another fault begins again after that of the others', async () => {
-  const log: string[] = [];
-  const killed = make(
-    'a',
-    async ({ cluster }) => {
-      log.push('prepare');
-      await cluster.restart(1, 'kill');
-      return 'right';
-    },
-    sharing,
-  );
-  const cases = [killed, restarts('b', ['clean']), restarts('c', ['clean'])];
-  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass', 'c pass']);
-  expect(log).toEqual(['cluster', 'prepare', 'clean', 'start', 'prepare', 'kill', 'start']);
-});
-
-test('a case that needs the fault at another node tries for that of the others', async () => {
-  const log: string[] = [];
-  const leaders = [2, 3, 1];
-  const drawn = async ({ cluster }: CaseContext): Promise<string> => {
-    await cluster.restart(leaders.shift()!, 'kill');
-    return 'right';
-  };
-  const cases = [restarts('a', ['kill']), make('b', drawn, sharing)];
-  expect(await verdictsOf(noting(log), cases)).toEqual(['a pass', 'b pass']);
-  expect(log).toEqual(['cluster', 'kill', 'start']);
-});
-
-test('a wrong value in a shared round fails, also if the case passes alone', async () => {
-  const log: string[] = [];
-  const outcomes = ['wrong', 'right'];
-  const cases = [
-    restarts('once', ['kill'], () => outcomes.shift()!),
-    restarts('always', ['kill'], () => 'wrong'),
-    restarts('never', ['kill']),
-  ];
-  expect(await verdictsOf(noting(log), cases)).toEqual(['always fail', 'never pass', 'once fail']);
-  expect(log.join(' ')).toBe('cluster kill start cluster kill start cluster kill start');
-});
-
-test('a case that keeps the others waiting runs in a later round', async () => {
-  const log: string[] = [];
-  const slow = make(
-    'slow',
-    async ({ client, cluster }) => {
-      while (!log.includes('start')) {
-        await client.call('Metadata', 12, { topics: [] }, { timeoutMs: 1e9 });
-        await client.sleep(1);
-      }
-      await cluster.restart(1, 'clean');
-      return 'right';
-    },
-    sharing,
-  );
-  const verdicts = await verdictsOf(noting(log), [restarts('a', ['clean']), slow], { timeoutScale: 0.002 });
-  expect(verdicts).toEqual(['a pass', 'slow pass']);
-  expect(log).toEqual(['cluster', 'clean', 'start', 'clean', 'start']);
-});
-
-test('a case of a shared round can be judged again from its own record', async () => {
-  const recordings: Uint8Array[] = [];
-  const results = [];
-  const listener = {
-    keepEvidence: ({ recorder }) => [
-      { kind: 'history', path: `${recordings.push(recorder.recording()) - 1}` },
-    ],
-    judged: (result) => results.push(result),
-  };
-  const cases = [restarts('a', ['kill']), restarts('b', ['kill'])];
-  await verdictsOf(noting([]), cases, { listener });
-  const header = { subject: { name: 'n', version: '1', address: 'a', claims }, invocation: { seed: 1 } };
-  const frames = new Map(recordings.map((bytes, at) => [`${at}`, bytes]));
-  const definition = cases.find(({ id }) => id === results[1].caseId);
-  expect(await recheck({ result: results[1], header, frames }, definition, {})).toMatchObject({
-    verdict: 'pass',
-  });
 });
 
 /** Cases that end only when all of them have begun. */
@@ -403,21 +237,6 @@ test('a later round leaves out what an earlier one is still running on another c
   expect(await verdictsOf(open(), [cases[0]], { plan })).toEqual(['0 pass', '0 pass']);
 });
 
-test('failures of a shared round are repeated side by side', async () => {
-  const { promise: gate, resolve } = Promise.withResolvers<void>();
-  const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
-  let runs = 0;
-  const body = async (): Promise<string> => {
-    if (++runs === 4) resolve();
-    if (runs > 2) await gate;
-    return 'wrong';
-  };
-  expect(await verdictsOf(open(), [make('a', body, sharing), make('b', body, sharing)])).toEqual([
-    'a fail',
-    'b fail',
-  ]);
-});
-
 test('after a crash the remaining cases do not wait for the search for its cause', async () => {
   const { promise: gate, resolve } = Promise.withResolvers<void>();
   const open = (): Subject => ({ ...noting([]), openAnother: async () => open() });
@@ -427,46 +246,4 @@ test('after a crash the remaining cases do not wait for the search for its cause
     make('c', async () => resolve() ?? 'right'),
   ];
   expect(await verdictsOf(open(), cases)).toEqual(['a pass', 'b crash', 'c pass']);
-});
-
-describe.each(['waitFor', 'eventually'])('a state that %s awaits', (how) => {
-  const never = Number.POSITIVE_INFINITY;
-
-  /** Each case gets its state after so many seconds. Returns the verdicts, each with the seconds of its last wait. */
-  async function waited(states: [number, string?][], more = {}): Promise<string[]> {
-    const { subject, clock } = withSkippedSleeps();
-    const seconds: number[] = [];
-    const cases = states.map(([due, id = 'META-001'], at) => {
-      const body = async ({ client, expect: check }: CaseContext): Promise<string> => {
-        const beganMs = clock.nowMs;
-        const read = async (): Promise<boolean> => {
-          seconds[at] = Math.round((clock.nowMs - beganMs) / 1000);
-          return clock.nowMs - beganMs >= due * 1000;
-        };
-        const waiting =
-          how === 'waitFor'
-            ? client.waitFor(promised(id, 'it'), read, Boolean)
-            : client.eventually(read, Boolean);
-        check(id, await waiting, 'the state').equals(true);
-        return 'right';
-      };
-      return make(`${at}`, body, { checks: [...new Set(['META-001', id])], destructive: true });
-    });
-    const verdicts = await verdictsOf({ ...subject, ...more }, cases, { jobs: 1 });
-    return verdicts.map((verdict, at) => `${verdict.slice(2)} ${seconds[at]}`);
-  }
-
-  test('is awaited in full only once', async () => {
-    expect(await waited([[never], [never], [5]])).toEqual(['fail 90', 'fail 15', 'pass 5']);
-  });
-
-  test('may come late on a broker that has violated nothing, or another requirement', async () => {
-    expect(await waited([[1], [80]])).toEqual(['pass 1', 'pass 80']);
-    expect(await waited([[never], [80, 'META-002']])).toEqual(['fail 90', 'pass 80']);
-  });
-
-  test('gets twice the time that it has taken before, or that the subject states', async () => {
-    expect(await waited([[20], [never], [35]])).toEqual(['pass 20', 'fail 90', 'pass 35']);
-    expect(await waited([[never], [35]], { waits: { failoverMs: 20_000 } })).toEqual(['fail 90', 'pass 35']);
-  });
 });

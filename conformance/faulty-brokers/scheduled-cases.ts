@@ -1,0 +1,66 @@
+/** Small cases, and a subject that notes its operations, for the tests of the scheduler. */
+import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
+import type { Subject } from '../driver/subject/operations.ts';
+import type { RunOptions } from '../runner/execution/run-options.ts';
+import { Run } from '../runner/scheduling/run.ts';
+import { crashingSubject } from './crashing.ts';
+
+export const claims = { profiles: ['protocol'], release: '4.3.1' } as const;
+
+/** `gate` holds back each sleep. */
+export function noting(log: string[], gate?: Promise<void>): Subject {
+  const inner = crashingSubject({ lifecycle: true });
+  const call: Subject['call'] = async (operation, args) => {
+    if (operation === 'time.advance') await gate;
+    if (operation === 'cluster.start') log.push('cluster');
+    if (operation !== 'node.stop' && operation !== 'node.start') return await inner.call(operation, args);
+    const { how } = args as { readonly how?: string };
+    log.push(how ?? 'start');
+    return { ok: { bySignal: how === 'kill' } } as never;
+  };
+  return { ...inner, call };
+}
+
+export function withSkippedSleeps(): { subject: Subject; clock: { nowMs: number } } {
+  const inner = noting([]);
+  const clock = { nowMs: 0 };
+  const call: Subject['call'] = async (operation, args) => {
+    if (operation !== 'time.advance') return await inner.call(operation, args);
+    clock.nowMs += (args as { readonly ms: number }).ms;
+    return { ok: { monotonicMs: clock.nowMs } } as never;
+  };
+  return { subject: { ...inner, call }, clock };
+}
+
+export const make = (
+  id: string,
+  body: (context: CaseContext) => Promise<unknown>,
+  more = {},
+): CaseDefinition =>
+  defineCase({
+    id: `metadata/${id}`,
+    why: 'for this test',
+    checks: ['META-001'],
+    run: async (context) =>
+      void context.expect('META-001', await body(context), 'the result').notEquals('wrong'),
+    ...more,
+  });
+
+export async function verdictsOf(
+  subject: Subject,
+  cases: CaseDefinition[],
+  more: Partial<RunOptions> = {},
+): Promise<string[]> {
+  const nothing = (): undefined => undefined;
+  const listener = {
+    opened: nothing,
+    started: nothing,
+    judged: nothing,
+    note: nothing,
+    keepEvidence: () => [],
+  };
+  const flags = { select: [], allowCrash: false, jobs: 2, seed: 1, timeoutScale: 1, failFast: false };
+  const options = { subject, cases, claims, ...flags, ...more, listener: { ...listener, ...more.listener } };
+  const { results } = await new Run(options).go();
+  return results.map(({ caseId, verdict }) => `${caseId.replace('metadata/', '')} ${verdict}`).sort();
+}
