@@ -18,10 +18,12 @@ const help = `Checks format, types, import rules, dead code, generated files, th
 flagsOf(help, { options: {} });
 
 const root = join(import.meta.dirname, '..');
+/** The native compiler is several times faster. TypeDoc and the build need the API of the package `typescript`. */
+const tsc = 'node_modules/typescript-native/bin/tsc';
 const commands: readonly (readonly [step: string, command: string, ...args: string[]])[] = [
   ['format and lint', 'biome', 'check', '--error-on-warnings', '.'],
-  ['types', 'tsc', '--noEmit'],
-  ['types of the scripts of the site', 'tsc', '--noEmit', '--project', 'docs/browser'],
+  ['types', process.execPath, tsc, '--noEmit'],
+  ['types of the scripts of the site', process.execPath, tsc, '--noEmit', '--project', 'docs/browser'],
   [
     'import rules',
     'depcruise',
