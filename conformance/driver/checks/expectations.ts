@@ -1,6 +1,7 @@
 import { errorName, isErrorName } from '../../../spec/protocol/errors.ts';
 import { splitClause } from '../../../spec/requirements/clauses.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { RecentExchanges } from '../client/transcript.ts';
 import { CaseEnded } from '../endings.ts';
 import { type Difference, differenceOf, replyOf } from './difference.ts';
 import type { CaseExpect, Expect, Expectation, Log, Outcome, StoredRecord } from './expect.ts';
@@ -38,13 +39,20 @@ function showCode(code: unknown): string {
   return typeof code === 'number' ? `${code} ${errorName(code) ?? '(unknown code)'}` : show(code);
 }
 
-/** Makes the `expect` of one case run. Users' own cases may state an absence with `equals(undefined)`. */
+interface ExpectOptions {
+  /** Users' own cases may state an absence with `equals(undefined)`. */
+  readonly mayEqualUndefined?: boolean;
+  /** It is read when the actual value is given, because the expected value may take further requests. */
+  readonly recentExchanges?: () => RecentExchanges;
+}
+
+/** Makes the `expect` of one case run. */
 export function makeExpect(
   declared: readonly RequirementId[],
   record: (observation: Observation) => void,
-  { mayEqualUndefined = false } = {},
+  options: ExpectOptions = {},
 ): CaseExpect {
-  const undeclared = expectAny(record, mayEqualUndefined);
+  const undeclared = expectAny(record, options);
   const expect: Expect = (named, ...rest) => {
     const { requirement } = splitClause<RequirementId>(named);
     if (declared.includes(requirement)) return undeclared(named, ...rest);
@@ -53,10 +61,13 @@ export function makeExpect(
   return Object.assign(expect, { undeclared });
 }
 
-function expectAny(record: (observation: Observation) => void, mayEqualUndefined: boolean): Expect {
+function expectAny(
+  record: (observation: Observation) => void,
+  { mayEqualUndefined = false, recentExchanges }: ExpectOptions,
+): Expect {
   return (named, actual, at, stated) => {
     const { requirement, clause } = splitClause<RequirementId>(named);
-    const { compares, ...meaning } = meaningOf(stated);
+    const { compares, after = recentExchanges?.(), ...meaning } = meaningOf(stated);
     const compare: Compare = (passed, diagnosis, expected, more = {}) => {
       const { values = [], excluded, part = actual, shown = show(part), ambiguity, quantity } = more;
       const difference =
@@ -70,7 +81,7 @@ function expectAny(record: (observation: Observation) => void, mayEqualUndefined
         ...(at === undefined ? {} : { at }),
         ...(ambiguity === undefined ? {} : { ambiguity }),
         ...((meaning.isVacuous || more.isVacuous) && { isVacuous: true }),
-        ...(difference && { ...meaning, clause, difference }),
+        ...(difference && { ...meaning, ...(after && { after }), clause, difference }),
       });
       return {
         passed,

@@ -113,11 +113,15 @@ export class CaseRun {
   #makeContext(): CaseContext {
     const { definition, axis, session, seed, claims } = this.execution;
     const isOwn = isOwnCase(definition.id);
+    const recentExchanges: CaseContext['recentExchanges'] = () => this.transcript.recent();
     return {
       client: this.client,
       security: new CaseSecurity(this.session, this.client),
       cluster: this.#makeCluster(),
-      expect: makeExpect(definition.checks, (each) => this.#record(each), { mayEqualUndefined: isOwn }),
+      expect: makeExpect(definition.checks, (each) => this.#record(each), {
+        mayEqualUndefined: isOwn,
+        recentExchanges,
+      }),
       axis,
       config: session.config ?? {},
       violated: [],
@@ -141,7 +145,7 @@ export class CaseRun {
       offers: (capability) => session.subject.capabilities.has(capability),
       enforces: (id) => claims === undefined || isEnforced(requirements[id], claims),
       keepScenario: (scenario) => void this.scenarios.push(scenario),
-      recentExchanges: () => this.transcript.recent(),
+      recentExchanges,
       atTimeLimit: (action) => {
         this.conclude = action;
       },

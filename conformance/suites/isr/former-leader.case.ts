@@ -2,6 +2,7 @@ import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/e
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client/client.ts';
 import { fetchBody, readFetch, readProduce } from '../../driver/client/data-requests.ts';
+import type { RecentExchanges } from '../../driver/client/transcript.ts';
 import { promised } from '../../driver/waits.ts';
 import { electingApis, moveLeader, steadyReplicas } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
@@ -53,26 +54,36 @@ async function leaveWaiting(
   return { produce, fetch, deletion };
 }
 
+/** The checks follow after the pause, so each value keeps its exchanges. */
+type Seen<Value> = Value & { readonly after: RecentExchanges };
 type Replies = Readonly<Record<'produce' | 'fetch' | 'deletion', Reply>>;
 
-const repliesOn = async ({ produce, fetch, deletion }: Waiting): Promise<Replies> => ({
+const repliesOn = async (
+  context: CaseContext,
+  { produce, fetch, deletion }: Waiting,
+): Promise<Seen<Replies>> => ({
   produce: await produce.receive(patienceMs),
   fetch: await fetch.receive(patienceMs),
   deletion: await deletion.receive(patienceMs),
+  after: context.recentExchanges(),
 });
 
 function expectRefused(
   { expect }: CaseContext,
-  replies: Replies,
+  { after, ...replies }: Seen<Replies>,
   when: string,
   ofFetch: readonly string[],
 ): void {
   const produced = expectResponse(expect, 'ISR-024', replies.produce, `reply to Produce ${when}`);
   expect('ISR-024', readProduce(produced).errorCode, `error code of Produce ${when}`, {
     api: 'Produce',
+    after,
   }).isOneOfErrors(gone);
   const fetched = expectResponse(expect, 'PURG-009', replies.fetch, `reply to Fetch ${when}`);
-  expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`).isOneOfErrors(ofFetch);
+  expect('PURG-009.1', readFetch(fetched).errorCode, `error code of Fetch ${when}`, {
+    api: 'Fetch',
+    after,
+  }).isOneOfErrors(ofFetch);
   const { topics } = expectResponse<'DeleteRecords'>(
     expect,
     'DRC-010',
@@ -81,20 +92,26 @@ function expectRefused(
   );
   expect('DRC-010', onlyRow(topics)?.errorCode, `error code of DeleteRecords ${when}`, {
     api: 'DeleteRecords',
+    after,
   }).isOneOfErrors([...gone, 'REQUEST_TIMED_OUT']);
 }
 
 /** The error codes of the new leader for the latest offset, with versions 5 and 4. */
-async function errorsOfLatest({ client }: CaseContext, topic: string): Promise<number[]> {
-  const errorOf = async (version: number) =>
-    (await client.listOffset(topic, 0, special.latest, { version })).errorCode;
-  return [
-    await client.eventually(
+async function errorsOfLatest(
+  { client, recentExchanges }: CaseContext,
+  topic: string,
+): Promise<Record<'v5' | 'v4', Seen<{ code: number }>>> {
+  const errorOf = async (version: number) => ({
+    code: (await client.listOffset(topic, 0, special.latest, { version })).errorCode,
+    after: recentExchanges(),
+  });
+  return {
+    v5: await client.eventually(
       async () => await errorOf(5),
-      (code) => code !== NOT_LEADER_OR_FOLLOWER,
+      ({ code }) => code !== NOT_LEADER_OR_FOLLOWER,
     ),
-    await errorOf(4),
-  ];
+    v4: await errorOf(4),
+  };
 }
 
 export default defineCase({
@@ -132,17 +149,18 @@ export default defineCase({
       await errorOfReassignment(client, reassigned, [other, paused]);
       return {
         latest: await errorsOfLatest(context, elected),
-        first: await repliesOn(first),
-        second: await repliesOn(second),
+        first: await repliesOn(context, first),
+        second: await repliesOn(context, second),
       };
     });
 
     expectRefused(context, seen.first, 'after an election', ['FENCED_LEADER_EPOCH']);
     expectRefused(context, seen.second, 'after a reassignment', gone);
-    expect('LOF-016', seen.latest[0], 'error code of ListOffsets v5', { api: 'ListOffsets' }).isError(
+    const { v5, v4 } = seen.latest;
+    expect('LOF-016', v5.code, 'error code of ListOffsets v5', { after: v5.after }).isError(
       'OFFSET_NOT_AVAILABLE',
     );
-    expect('LOF-016', seen.latest[1], 'error code of ListOffsets v4', { api: 'ListOffsets' }).isError(
+    expect('LOF-016', v4.code, 'error code of ListOffsets v4', { after: v4.after }).isError(
       'LEADER_NOT_AVAILABLE',
     );
     const known = await client.eventually(
