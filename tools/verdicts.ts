@@ -4,10 +4,10 @@
  * Shape   a product is committed as soon as its run has ended. An interrupted run continues from its report in `.ktck/renewal`.
  * Errors  exit 1 if a case has to run again, 64 for invalid flags, 130 when interrupted. A product whose tools are missing is skipped.
  */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
-import { readReport } from '../cli/io/read-report.ts';
+import { hasReportSoFar, readReport } from '../cli/io/read-report.ts';
 import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import { claimsOf, type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { whileInterruptible } from '../cli/run/stop-signal.ts';
@@ -100,8 +100,7 @@ async function renew(subject: ExternalSubject, signal: AbortSignal): Promise<num
     argv: ['run', connection.address],
     signal,
   };
-  const hasBegun = ['report.json', 'events.ndjson'].some((file) => existsSync(join(out, file)));
-  const { report } = await (hasBegun
+  const { report } = await (hasReportSoFar(out)
     ? continuedRun(request, out, subject.mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
     : runSubject(request));
   if (!report?.footer.complete || report.summary.notRun) return stale.length;

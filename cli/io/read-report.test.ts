@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readReport } from './read-report.ts';
+import { hasReportSoFar, readReport } from './read-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-reports-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -85,4 +85,15 @@ test('diff tells the differences by its exit code, as text and as JSON', () => {
   ]);
   const refused = ktck('diff', 'empty', 'good');
   expect([refused.status, refused.stderr.split('\n')]).toEqual([65, [expect.stringMatching(/^empty /), '']]);
+});
+
+test('a killed run can be continued only after it has written its header', () => {
+  const killed = join(folder, 'killed');
+  expect([good, killed].map(hasReportSoFar)).toEqual([true, false]);
+  mkdirSync(killed);
+  writeFileSync(join(killed, 'events.ndjson'), '');
+  expect(hasReportSoFar(killed)).toBe(false);
+  const [header] = readFileSync(join(good, 'events.ndjson'), 'utf8').split('\n');
+  writeFileSync(join(killed, 'events.ndjson'), `${header}\n`);
+  expect(hasReportSoFar(killed)).toBe(true);
 });

@@ -46,6 +46,14 @@ export function readReportSoFar(path: string): Report {
   return schemaChecked(events, report);
 }
 
+/** Whether the folder has a report, or the beginning of one. */
+export function hasReportSoFar(folder: string): boolean {
+  const events = eventsOfUnended(folder);
+  return events === undefined
+    ? existsSync(join(folder, 'report.json'))
+    : readUnendedRun(events) !== undefined;
+}
+
 /** Whether the parser came to the end of the text. A text that is cut behind an inner object also ends with a brace. */
 const isCutOff = (text: string, why: string): boolean =>
   text.startsWith('{') &&
