@@ -25,8 +25,9 @@ export default defineCase({
       [TOPIC, bad, [['retention.ms', SET, 'soon'] as const]],
       [TOPIC, none, [['retention.ms', SET, '6000'] as const]],
     ] as const;
+    const api = String(axis.api);
     const codes = async (validateOnly: boolean): Promise<Readonly<Record<string, unknown>>> => {
-      const results = await change(client, changes, { api: String(axis.api), validateOnly });
+      const results = await change(client, changes, { api, validateOnly });
       return Object.fromEntries(results.map((row) => [row.resourceName, row.errorCode]));
     };
     const dryRun = await codes(true);
@@ -36,7 +37,9 @@ export default defineCase({
       'retention.ms': '5000',
       [other]: '7000',
     });
-    expect('CFG-010', dryRun, 'error codes with validate_only', 'error').equals(await codes(false));
+    expect('CFG-010', dryRun, 'error codes with validate_only', { compares: 'error', api }).equals(
+      await codes(false),
+    );
     evidence('dryRuns', Object.keys(dryRun).length);
     await client.expectAlive();
   },
